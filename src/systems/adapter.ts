@@ -22,7 +22,7 @@ export interface SystemHooks {
 export const noHooks: SystemHooks = { notify: () => {}, signal: new AbortController().signal };
 
 /** One turn of one case. */
-export interface Turn {
+export interface SystemTurn {
   readonly system: Adapter;
   readonly cell: Cell;
   readonly task: Task;
@@ -54,7 +54,7 @@ export function isStartTimeout(value: unknown): value is number {
 }
 
 /** Returns the members that are restarted when they exit. */
-export function restartedOf({ system, cell }: Turn): readonly string[] {
+export function restartedOf({ system, cell }: SystemTurn): readonly string[] {
   return system.restartOnExit === true ? cell.cluster.voters : [];
 }
 
@@ -64,7 +64,7 @@ export function restartedOf({ system, cell }: Turn): readonly string[] {
  * @throws Like {@link callModule}.
  */
 export async function startGroup(
-  { system, cell }: Turn,
+  { system, cell }: SystemTurn,
   processes: Processes,
   loopback: Loopback,
   isSuspended: (id: string) => boolean = () => false,

@@ -4,7 +4,7 @@ import { sharedNowMs } from '../base/time/clock.js';
 import { describeSeveralLeaders } from '../lab/analysis/system-figures.js';
 import { pause } from '../lab/faults/waiting.js';
 import { plainText } from '../text/plain-text.js';
-import { startLimitMs, type Turn } from './adapter.js';
+import { startLimitMs, type SystemTurn } from './adapter.js';
 import { traceOf } from './failures.js';
 import { GroupObserver } from './group-observer.js';
 import type { Group } from './group.js';
@@ -24,7 +24,7 @@ const remedies =
   "If only the leader takes writes, set `writes: 'leader'` in the adapter. To measure without writes, set `writes: 'none'`";
 
 /** A group that has started in a turn. */
-export interface Started extends Turn {
+export interface Started extends SystemTurn {
   readonly group: Group;
   readonly processes: Processes;
 }

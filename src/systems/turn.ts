@@ -9,7 +9,7 @@ import { loadPhaseWaits } from '../lab/faults/load-phase.js';
 import { pause } from '../lab/faults/waiting.js';
 import type { Found } from '../lab/run/cell-log.js';
 import { plainText } from '../text/plain-text.js';
-import { leaderLimitMs, restartedOf, startGroup, stopGroup, type Turn } from './adapter.js';
+import { leaderLimitMs, restartedOf, startGroup, stopGroup, type SystemTurn } from './adapter.js';
 import { measureFailover, restsOf, undoFault, type FailoverContext } from './failover.js';
 import { withLogs } from './failures.js';
 import { GroupObserver } from './group-observer.js';
@@ -24,7 +24,7 @@ import { awaitLeader, decideClaims, severalLeadersError, timedOut } from './sett
  * @throws {ElectorateError} `systemFailed` or `trialTimedOut`. Rejects with the abort reason if the task's
  * signal aborts.
  */
-export async function takeTurn(turn: Turn): Promise<void> {
+export async function takeTurn(turn: SystemTurn): Promise<void> {
   const { system, cell, task, hooks } = turn;
   using loopback = new Loopback();
   await using processes = new Processes(

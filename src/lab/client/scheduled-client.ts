@@ -117,7 +117,7 @@ export class ScheduledClient implements Disposable {
   [Symbol.dispose](): void {
     this.#cancelTick();
     this.#cancelExpiry?.();
-    for (const open of this.#open) this.#giveUp(open);
+    for (const open of this.#open) this.#cancel(open);
     this.#onDrained?.();
   }
 
@@ -189,12 +189,12 @@ export class ScheduledClient implements Disposable {
     this.#cancelExpiry = null;
     for (const open of this.#open) {
       const leftMs = open.deadlineMs - this.#loop.nowMs();
-      if (leftMs <= 0) this.#giveUp(open);
+      if (leftMs <= 0) this.#cancel(open);
       else return void (this.#cancelExpiry = this.#loop.after(Math.ceil(leftMs), () => this.#expire()));
     }
   }
 
-  #giveUp(open: OpenWrite): void {
+  #cancel(open: OpenWrite): void {
     if (!this.#isCutShort) this.#fail(open.dueMs, 1);
     this.#close(open);
     open.abandoned.abort(new Error('The client cancelled the write'));

@@ -10,7 +10,7 @@ import { isLoadedBench, type Cell } from '../../lab/result/cell.js';
 import { toMicrosecond } from '../../lab/result/election.js';
 import { skipsRun } from '../../lab/run/contended.js';
 import { asNodeId, type NodeId } from '../../raft/brands.js';
-import { noHooks, restartedOf, startGroup, stopGroup, type Turn } from '../adapter.js';
+import { noHooks, restartedOf, startGroup, stopGroup, type SystemTurn } from '../adapter.js';
 import { saveLogs, withLogs } from '../failures.js';
 import { GroupObserver } from '../group-observer.js';
 import type { Group } from '../group.js';
@@ -33,7 +33,7 @@ const casesWithLogs = new WeakSet<Cell>();
  * @throws {ElectorateError} `systemFailed` if a process exits, `trialTimedOut` if a group without a quota does not start,
  * `startFailed` or `leftBehind`. Also throws the signal's reason.
  */
-export async function stressTurn(turn: Turn): Promise<void> {
+export async function stressTurn(turn: SystemTurn): Promise<void> {
   const { system, cell, task, hooks } = turn;
   const contention = readContention(cell.contention ?? 'none');
   if (await skipsRun(contention, task)) return;
