@@ -1,7 +1,8 @@
 /** Loads a module without the thread pool, through which `import` reads every file. */
 import { existsSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { createRequire, Module } from 'node:module';
 import { fileURLToPath } from 'node:url';
+import { isMainThread } from 'node:worker_threads';
 import { isPreload, joinValues } from './node-flags.js';
 
 /**
@@ -11,12 +12,27 @@ import { isPreload, joinValues } from './node-flags.js';
 export async function loadModule(url: string): Promise<unknown> {
   if (mayRequire(url))
     try {
-      return createRequire(url)(fileURLToPath(url));
+      return isMainThread ? createRequire(url)(fileURLToPath(url)) : requireThroughWrapper(url);
     } catch (error) {
       // Node.js finds a top-level `await` before it runs any of the modules.
       if ((error as NodeJS.ErrnoException | null)?.code !== 'ERR_REQUIRE_ASYNC_MODULE') throw error;
     }
   return await import(url);
+}
+
+/**
+ * `require` builds a facade for an ES module with a default export, and Node.js aborts the whole process if the
+ * thread is terminated meanwhile. The wrapper has no default export, so it needs no facade. It exists only in memory.
+ */
+function requireThroughWrapper(url: string): unknown {
+  const filename = `${fileURLToPath(url)}.wrapper.mjs`;
+  const wrapper = new Module(filename) as Module & {
+    _compile(source: string, filename: string, format: 'module'): void;
+  };
+  wrapper._compile(`export * as loaded from ${JSON.stringify(url)};`, filename, 'module');
+  const { loaded } = wrapper.exports as { loaded: Record<string, unknown> };
+  // This export tells `require` what to return.
+  return loaded['module.exports'] ?? loaded;
 }
 
 function mayRequire(url: string): boolean {
