@@ -9,6 +9,7 @@ import test from 'ava';
 import { PackedList } from '../../src/base/packed-list.js';
 import { endAll, passed, repeat, type RunningLoad } from '../../src/contention/running-load.js';
 import { reserveDisk, stallDisks } from '../../src/contention/on-nodes.js';
+import { faults } from '../../src/lab/faults/faults.js';
 import { ElectorateError } from '../../src/base/errors.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { floodWithProposals } from '../../src/contention/proposals.js';
@@ -67,6 +68,7 @@ test('an error in a load is reported at the end, and the other loads still stop'
 
 const nodes = ['n1', 'n2'].map(asNodeId);
 const rhythm = { forMs: 1, everyMs: 2, random: false };
+const injectDiskStall = faults['disk-stall'].inject;
 
 /** A stub cluster that emits `1`, `2`, … on each call to the first node. The second node rejects with the error. */
 function clusterWith(error: Error): {
@@ -101,6 +103,25 @@ test('regression: a timed disk stall does not replace a fault whose event is sti
   const underWay = stallDisks(cluster, nodes, rhythm, 1);
   await once(calls, '1');
   await t.notThrowsAsync(underWay.end());
+});
+
+test('regression: a fault that the cluster refuses does not keep the timed stalls from that disk', async (t) => {
+  const refusal = new ElectorateError('nodeDown', 'n2 is down');
+  const { cluster } = clusterWith(refusal);
+  const target = { cluster, leader: asNodeId('n2') } as Parameters<NonNullable<typeof injectDiskStall>>[0];
+  await t.throwsAsync(injectDiskStall!(target), { is: refusal });
+  const stalled: string[] = [];
+  const firstStall = new Promise<void>((resolve) => {
+    cluster.stallDisk = async (id) => {
+      stalled.push(id);
+      resolve();
+      return { atMs: 0 };
+    };
+  });
+  const underWay = stallDisks(cluster, nodes, rhythm, 1);
+  await firstStall;
+  await underWay.end();
+  t.true(stalled.includes('n2'));
 });
 
 test('any other error in a disk stall is reported when it ends', async (t) => {

@@ -269,7 +269,10 @@ function isolateLeader(direction: Direction): (victim: FaultTarget) => Promise<I
 
 async function stallDisk({ cluster, leader }: FaultTarget): Promise<InjectedFault> {
   const reservation = reserveDisk(cluster, leader);
-  const fault = await cluster.stallDisk(leader);
+  const fault = await cluster.stallDisk(leader).catch((error: unknown) => {
+    reservation[Symbol.dispose]();
+    throw error;
+  });
   const ended = new AbortController();
   const writing = writeUntilStalled(cluster, leader, ended.signal);
   return {
