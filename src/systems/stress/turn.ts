@@ -4,7 +4,7 @@ import { sharedNowMs } from '../../base/time/clock.js';
 import { Watchdog } from '../../cluster/watchdog.js';
 import { ExternalLoads } from '../../contention/containers/external-loads.js';
 import type { NodeContainers } from '../../contention/containers/node-containers.js';
-import { declaredLoads, readContention, type Contention } from '../../contention/contentions.js';
+import { readContention } from '../../contention/contentions.js';
 import { endAll, type RunningLoad } from '../../contention/running-load.js';
 import { isLoadedBench, type Cell } from '../../lab/result/cell.js';
 import { toMicrosecond } from '../../lab/result/election.js';
@@ -16,10 +16,10 @@ import { GroupObserver } from '../group-observer.js';
 import type { Group } from '../group.js';
 import { Loopback } from '../loopback.js';
 import { Processes } from '../processes.js';
-import { awaitLeader, decideClaims, severalLeadersError } from '../settling.js';
+import { awaitLeader, decideClaims, severalLeadersError, type Started } from '../settling.js';
 import { MemberTimes } from './member-times.js';
 import { observe, unstarted, type Observation } from './observe.js';
-import { whyMissed } from '../reach.js';
+import { whyRunMissed } from './run-reach.js';
 import { runOf } from './run-figures.js';
 
 /** The pause between two attempts to reach a member that is starting. */
@@ -82,15 +82,7 @@ export async function stressTurn(turn: SystemTurn): Promise<void> {
     const spawnedMs = sharedNowMs();
     group = await startGroup(turn, processes, loopback, (id) => containers.isSuspended(asNodeId(id)));
     const started = { ...turn, group, processes };
-    const observer = new GroupObserver(group, startPollMs);
-    const leader = await awaitLeader(started, observer, (limit) => observer.serving(ids, limit)).catch(
-      (error: unknown) => {
-        // A group that cannot start under its quota is a result.
-        const isResult = containers.limited.length > 0 && !processes.signal.aborted;
-        if (isResult && error instanceof ElectorateError) return error;
-        throw error;
-      },
-    );
+    const leader = await firstLeader(started, containers);
     const hasStarted = typeof leader === 'string';
     const startMs = hasStarted ? toMicrosecond(sharedNowMs() - spawnedMs) : null;
     const seen = hasStarted
@@ -99,15 +91,9 @@ export async function stressTurn(turn: SystemTurn): Promise<void> {
     const evidence = await endLoads();
     await decideClaims(started).catch(unlessInterrupted);
     const { severalLeaders } = group.claims;
-    const targets = hasStarted ? targetsOf(ids, contention, containers, seen) : [];
-    const { fromMs, untilMs } = seen.measured;
-    const maxPauses = declaredLoads(contention.text).reduce(
-      (sum, { periodMs = Infinity }) => sum + (untilMs - fromMs) / periodMs,
-      seen.failovers.length,
-    );
-    const missed = await whyMissed(started, targets, (id) => seen.used.get(id)?.ranMs, maxPauses).catch(
-      unlessInterrupted,
-    );
+    const missed = hasStarted
+      ? await whyRunMissed(started, contention, containers, seen).catch(unlessInterrupted)
+      : null;
     if (!isLoadedBench(cell)) for (const found of seen.failovers) task.found(found);
     const context = {
       cell,
@@ -120,19 +106,7 @@ export async function stressTurn(turn: SystemTurn): Promise<void> {
       missed,
     };
     task.ran(runOf(seen, context));
-    const failure =
-      severalLeadersError(system.name, group) ??
-      seen.unsettled ??
-      (seen.stoppedServing === null
-        ? null
-        : new ElectorateError('trialTimedOut', `${system.name} stopped serving: ${seen.stoppedServing}`));
-    // A benchmark would otherwise try to get its elections for ever.
-    if (failure !== null && isLoadedBench(cell)) task.giveUp(await withLogs(failure, processes));
-    else if (failure !== null && hooks !== noHooks && !casesWithLogs.has(cell)) {
-      casesWithLogs.add(cell);
-      const files = await saveLogs(processes);
-      if (files !== '') hooks.notify(`${failure.message}. ${files}`);
-    }
+    await reportFailure(started, seen);
   } catch (error) {
     // The helper may be suspended too.
     await endLoads().catch(() => {});
@@ -145,19 +119,34 @@ export async function stressTurn(turn: SystemTurn): Promise<void> {
   task.signal.throwIfAborted();
 }
 
-/** Returns the members that each pause, quota or fault without a successor acted on as one. */
-function targetsOf(
-  ids: readonly NodeId[],
-  { generators }: Contention,
-  { pauses, limited }: NodeContainers,
-  { failovers }: Observation,
-): (readonly string[])[] {
-  const paused = pauses.flatMap(({ cause, node }) => (cause === 'suspended' ? node : []));
-  const unreplaced = failovers.flatMap(({ election }) =>
-    election.winner === null ? (election.leader ?? []) : [],
-  );
-  return [
-    ...[...new Set([...paused, ...limited, ...unreplaced])].map((id) => [id]),
-    generators.some((each) => 'hold' in each) ? ids : [],
-  ];
+/** Resolves with the leader once every member serves, or with the error of a group that cannot start under its quota. */
+async function firstLeader(started: Started, containers: NodeContainers): Promise<string | ElectorateError> {
+  const { cell, group, processes } = started;
+  const observer = new GroupObserver(group, startPollMs);
+  try {
+    return await awaitLeader(started, observer, (limit) => observer.serving(cell.cluster.voters, limit));
+  } catch (error) {
+    const isResult = containers.limited.length > 0 && !processes.signal.aborted;
+    if (isResult && error instanceof ElectorateError) return error;
+    throw error;
+  }
+}
+
+/** If the system failed in this run, a benchmark ends its case, and a stress test says where the logs are. */
+async function reportFailure(started: Started, seen: Observation): Promise<void> {
+  const { system, cell, task, hooks, group, processes } = started;
+  const failure =
+    severalLeadersError(system.name, group) ??
+    seen.unsettled ??
+    (seen.stoppedServing === null
+      ? null
+      : new ElectorateError('trialTimedOut', `${system.name} stopped serving: ${seen.stoppedServing}`));
+  if (failure === null) return;
+  // A benchmark would otherwise try to get its elections for ever.
+  if (isLoadedBench(cell)) task.giveUp(await withLogs(failure, processes));
+  else if (hooks !== noHooks && !casesWithLogs.has(cell)) {
+    casesWithLogs.add(cell);
+    const files = await saveLogs(processes);
+    if (files !== '') hooks.notify(`${failure.message}. ${files}`);
+  }
 }
