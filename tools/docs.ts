@@ -5,7 +5,7 @@
  * - Tables, between `<!-- table:NAME -->` and `<!-- /table:NAME -->`.
  */
 import { readdirSync } from 'node:fs';
-import { contentions } from '../src/contention/contentions.js';
+import { contentions } from '../src/contention/kinds.js';
 import { remedyTables } from './remedies.js';
 import { layers } from './layers.js';
 

@@ -1,5 +1,5 @@
 /** The benchmark commands. Each runs an experiment from `src/lab` and reports its result in the same way. */
-import { contentions } from '../contention/contentions.js';
+import { contentions } from '../contention/kinds.js';
 import { ablate } from '../lab/experiments/ablate.js';
 import { adviseOptionTable, adviseTimeouts } from '../lab/experiments/advise.js';
 import { cellOptionTable } from '../lab/run/cell-options.js';

@@ -1,5 +1,6 @@
 /** Finds the loads of a sweep that differ only in one number, which can then be the axis of a chart. */
-import { contentions, declaredLoads } from './contentions.js';
+import { declaredLoads } from './contentions.js';
+import { contentions } from './kinds.js';
 
 /** Contentions that differ only in their intensity. */
 interface IntensityScale {

@@ -1,5 +1,6 @@
 import test from 'ava';
-import { checkNodes, contentions, readContention } from '../../src/contention/contentions.js';
+import { checkNodes, readContention } from '../../src/contention/contentions.js';
+import { contentions } from '../../src/contention/kinds.js';
 import type { Pressure, Evidence } from '../../src/contention/pressure.js';
 import { stressCells } from '../../src/lab/experiments/stress.js';
 import { asNodeId } from '../../src/raft/brands.js';
