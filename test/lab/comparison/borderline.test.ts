@@ -1,6 +1,7 @@
 /** Tests the margins that decide a borderline comparison. The quantiles are from a t table, two-sided at 99%. */
 import test from 'ava';
-import { compareCases, type ComparedFigure } from '../../../src/lab/comparison/compare.js';
+import { compareCases } from '../../../src/lab/comparison/compare.js';
+import type { ComparedFigure } from '../../../src/lab/comparison/compared.js';
 import type { Result } from '../../../src/lab/result/result.js';
 import { cellOf, electionOf, resultOf, throughputOf } from '../../report/fixture.js';
 

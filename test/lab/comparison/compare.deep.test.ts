@@ -1,10 +1,6 @@
 import test from 'ava';
-import {
-  compare,
-  compareCases,
-  compareTurns,
-  type ComparedCells,
-} from '../../../src/lab/comparison/compare.js';
+import { compare, compareCases, compareTurns } from '../../../src/lab/comparison/compare.js';
+import type { ComparedCells } from '../../../src/lab/comparison/compared.js';
 import { runSamples } from '../../../src/lab/comparison/figure-samples.js';
 import type { Election } from '../../../src/lab/result/election.js';
 import type { Result } from '../../../src/lab/result/result.js';

@@ -1,0 +1,82 @@
+/** Finds the reasons to doubt a case in which no figure has regressed. */
+import { isHigherBetter } from '../result/quality.js';
+import type { CellResult } from '../result/result.js';
+import { problemOf, type CaseProblem } from '../analysis/case-problems.js';
+import { listFigures, specOf } from './figures.js';
+import type { ComparedCells, ComparedFigure } from './compared.js';
+import { judgeRow, latencyNoiseMs, shiftByMethod, suspiciousRatio } from './judge.js';
+import type { Table } from './sample-table.js';
+
+export function suspicionOf(
+  { rows }: Table,
+  { b: side, figures }: ComparedCells,
+  maxRegression: number,
+): CaseProblem[] {
+  const isSuspicious = (
+    { figure, statistic, decides, interval, a, b }: ComparedFigure,
+    at: number,
+  ): boolean => {
+    const isStressLatency = side.cell.contention !== null && specOf(figure).decides === 'writing';
+    const noise = isStressLatency ? latencyNoiseMs : shiftByMethod(rows[at]?.turns ?? []);
+    const isFarWorse = isHigherBetter(specOf(figure).decides)
+      ? b < a * Math.min(1 / suspiciousRatio, 1 - maxRegression)
+      : b - noise > a * Math.max(suspiciousRatio, 1 + maxRegression);
+    return decides && statistic === 'mean' && interval === null && isFarWorse;
+  };
+  const suspicious = figures.filter(isSuspicious);
+  const flag = side.cell.runs === null ? '--elections' : '--runs';
+  const what = `looks more than twice as bad in ${listFigures(suspicious)}, but has too few samples to tell: measure both sides again with more \`${flag}\`, at least 3`;
+  return suspicious.length > 0 ? [problemOf(side.cell, 'weak', what)] : [];
+}
+
+/** Drift can hide what every turn shows, but a figure that is this many times worse must not pass because of it. */
+const implausibleDrift = 1.5;
+
+/** Names a case that passes although a figure has regressed in each of its turns. */
+export function hiddenByDrift(
+  table: Table,
+  { b: side, figures, level }: ComparedCells,
+  maxRegression: number,
+): CaseProblem[] {
+  if (figures.some(({ regressed }) => regressed)) return [];
+  const hidden = figures.filter(({ figure, statistic, decides }, at) => {
+    const turns = table.rows[at]?.turns ?? [];
+    const regresses = (turn: (typeof turns)[number]): boolean =>
+      judgeRow(table, { figure, statistic, turns: [turn] }, level, maxRegression).regressed;
+    return decides && turns.length > 1 && turns.every(regresses);
+  });
+  if (hidden.length === 0) return [];
+  const isFarWorse = hidden.some(({ a, b }) => Math.max(a, b) > implausibleDrift * Math.min(a, b));
+  const what =
+    'is worse in every round, but the rounds differ too much to rule out drift: measure more rounds';
+  return [problemOf(side.cell, isFarWorse ? 'weak' : 'note', what)];
+}
+
+/** Names a case that passes only because of the allowance for different clients, which can also hide a regression. */
+export function hiddenByMethod(
+  { rows }: Table,
+  { b: side, figures }: ComparedCells,
+  maxRegression: number,
+): CaseProblem[] {
+  if (figures.some(({ regressed }) => regressed)) return [];
+  const isHidden = ({ a, b, interval }: ComparedFigure, at: number): boolean => {
+    const shift = shiftByMethod(rows[at]?.turns ?? []);
+    const excess =
+      interval === null
+        ? b - a * Math.max(suspiciousRatio, 1 + maxRegression)
+        : interval[0] + shift - a * maxRegression;
+    return excess > 0 && excess <= shift;
+  };
+  const what =
+    'has longer client waits, which may be a regression or come from the different clients: measure the older result again';
+  return figures.some(isHidden) ? [problemOf(side.cell, 'note', what)] : [];
+}
+
+export function oneSidedFigures({ a, b }: Table): CaseProblem[] {
+  const [first, second] = [a[0] as CellResult, b[0] as CellResult];
+  if ((first.cell.clients === null) === (second.cell.clients === null)) return [];
+  const side = first.cell.clients === null ? 'second' : 'first';
+  return [
+    problemOf(second.cell, 'note', `has clients only in the ${side} result, so their outage is not compared`),
+  ];
+}

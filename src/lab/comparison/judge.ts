@@ -1,0 +1,146 @@
+/** Decides for each figure of a case whether the second side is better, worse or has regressed. */
+import {
+  differenceOf,
+  differenceOfRates,
+  differenceOfRounds,
+  type Difference,
+} from '../result/difference.js';
+import { isFaultInduced, isStalled, type Election } from '../result/election.js';
+import { isHigherBetter } from '../result/quality.js';
+import type { CellResult } from '../result/result.js';
+import { kolmogorovSmirnov, kolmogorovSmirnovP, summarize, type Summary } from '../result/statistics.js';
+import { specOf } from './figures.js';
+import type { Samples } from './figure-samples.js';
+import type { ComparedCells, ComparedFigure, ComparedSide } from './compared.js';
+import type { Table } from './sample-table.js';
+
+/** Too few samples show nothing, but a figure that looks this many times worse must not pass for lack of them. */
+export const suspiciousRatio = 2;
+/** One short stall of the machine doubles a latency of a few milliseconds. */
+export const latencyNoiseMs = 20;
+
+export function judgeTable(table: Table, level: number, maxRegression: number): ComparedCells {
+  const { a, b, sampled, rows, drifts } = table;
+  const isOfRuns = sampled === 'run';
+  const [electionsA, electionsB] = [a, b].map((turns) =>
+    turns.map(({ elections }) => (isOfRuns ? [] : elections.filter(isFaultInduced))),
+  ) as [Election[][], Election[][]];
+  const sideOf = (turns: Table['a'], elections: readonly Election[], side: 0 | 1): ComparedSide => ({
+    cell: (turns[0] as CellResult).cell,
+    samples: isOfRuns
+      ? (rows[0]?.turns ?? []).reduce((sum, turn) => sum + turn[side].values.length, 0)
+      : elections.length,
+    disturbed: elections.filter(isStalled).length,
+  });
+  const [allA, allB] = [electionsA.flat(), electionsB.flat()];
+  const [sideA, sideB] = [sideOf(a, allA, 0), sideOf(b, allB, 1)];
+  const quiet = electionsA.map(
+    (each, at) => [quietSamples(each), quietSamples(electionsB[at] ?? [])] as const,
+  );
+  const isSeparable =
+    sideA.disturbed + sideB.disturbed > 0 && quiet.flat().every(({ values }) => values.length > 0);
+  return {
+    a: sideA,
+    b: sideB,
+    sampled,
+    turns: a.length,
+    level,
+    figures: rows.map((row) => judgeRow(table, row, level, maxRegression)),
+    distanceP: isOfRuns || a.length > 1 ? null : distancePOf(allA, allB),
+    undisturbed: isSeparable ? differenceOver(quiet, 'mean', level, { drifts, isCount: false }) : null,
+  };
+}
+
+export function judgeRow(
+  { drifts }: Table,
+  { figure, statistic, turns }: Omit<Table['rows'][number], 'varies'>,
+  level: number,
+  maxRegression: number,
+): ComparedFigure {
+  // Machine drift changes timings slightly, but cannot explain a failure to elect a leader.
+  const isFailure = figure === 'unelected' || figure === 'unanswered';
+  const difference = differenceOver(turns, statistic, level, {
+    drifts: drifts && !isFailure,
+    isCount: isFailure || turns.some(([{ exposure }]) => exposure !== undefined),
+  });
+  const shift = shiftByMethod(turns);
+  const interval =
+    difference.interval && ([difference.interval[0] - shift, difference.interval[1] + shift] as const);
+  const judged = judge({ figure, statistic, ...difference, interval }, maxRegression);
+  const isFailover = statistic === 'mean' && specOf(figure).isFailoverTime === true;
+  return isFailover && hasDoubled(turns, maxRegression) ? { ...judged, regressed: true } : judged;
+}
+
+/** With fewer elections in each result, `suspicionOf` asks for more. */
+const minFailovers = 3;
+
+/**
+ * A few elections give an interval that is wide enough for any regression. The mean alone doubles after one split vote,
+ * and the p50 alone when it falls on the other side of a gap between rounds, so both must have.
+ */
+function hasDoubled(turns: Table['rows'][number]['turns'], maxRegression: number): boolean {
+  const [a, b] = ([0, 1] as const).map((side) => summarize(turns.flatMap((turn) => turn[side].values))) as [
+    Summary,
+    Summary,
+  ];
+  const ratio = Math.max(suspiciousRatio, 1 + maxRegression);
+  return (
+    Math.min(a.count, b.count) >= minFailovers &&
+    b.mean > ratio * a.mean + latencyNoiseMs &&
+    b.p50 > ratio * a.p50 + latencyNoiseMs
+  );
+}
+
+/** Returns how much of a difference may come from the sides' different clients. More samples do not reduce it. */
+export function shiftByMethod(turns: Table['rows'][number]['turns']): number {
+  return Math.max(
+    ...turns.map(([a, b]) =>
+      a.client?.method === b.client?.method ? 0 : Math.max(a.client?.shift ?? 0, b.client?.shift ?? 0),
+    ),
+  );
+}
+
+function quietSamples(elections: readonly Election[]): Samples {
+  return { values: elections.flatMap((election) => (isStalled(election) ? [] : (election.electedMs ?? []))) };
+}
+
+function distancePOf(a: readonly Election[], b: readonly Election[]): number {
+  const [first = [], second = []] = [a, b].map((side) => side.map(({ electedMs }) => electedMs ?? Infinity));
+  return kolmogorovSmirnovP(kolmogorovSmirnov(first, second), a.length, b.length);
+}
+
+const shares = { mean: 'mean', p50: 0.5, p99: 0.99 } as const;
+
+/** Compares the samples of each turn, and combines the turns. */
+function differenceOver(
+  turns: Table['rows'][number]['turns'],
+  statistic: ComparedFigure['statistic'],
+  level: number,
+  { drifts, isCount }: { readonly drifts: boolean; readonly isCount: boolean },
+): Difference {
+  const rounds = turns.map(([a, b]) => ({
+    ...(a.exposure === undefined || b.exposure === undefined
+      ? differenceOf(a.values, b.values, shares[statistic], level, drifts)
+      : differenceOfRates(a.values, b.values, [a.exposure, b.exposure], level)),
+    weight: 1 / (1 / (a.exposure ?? a.values.length) + 1 / (b.exposure ?? b.values.length)),
+    degrees: a.exposure === undefined ? a.values.length + b.values.length - 2 : Infinity,
+  }));
+  return differenceOfRounds(rounds, level, isCount);
+}
+
+function judge(
+  compared: Omit<ComparedFigure, 'shown' | 'decides' | 'regressed'>,
+  maxRegression: number,
+): ComparedFigure {
+  const [from, to] = compared.interval ?? [0, 0];
+  // The lower and upper bound of how much worse B is.
+  const quality = specOf(compared.figure).decides;
+  const [low, high] = isHigherBetter(quality) ? [-to, -from] : [from, to];
+  const decides = quality !== null;
+  return {
+    ...compared,
+    shown: low > 0 ? 'worse' : high < 0 ? 'better' : 'none',
+    decides,
+    regressed: decides && low > 0 && low > compared.a * maxRegression,
+  };
+}
