@@ -357,7 +357,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
   ): Promise<Applied<ResultOf<M>>> {
     checkValue('retry', { type: 'switch' }, retry);
     // `await` would throw each refusal once more, which is most of its cost under overload.
-    return this.#client.explained('The proposal had no result yet.', options, (limit) =>
+    return this.#client.explained('No leader had acknowledged the value.', options, (limit) =>
       this.#client.nodes.toLeader.propose(value, limit, retry),
     ) as Promise<Applied<ResultOf<M>>>;
   }

@@ -253,7 +253,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
     return limitedCall(
       options,
       (limit) => this.#client.nodes.toLeader.propose(value, limit) as Promise<Applied<ResultOf<M>>>,
-      () => describe(this.#client, 'The proposal had no result yet.'),
+      () => describe(this.#client, 'No leader had acknowledged the value.'),
     );
   }
 
