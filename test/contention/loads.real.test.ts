@@ -109,7 +109,7 @@ test('regression: a fault that the cluster refuses does not keep the timed stall
   const refusal = new ElectorateError('nodeDown', 'n2 is down');
   const { cluster } = clusterWith(refusal);
   const target = { cluster, leader: asNodeId('n2') } as Parameters<NonNullable<typeof injectDiskStall>>[0];
-  await t.throwsAsync(injectDiskStall!(target), { is: refusal });
+  await t.throwsAsync(async () => await injectDiskStall?.(target), { is: refusal });
   const stalled: string[] = [];
   const firstStall = new Promise<void>((resolve) => {
     cluster.stallDisk = async (id) => {

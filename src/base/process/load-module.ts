@@ -29,6 +29,7 @@ function requireThroughWrapper(url: string): unknown {
   const wrapper = new Module(filename) as Module & {
     _compile(source: string, filename: string, format: 'module'): void;
   };
+  // oxlint-disable-next-line no-underscore-dangle -- No public function loads an ES module synchronously from a string.
   wrapper._compile(`export * as loaded from ${JSON.stringify(url)};`, filename, 'module');
   const { loaded } = wrapper.exports as { loaded: Record<string, unknown> };
   // This export tells `require` what to return.
