@@ -123,7 +123,10 @@ function remedy(url: string, error: unknown): string {
     return `. Node.js cannot run this module, or one that it imports, by itself: ${underTsx}`;
   if (/^(?:Cannot use import statement outside|Unexpected token 'export')/u.test(messageOf(error)))
     return '. Node.js loads this module, or one that it imports, as CommonJS: set `"type": "module"` in its package.json, or give the file the extension .mjs or .mts';
-  if (!isTypeScript(url)) return '';
+  if (!isTypeScript(url))
+    return /^(?:module|exports|require) is not defined(?: in ES module scope)?$/u.test(messageOf(error))
+      ? '. Node.js loads a file as an ES module if its package.json has `"type": "module"`, or if its extension is .mjs: use `import` and `export`, or give the file the extension .cjs'
+      : '';
   if (code === 'ERR_MODULE_NOT_FOUND')
     return `. The aliases and plugins of a test runner or bundler do not apply to a state machine: install the package, import by a relative path, ${underTsx}`;
   if (error instanceof SyntaxError || error instanceof ReferenceError || code.startsWith('ERR_IMPORT_'))

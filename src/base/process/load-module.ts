@@ -1,6 +1,7 @@
 /** Loads a module without the thread pool, through which `import` reads every file. */
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { createRequire, Module } from 'node:module';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isMainThread } from 'node:worker_threads';
 import { isPreload, joinValues } from './node-flags.js';
@@ -12,7 +13,8 @@ import { isPreload, joinValues } from './node-flags.js';
 export async function loadModule(url: string): Promise<unknown> {
   if (mayRequire(url))
     try {
-      return isMainThread ? createRequire(url)(fileURLToPath(url)) : requireThroughWrapper(url);
+      const path = fileURLToPath(url);
+      return !isMainThread && isDeclaredEsm(path) ? requireThroughWrapper(url) : createRequire(url)(path);
     } catch (error) {
       // Node.js finds a top-level `await` before it runs any of the modules.
       if ((error as NodeJS.ErrnoException | null)?.code !== 'ERR_REQUIRE_ASYNC_MODULE') throw error;
@@ -34,6 +36,20 @@ function requireThroughWrapper(url: string): unknown {
   const { loaded } = wrapper.exports as { loaded: Record<string, unknown> };
   // This export tells `require` what to return.
   return loaded['module.exports'] ?? loaded;
+}
+
+/**
+ * Whether the extension or the package makes the file an ES module. The wrapper would change other files: CommonJS
+ * would lose `module.parent`, and Node.js would warn of an ES module whose package has no type.
+ */
+function isDeclaredEsm(path: string): boolean {
+  const file = realpathSync(path);
+  if (!file.endsWith('.js')) return file.endsWith('.mjs');
+  for (let folder = dirname(file); ; folder = dirname(folder)) {
+    const manifest = join(folder, 'package.json');
+    if (existsSync(manifest)) return (createRequire(file)(manifest) as { type?: unknown }).type === 'module';
+    if (folder === dirname(folder) || folder.endsWith('node_modules')) return false;
+  }
 }
 
 function mayRequire(url: string): boolean {
