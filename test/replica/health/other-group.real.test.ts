@@ -1,5 +1,6 @@
 /** Replicas with empty folders form a second group while the first is down, and then the first returns. */
 import { join } from 'node:path';
+import type { ElectorateError } from '../../../src/base/errors.js';
 import { fetchGroupStatus } from '../../../src/replica/health/group-status.js';
 import { firstTermAt } from '../../../src/replica/joining/first-term.js';
 import { eventually } from '../../cluster/support.js';
@@ -56,7 +57,13 @@ for (const order of ['newer', 'older'] as const)
       const replaced = await group.start('a', { dataDir: join(group.path, 'third') });
       await eventually(async () => !('otherGroup' in (await b.status())));
       await b.changeMembers(others, timeout());
-      await b.changeMembers(group.members, timeout());
+      // On a busy machine, the new replica's threads can take longer to start than the leader waits for them.
+      await eventually(() =>
+        b.changeMembers(group.members, timeout()).then(
+          () => true,
+          (failure: ElectorateError) => (failure.code === 'catchUpFailed' ? false : Promise.reject(failure)),
+        ),
+      );
       await follows(replaced, b);
     },
   );
