@@ -113,6 +113,16 @@ const situations: readonly [title: string, situation: Situation, transfer: strin
     { ...unwilling, ...priority, ...both({ isWilling: false }) },
     'priority to n3 after 10 T',
   ],
+  [
+    'an unwilling leader whose willing peer lacks more than one batch of entries',
+    {
+      ...unwilling,
+      setup: { isReplica: true, term: 1, log: [1, 1, 1, 1], options: { maxAppendEntries: 1 } },
+      n2: { storesNothing: true },
+      n3: { isWilling: false },
+    },
+    'none',
+  ],
   ['an unwilling leader whose peers lag', { ...unwilling, ...both({ unapplied: 9 }) }, 'none'],
   [
     'an unwilling leader that lags like its peers',
