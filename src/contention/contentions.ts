@@ -5,7 +5,7 @@ import type { NodeId } from '../raft/brands.js';
 import { declareLoad, type DeclaredLoad, type Traits } from './declared-load.js';
 import type { LoadGenerator } from './load-generator.js';
 import type { Level } from './level.js';
-import { contentions, type Kind } from './kinds.js';
+import { contentions } from './kinds.js';
 
 export interface Contention {
   /** The contention as the user wrote it. */
@@ -65,7 +65,9 @@ export function declaredLoads(text: string, ids: readonly string[] = []): Declar
   );
 }
 
-function partsOf(text: string): (Omit<Level, 'cores'> & { kind: string; entry: Kind | undefined })[] {
+function partsOf(
+  text: string,
+): (Omit<Level, 'cores'> & { kind: string; entry: (typeof contentions)[string] | undefined })[] {
   return text.split('+').map((part) => {
     const word = part.trim();
     const [, name = '', amount = '', target = null] = /^([^:]*):?([^@]*)(?:@(.*))?$/su.exec(word) ?? [];

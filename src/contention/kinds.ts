@@ -32,7 +32,7 @@ import { fillThreadPool, type PoolLoad } from './thread-pool.js';
 import { repeat, type RunningLoad } from './running-load.js';
 import { burners, cpuLoad, failureOf, neighbourLoad } from './cpu-loads.js';
 
-export interface Kind extends Traits {
+interface Kind extends Traits {
   /** One example of each syntax. */
   readonly forms: readonly string[];
   readonly about: string;

@@ -66,7 +66,7 @@ export interface ComparedCells {
 }
 
 /** One side of a comparison. */
-export interface ComparedSide {
+interface ComparedSide {
   /** The resolved options of the benchmark case. */
   readonly cell: Cell;
   /** The number of runs, or of elections after an injected fault. */

@@ -11,7 +11,7 @@ import type { CellResult } from '../result/result.js';
 import { kolmogorovSmirnov, kolmogorovSmirnovP, summarize, type Summary } from '../result/statistics.js';
 import { specOf } from './figures.js';
 import type { Samples } from './figure-samples.js';
-import type { ComparedCells, ComparedFigure, ComparedSide } from './compared.js';
+import type { ComparedCells, ComparedFigure } from './compared.js';
 import type { Table } from './sample-table.js';
 
 /** Too few samples show nothing, but a figure that looks this many times worse must not pass for lack of them. */
@@ -25,7 +25,7 @@ export function judgeTable(table: Table, level: number, maxRegression: number): 
   const [electionsA, electionsB] = [a, b].map((turns) =>
     turns.map(({ elections }) => (isOfRuns ? [] : elections.filter(isFaultInduced))),
   ) as [Election[][], Election[][]];
-  const sideOf = (turns: Table['a'], elections: readonly Election[], side: 0 | 1): ComparedSide => ({
+  const sideOf = (turns: Table['a'], elections: readonly Election[], side: 0 | 1): ComparedCells['a'] => ({
     cell: (turns[0] as CellResult).cell,
     samples: isOfRuns
       ? (rows[0]?.turns ?? []).reduce((sum, turn) => sum + turn[side].values.length, 0)
