@@ -18,4 +18,9 @@ export const knownCases: Readonly<Record<number, { readonly misses: string; read
     misses: late,
     why: `${losesEntries} beside a hung node, which narrowly misses the limit of a short adaptive timeout`,
   },
+  713_106_835: { misses: late, why: stalls },
+  713_108_167: {
+    misses: 'cases without writes',
+    why: 'the only possible leader stalls for more than twice its adaptive timeout, and ignores late rejections',
+  },
 };
