@@ -13,6 +13,7 @@ export const commits = {
   '0.4.0': '159df660',
   '0.5.0': '45807b49',
   '0.6.0': 'c175a1af',
+  '0.7.0': 'e0e348af',
 } as const;
 
 export type Release = keyof typeof commits;
@@ -25,6 +26,10 @@ export const formatOneReleases: readonly Release[] = releasesBefore('0.2.0-first
 export const olderReleases: readonly Release[] = releasesBefore('0.3.0');
 /** The releases that `.ci/run` compares this checkout with. */
 export const recentReleases: readonly Release[] = releasesSince('0.3.0');
+/** The releases whose rolling upgrade `.ci/run` tests. Their number is fixed, so that a release does not lengthen it. */
+export const latestReleases: readonly Release[] = releases.slice(-4);
+/** The releases whose rolling upgrade only the `long` tier tests. */
+export const releasesBeforeLatest: readonly Release[] = releases.slice(0, -latestReleases.length);
 
 export function releasesBefore(release: Release): Release[] {
   return releases.slice(0, releases.indexOf(release));

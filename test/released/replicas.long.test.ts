@@ -11,15 +11,15 @@ import { growPastCopy, startWithCopy } from '../replica/joining/old-copy.js';
 import { endlessLeases, Processes } from '../replica/processes.js';
 import { testRequiring } from '../support/requirements.js';
 import { buildReleases, importFrom, programOf } from './builds.js';
-import { olderReleases } from './releases.js';
+import { releasesBeforeLatest } from './releases.js';
 import { testRollingUpgrade } from './rolling-upgrade.js';
 import { history } from './sources.js';
 
 const withRelease = testRequiring('posix', history).serial;
 
-buildReleases(olderReleases);
+buildReleases(releasesBeforeLatest);
 
-for (const release of olderReleases) testRollingUpgrade(release);
+for (const release of releasesBeforeLatest) testRollingUpgrade(release);
 
 withRelease(
   'a replica of 0.1.0-second has no exit socket, and votes at once for a peer that has one',
