@@ -14,6 +14,11 @@ import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 
 /** A wait is reconsidered once in the usual period of a CPU quota, because the intervals can change meanwhile. */
 const recheckMs = 100;
+/**
+ * The time that callers get to come back after a reply that took a whole interval. If the held requests went at once,
+ * callers that await slow replies would stay in two batches that take turns, at half the throughput.
+ */
+const returnMs = 5;
 
 interface BatchPaceDeps {
   readonly loop: EventLoop;
@@ -35,7 +40,7 @@ interface Stream {
   };
   /** How many callers of that batch count as back. Each request after its first reply stands for one. */
   returned: number;
-  cancelTimer: Cancel | null;
+  timer: { readonly dueMs: number; readonly cancel: Cancel } | null;
 }
 
 /** Decides when the requests on one port are posted. Requests of one type keep their order. */
@@ -60,6 +65,13 @@ export class BatchPace {
     for (const stream of this.#all) if (stream.held.length > 0) this.#check(stream);
   }
 
+  /** Must be called when a request is no longer pending, whatever its outcome, because that can shorten a wait. */
+  settled(id: unknown): void {
+    for (const stream of this.#all)
+      if (stream.held.length > 0 && stream.last.firstId === id)
+        this.#checkWithin(stream, Math.max(returnMs, this.#waitMs(stream)));
+  }
+
   /** Posts everything that is held. */
   flush(): void {
     for (const stream of this.#all) this.#release(stream);
@@ -68,10 +80,22 @@ export class BatchPace {
   #check(stream: Stream): void {
     const waitMs = this.#waitMs(stream);
     if (waitMs < 1) return this.#release(stream);
-    stream.cancelTimer ??= this.#deps.loop.after(Math.min(waitMs, recheckMs), () => {
-      stream.cancelTimer = null;
+    this.#checkWithin(stream, waitMs);
+  }
+
+  /** Sets the timer, or brings it forward. */
+  #checkWithin(stream: Stream, waitMs: number): void {
+    const { loop } = this.#deps;
+    const delayMs = Math.min(waitMs, recheckMs);
+    const dueMs = loop.nowMs() + delayMs;
+    // Timers have a resolution of 1 ms, so a smaller gain is not worth a new one.
+    if (stream.timer !== null && stream.timer.dueMs < dueMs + 1) return;
+    stream.timer?.cancel();
+    const cancel = loop.after(delayMs, () => {
+      stream.timer = null;
       this.#check(stream);
     });
+    stream.timer = { dueMs, cancel };
   }
 
   #isAnswered({ last }: Stream): boolean {
@@ -92,8 +116,8 @@ export class BatchPace {
   }
 
   #release(stream: Stream): void {
-    stream.cancelTimer?.();
-    stream.cancelTimer = null;
+    stream.timer?.cancel();
+    stream.timer = null;
     for (const batch of stream.held.splice(0)) {
       const width = requestWidths[batch.type];
       // A request that was cancelled or abandoned while it was held must not spend the quota.
@@ -121,7 +145,7 @@ function newStream(): Stream {
     held: [],
     last: { postedMs: 0, firstId: 0, size: 0, wasHeld: false },
     returned: 0,
-    cancelTimer: null,
+    timer: null,
   };
 }
 

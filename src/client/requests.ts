@@ -181,6 +181,7 @@ export class Requests {
     // Under sustained load the map is never replaced, and its discarded tables would keep the whole call alive.
     waiting.settle = null;
     this.#waiting.delete(id);
+    this.#pace?.settled(id);
     this.#bytes -= waiting.bytes;
     if (this.#waiting.size > 0) return settle;
     this.#release();

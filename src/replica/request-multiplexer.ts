@@ -152,6 +152,7 @@ export class RequestMultiplexer {
   #take(number: unknown): Pending | undefined {
     const pending = this.#pending.get(number);
     this.#pending.delete(number);
+    this.#pace.settled(number);
     return pending;
   }
 }

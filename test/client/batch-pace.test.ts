@@ -8,18 +8,17 @@ import { KeepAlive } from '../../src/client/keep-alive.js';
 import { Requests } from '../../src/client/requests.js';
 import { FakeLoop } from '../actor/fake-loop.js';
 
-const intervalMs = 140;
 const types = ['propose', 'readIndex', 'query'] as const;
 type Type = (typeof types)[number];
 
 /** A service whose node replies to each batch after the time that `replyMs` gives for its type. */
-function serviceOf(replyMs: (type: Batch['type']) => number) {
+function serviceOf(replyMs: (type: Batch['type']) => number, intervalMs = 140) {
   const loop = new FakeLoop();
   const port = Object.assign(new EventEmitter(), {
     postMessage({ type, rows }: Batch): void {
       const ids = rows.filter((_, at) => at % requestWidths[type] === 0);
       service.batches.push(ids.length);
-      const replies = ids.flatMap((id) => [id, 1, 1, null]);
+      const replies = ids.flatMap((id) => [id, service.refuses ? { type: 'mailboxFull' } : 1, 1, null]);
       loop.alarm(loop.nowMs() + replyMs(type), () => port.emit('message', replies));
     },
   });
@@ -39,6 +38,7 @@ function serviceOf(replyMs: (type: Batch['type']) => number) {
     loop,
     requests,
     isThrottled: true,
+    refuses: false,
     /** The least time between batches, as during a late renewal of the leader lease. */
     minMs: 0,
     /** The number of requests in each batch that the node has got. */
@@ -126,6 +126,51 @@ for (const type of types) {
     t.deepEqual(service.batches, [1]);
     service.loop.advance(10);
     t.deepEqual(service.batches, [1, 1]);
+  });
+
+  for (const ending of ['answered', 'refused', 'cancelled'])
+    for (const [intervalMs, endMs, dueMs] of [
+      [56, 5, 56],
+      [56, 70, 75],
+      [56, 111, 112],
+      [140, 110, 140],
+      [140, 210, 215],
+    ] as const)
+      test(`regression: with an interval of ${intervalMs} ms, a held ${type} request goes at ${dueMs} ms if the last one is ${ending} at ${endMs} ms`, (t) => {
+        const service = serviceOf(() => (ending === 'cancelled' ? 60_000 : endMs), intervalMs);
+        service.refuses = ending === 'refused';
+        const cancel = new AbortController();
+        if (ending === 'cancelled') service.loop.after(endMs, () => cancel.abort());
+        service.send(type, cancel.signal).catch(() => {});
+        service.loop.advance(1);
+        void service.send(type);
+        service.loop.advance(dueMs - 3);
+        t.deepEqual(service.batches, [1]);
+        service.loop.advance(4);
+        t.deepEqual(service.batches, [1, 1]);
+        t.is(service.loop.waiting, ending === 'cancelled' ? 2 : 1, 'only the timers of the replies are left');
+      });
+
+  test(`staggered callers of ${type} still share a batch if replies take longer than an interval`, async (t) => {
+    const service = serviceOf(() => 70, 56);
+    service.awaitEach(type);
+    await service.run(10);
+    service.awaitEach(type);
+    await service.run(210);
+    t.deepEqual(service.batches, [1, 2, 2, 2]);
+  });
+
+  test(`regression: during a late renewal, held ${type} requests wait only for the least interval once the callers are back`, async (t) => {
+    const service = serviceOf(() => 10);
+    service.minMs = 50;
+    service.awaitEach(type);
+    service.awaitEach(type);
+    await service.run(1);
+    void service.send(type);
+    await service.run(47);
+    t.deepEqual(service.batches, [2]);
+    await service.run(4);
+    t.deepEqual(service.batches, [2, 3]);
   });
 
   test(`regression: a caller that awaits three ${type} requests and then one is not held`, async (t) => {

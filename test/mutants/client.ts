@@ -1,7 +1,19 @@
-/** Mutants of the client, which the random calls on a simulated cluster must find. */
+/** Mutants of the client, which the tests of batching or the random calls on a simulated cluster must find. */
 import type { MutantsByFile } from './mutant.js';
 
 export const client: MutantsByFile = {
+  'client/batch-pace.ts': [
+    ['the timer of a held batch is never brought forward', ' && stream.timer.dueMs < dueMs + 1', ''],
+    ['a late reply postpones a held batch', 'stream.timer.dueMs < dueMs + 1', 'stream.timer.dueMs === dueMs'],
+    [
+      'a held batch does not wait for the callers of a late reply',
+      'const returnMs = 5;',
+      'const returnMs = 0;',
+    ],
+  ],
+  'client/requests.ts': [
+    ["a reply does not shorten the wait of a caller's held batch", 'this.#pace?.settled(id);', ''],
+  ],
   'client/follow-leader.ts': [
     [
       'a membership change or transfer stays with a hung leader',

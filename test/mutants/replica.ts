@@ -2,6 +2,9 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const replica: MutantsByFile = {
+  'replica/request-multiplexer.ts': [
+    ["a reply does not shorten the wait of a leader's held batch", 'this.#pace.settled(number);', ''],
+  ],
   'replica/supervisor.ts': [
     [
       'identity rule 4: a sender names its own store',

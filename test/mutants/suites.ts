@@ -23,8 +23,8 @@ const suites: Readonly<Record<string, readonly string[]>> = {
   lease: ['lease/', 'core-simulator/replicas.'],
   machine: ['machine/', 'machine/stuck.'],
   network: ['network/'],
-  replica: ['replica/joining/replacement.'],
-  client: ['cluster/random-calls/'],
+  replica: ['replica/request-multiplexer.', 'replica/joining/replacement.'],
+  client: ['client/batch-pace.', 'cluster/random-calls/'],
   storage: ['storage/'],
 };
 

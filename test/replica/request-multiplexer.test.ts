@@ -163,6 +163,26 @@ test('regression: a throttled leader passes on the held writes of all clients as
   );
 });
 
+for (const request of [
+  proposals(1, '0'),
+  { type: 'readIndex', rows: [1] },
+  { type: 'query', rows: [1, '0', null] },
+] satisfies Requests[])
+  for (const [replyMs, dueMs] of [
+    [5, 56],
+    [70, 75],
+  ] as const)
+    test(`regression: a throttled leader passes on a held ${request.type} request at ${dueMs} ms if the last one is answered at ${replyMs} ms`, async (t) => {
+      const node = starvedNode(t, 56);
+      for (const client of [node.connect(), node.connect()]) client.send(request);
+      node.loop.advance(replyMs);
+      t.is(await node.run(), 1);
+      node.loop.advance(dueMs - replyMs - 2);
+      t.is(node.received().length, 0);
+      node.loop.advance(4);
+      t.is(node.received().length, 1);
+    });
+
 test('a throttled leader passes on its held writes before a leadership transfer', async (t) => {
   const node = starvedNode(t, 140);
   const client = node.connect();
