@@ -1,17 +1,19 @@
-/** Entry point of the thread that runs a user's state machine. `workerData` is a `MachineInit`. */
+/** Entry point of the thread that runs a user's state machine. */
 import { workerData } from 'node:worker_threads';
 import { runThread } from '../src/base/process/launch.js';
 import { userFramesOf } from '../src/base/stack-text.js';
 import { loadClass } from '../src/machine/load-class.js';
 import type { ExitCall, MachineInit } from '../src/machine/machine-worker.js';
+import { SafePoint, type SafePointInit } from '../src/machine/safe-point.js';
 import { serveMachine } from '../src/machine/serve-machine.js';
 
-const init = workerData as MachineInit;
+const init = workerData as MachineInit & { readonly safePoint: SafePointInit };
+const safePoint = new SafePoint(init.safePoint);
 // `process.exit` emits this event synchronously, so the stack shows who called it.
 process.once('exit', () =>
   init.port.postMessage({ exitFrames: userFramesOf(new Error()) } satisfies ExitCall),
 );
 runThread(async () => {
-  const Machine = await loadClass(init);
-  serveMachine(init.port, new Machine());
+  const Machine = await safePoint.run(() => loadClass(init));
+  await safePoint.run(() => serveMachine(init.port, safePoint.guard(new Machine())));
 });

@@ -64,11 +64,19 @@ export async function runActor(init: NodeInit, parts: Partial<Runtime> = {}): Pr
       await actor.run();
     }
   } finally {
-    init.controlPort.close();
-    init.requestPort.close();
-    reporter.close();
-    transport.close();
+    closePorts(init, { reporter, transport });
   }
+}
+
+function closePorts(
+  init: NodeInit,
+  { reporter, transport }: Pick<Resources, 'reporter' | 'transport'>,
+): void {
+  init.controlPort.close();
+  init.requestPort.close();
+  reporter.close();
+  transport.close();
+  init.machinePort?.close();
 }
 
 /** How far the default snapshot interval may stretch. A memory store must keep room for two snapshots. */
@@ -296,6 +304,9 @@ class Actor {
       await lastWrite;
       this.#applier.close();
       this.#control.close();
+      // A real thread finishes its call first. Nobody must hear from the node meanwhile, or wait for it. The store
+      // stays locked, so that no other process starts a state machine beside this one.
+      if (this.#init.machinePort !== undefined) closePorts(this.#init, this.#resources);
       await this.#resources.machine.close();
       await this.#resources.store.close();
       // An error in the last turn could not reject the promise above, which had already resolved.

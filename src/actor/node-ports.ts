@@ -80,6 +80,8 @@ export interface NodeInit {
   readonly requestPort: MessagePort;
   /** Carries {@link NodeEvents} to the main thread, which may send back a shared count of its listeners. */
   readonly eventPort: MessagePort;
+  /** Leads to the node's `MachineParent`. Absent without a state machine, and in virtual time. */
+  readonly machinePort?: MessagePort | undefined;
 }
 
 /** One end of a `DirectChannel`, as the supervisor sends it to a node. */

@@ -4,6 +4,7 @@ import { FailureError, failureOf, inContext } from '../base/failure.js';
 import type { Platform } from '../base/platform.js';
 import { createLogOnly } from '../machine/local-machine.js';
 import { MachineThread } from '../machine/machine-thread.js';
+import { withSiblingThreads } from '../machine/sibling-thread.js';
 import type { Halt, Machine } from '../machine/state-machine.js';
 import type { Store } from '../storage/store.js';
 import { restoreSnapshot } from './apply/applier.js';
@@ -43,11 +44,12 @@ export async function openNode(init: NodeInit, runtime: Runtime): Promise<Opened
  * snapshot.
  */
 async function openMachine(
-  { id, stateMachine }: NodeInit,
+  { id, stateMachine, machinePort }: NodeInit,
   store: Store,
   platform: Platform,
 ): Promise<Pick<Opened, 'machine' | 'halt'>> {
-  const machine = stateMachine === null ? createLogOnly() : new MachineThread(stateMachine, id, platform);
+  const threads = machinePort === undefined ? platform : withSiblingThreads(platform, machinePort);
+  const machine = stateMachine === null ? createLogOnly() : new MachineThread(stateMachine, id, threads);
   try {
     return { machine, halt: await restoreSnapshot(machine, store) };
   } catch (error) {

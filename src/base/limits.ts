@@ -52,6 +52,11 @@ export function startTimeoutMs(stateMachineTimeoutMs: number): number {
  * because the store is crash-safe.
  */
 export const stopGraceMs = 2_000;
+/**
+ * How long a state machine may take to finish its load or call, before its thread is terminated. It leaves a stopping
+ * node the rest of `stopGraceMs` to close its store.
+ */
+export const safePointMs = 1_500;
 /** How long the supervisor may take to shut down before its thread is terminated, together with all nodes. */
 export const supervisorStopMs = 10_000;
 

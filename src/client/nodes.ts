@@ -79,6 +79,11 @@ export class Nodes {
     return this.view.current();
   }
 
+  /** Whether the event `exited` of a node is still to come, because its state machine is finishing a call. */
+  get awaitsExit(): boolean {
+    return [...this.#remotes.values()].some((remote) => remote.isExiting);
+  }
+
   /**
    * Registers a new incarnation of a node.
    *

@@ -35,7 +35,8 @@ export abstract class FaultMethods {
 
   /**
    * Crashes a node: disconnects it, then terminates its thread or process without any cleanup. The node stays
-   * down until {@link Cluster.restart} or `heal(fault)`.
+   * down until {@link Cluster.restart} or `heal(fault)`. On threads, its state machine gets up to 1.5 s to finish the
+   * running call. Only the event `exited` and a restart wait for that.
    *
    * @param id The node to crash.
    * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is not running.

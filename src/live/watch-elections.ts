@@ -2,6 +2,7 @@
 import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 import { clientOf, type Cluster } from '../cluster/cluster.js';
 import { ElectionHistory, type WatchedElection } from '../lab/analysis/election-history.js';
+import type { Term } from '../raft/brands.js';
 
 /** Returns the clock that timestamps the cluster's events, and its timers. In a simulation, both are virtual. */
 export function clockOf(cluster: Cluster): EventLoop {
@@ -25,16 +26,20 @@ export function watchElections(cluster: Cluster, onElection: (watched: WatchedEl
     () => {},
   );
   const timers = new Set<Cancel>();
+  const reportSoon = (term: Term): void => {
+    const cancel = clock.after(settleMs, () => {
+      timers.delete(cancel);
+      const found = history.elections(term).filter(({ election }) => election.leader !== null);
+      // Only the event `exited` tells of a restart, and it can follow the election.
+      const isUnexplained = found.some(({ election }) => election.fault === null);
+      if (isUnexplained && clientOf(cluster).nodes.awaitsExit) return reportSoon(term);
+      for (const watched of found) onElection(watched);
+    });
+    timers.add(cancel);
+  };
   const unsubscribe = cluster.subscribe((event) => {
     history.see(event);
-    if (event.type !== 'ready') return;
-    const report = (): void => {
-      timers.delete(cancel);
-      for (const watched of history.elections(event.term))
-        if (watched.election.leader !== null) onElection(watched);
-    };
-    const cancel = clock.after(settleMs, report);
-    timers.add(cancel);
+    if (event.type === 'ready') reportSoon(event.term);
   });
   return () => {
     unsubscribe();

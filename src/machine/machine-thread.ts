@@ -4,7 +4,7 @@
  */
 import { FailureError, failureOf, type Failure } from '../base/failure.js';
 import { flattenEntries, type Flat } from '../base/flat-entries.js';
-import { workerPlatform, type Platform } from '../base/platform.js';
+import type { Platform } from '../base/platform.js';
 import type { Entry } from '../raft/log.js';
 import { CallWatch, CurrentCall } from './call-watch.js';
 import { lengthOf } from './large-result.js';
@@ -76,7 +76,7 @@ export class MachineThread implements Machine {
   #ended: Error | null = null;
 
   /** @param module the URL of a module whose default export is the state machine class */
-  constructor(module: string, node: string, platform: Platform = workerPlatform) {
+  constructor(module: string, node: string, platform: Platform) {
     this.#platform = platform;
     this.#module = module;
     this.#node = node;

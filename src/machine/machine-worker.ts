@@ -2,14 +2,14 @@
 import { basename } from 'node:path';
 import { unescape } from 'node:querystring';
 import type { MessagePort } from 'node:worker_threads';
-import { isError, messageOf } from '../base/errors.js';
+import { messageOf } from '../base/errors.js';
 import { FailureError, machineFailure } from '../base/failure.js';
 import { ownThreadOptions, userThreadOptions } from '../base/process/launch.js';
 import { isPnp, isPreload } from '../base/process/node-flags.js';
 import type { Platform, Thread } from '../base/platform.js';
 import { userFramesOf } from '../base/stack-text.js';
 import { heapRemedy } from '../text/exit-reasons.js';
-import { describe } from './results.js';
+import { asError } from './results.js';
 
 /** The `workerData` of a state machine's thread. */
 export interface MachineInit {
@@ -60,7 +60,7 @@ export class MachineWorker<M extends object> {
     port1.on('message', receive);
     let thrown: Error | null = null;
     this.#worker.on('error', (error) => {
-      thrown ??= isError(error) ? error : Object.assign(new Error(describe(error)), { stack: '' });
+      thrown ??= asError(error);
     });
     this.#worker.once('exit', (code) => {
       // The thread's last messages may still be waiting in the port.
@@ -73,7 +73,7 @@ export class MachineWorker<M extends object> {
     });
   }
 
-  /** Ends the thread, even if the state machine is stuck. */
+  /** Ends the thread, even if the state machine is stuck. A real thread first gets time to reach a safe point. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     await this.#worker.terminate();

@@ -6,6 +6,7 @@
  * that is not strict JSON data, and in which values that JSON lacks appear as `{ $type, value }`.
  */
 import { types } from 'node:util';
+import { isError } from '../base/errors.js';
 import { isRecord } from '../base/guards.js';
 import { maxValueDepth } from '../base/limits.js';
 import type { MachineResult, Thrown } from './state-machine.js';
@@ -20,6 +21,11 @@ export function writeResult(value: unknown): string | null {
   } catch (error) {
     return extendedMark + JSON.stringify(tagged('lost', describe(error)));
   }
+}
+
+/** Returns a thrown error itself, and for any other value an error without a stack that describes it. */
+export function asError(thrown: unknown): Error {
+  return isError(thrown) ? thrown : Object.assign(new Error(describe(thrown)), { stack: '' });
 }
 
 /** Whether a result is extended. Earlier releases report an error in place of such a result. */

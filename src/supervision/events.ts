@@ -98,7 +98,7 @@ export type SupervisorObservation =
   | { readonly type: 'crashed' }
   /** `shutDown()` was called. The node was disconnected at `atMs` and is shutting down gracefully. */
   | { readonly type: 'shutDown' }
-  /** The thread or process of a node has exited. */
+  /** The thread or process of a node has exited, and so has its state machine's thread. */
   | {
       readonly type: 'exited';
       /**

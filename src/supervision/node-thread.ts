@@ -10,6 +10,7 @@ import { FailureError, failureOf, inContext, type Failure } from '../base/failur
 import { oldGenerationMb, startTimeoutMs, stopGraceMs, youngGenerationMb } from '../base/limits.js';
 import { workerPlatform, type Platform, type Thread } from '../base/platform.js';
 import { framesOf } from '../base/stack-text.js';
+import { MachineParent } from '../machine/machine-parent.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { Service } from '../raft/inputs.js';
 import type { ConfigurationInForce } from '../raft/log.js';
@@ -22,7 +23,7 @@ import { lowerPriority } from './priority.js';
 /** The settings of an incarnation, without the ports and shared memory that `NodeThread` creates. */
 export type NodeSettings = Omit<
   NodeInit,
-  'hangGate' | 'counters' | 'raftPort' | 'controlPort' | 'requestPort' | 'eventPort'
+  'hangGate' | 'counters' | 'raftPort' | 'controlPort' | 'requestPort' | 'eventPort' | 'machinePort'
 >;
 
 /** The callbacks of a `NodeThread`. They run on the supervisor thread. */
@@ -36,12 +37,12 @@ export interface NodeThreadListener {
    */
   onStoreFailed(failure: Failure): void;
   /**
-   * The thread's end of the Raft port has closed, so the thread has exited or is about to. Not called after
-   * `stop()`.
+   * The node has closed its ports or died, so nobody will hear from it again. It may be called several times, or not
+   * at all if `onExited` follows without a wait for a state machine.
    */
   onClosed(): void;
   /**
-   * Called last, when the thread has exited and released its resources.
+   * Called last, when the node's thread and its state machine's have exited and released their resources.
    *
    * @param refused The failure of the start if the store could not be opened, in which case a restart at once would
    * fail too; otherwise null.
@@ -92,6 +93,9 @@ export class NodeThread {
 
   readonly #platform: Platform;
   readonly #worker: Thread;
+  /** Null without a state machine, and in virtual time, where no thread can end inside a call. */
+  readonly #machine: MachineParent | null;
+  #isOpen = false;
   #isKept = false;
   readonly #raftPort: MessagePort;
   readonly #window: SendWindow;
@@ -132,6 +136,11 @@ export class NodeThread {
     this.#window = new SendWindow(settings, 'from');
     const counters = SharedCounters.allocate();
     this.counters = new SharedCounters(counters);
+    const hasMachineThread = settings.stateMachine !== null && platform.at === undefined;
+    this.#machine = hasMachineThread
+      ? new MachineParent(platform, () => this.#closing && listener.onClosed())
+      : null;
+    const machinePort = this.#machine?.nodePort;
     const workerData: NodeInit = {
       ...settings,
       hangGate: this.#gate.buffer,
@@ -140,11 +149,18 @@ export class NodeThread {
       controlPort: control.port2,
       requestPort: requests.port2,
       eventPort: events.port2,
+      machinePort,
     };
     const options = {
       name: settings.id,
       workerData: { ...workerData, codeCache },
-      transferList: [raft.port2, control.port2, requests.port2, events.port2],
+      transferList: [
+        raft.port2,
+        control.port2,
+        requests.port2,
+        events.port2,
+        ...(machinePort ? [machinePort] : []),
+      ],
       // Limit the heap, because one process runs many node threads.
       resourceLimits: {
         maxYoungGenerationSizeMb: youngGenerationMb[settings.store.kind],
@@ -152,11 +168,16 @@ export class NodeThread {
       },
     };
     const own = codeCache === undefined ? 'node' : 'cachedNode';
-    this.#worker = platform.startThread(entry === null ? own : new URL(entry), options);
+    try {
+      this.#worker = platform.startThread(entry === null ? own : new URL(entry), options);
+    } catch (error) {
+      void this.#machine?.close();
+      throw error;
+    }
     this.opened = this.#listen(listener, startTimeoutMs(settings.stateMachineTimeoutMs));
     // Prevent an unhandled rejection if the start fails before the supervisor awaits it.
     this.opened.catch(() => undefined);
-    this.exited = new Promise((resolve) => this.#worker.once('exit', () => resolve()));
+    this.exited = new Promise((resolve) => this.#worker.once('exit', () => this.#afterMachine(resolve)));
   }
 
   /**
@@ -234,10 +255,11 @@ export class NodeThread {
     return this.#isKept;
   }
 
-  /** Terminates the thread immediately, without cleanup. */
+  /** Terminates the node's thread immediately, without cleanup. Its state machine finishes the running call. */
   terminate(reason: string): Promise<void> {
     this.#failure ??= failureOf('node', reason);
     void this.#worker.terminate();
+    this.#machine?.stopCalls();
     return this.exited;
   }
 
@@ -248,6 +270,8 @@ export class NodeThread {
   stop(reason: string): Promise<void> {
     this.#failure ??= failureOf('node', reason);
     if (!this.#isKept) this.#worker.retire?.();
+    // A node that is still starting waits for its state machine, and sees the closed port only afterwards.
+    if (this.#isOpen) this.#machine?.stopCalls();
     this.resume();
     this.#closing = true;
     this.#raftPort.close();
@@ -287,6 +311,7 @@ export class NodeThread {
             return listener.onStoreFailed(message.failure);
           case 'opened':
             cancelLimit();
+            this.#isOpen = true;
             this.#threadId = message.threadId;
             return resolve({ threadId: message.threadId, term: message.term });
           case 'openFailed':
@@ -315,7 +340,6 @@ export class NodeThread {
       });
       this.#worker.once('exit', (exitCode) => {
         cancelLimit();
-        this.#cancelStop?.();
         // The thread's last messages may still be waiting in the port.
         drain(this.#raftPort, receive, this.#platform);
         this.#closing = true;
@@ -323,9 +347,19 @@ export class NodeThread {
         const failure =
           this.#failure ?? failureOf('node', `its thread exited unexpectedly with code ${exitCode}`);
         reject(startError(this.id, failure));
-        listener.onExited(failure, refused?.failure ?? null);
+        if (this.#machine !== null) listener.onClosed();
+        this.#afterMachine(() => {
+          this.#cancelStop?.();
+          listener.onExited(failure, refused?.failure ?? null);
+        });
       });
     });
+  }
+
+  /** Ends the state machine's thread, if there is one, and then calls `run`. */
+  #afterMachine(run: () => void): void {
+    if (this.#machine === null) run();
+    else void this.#machine.close().then(run);
   }
 
   #post(message: ToNode): void {

@@ -20,6 +20,7 @@ const packages = {
   deno: 'deno@2.9.6',
   'fake-timers': '@sinonjs/fake-timers@15.5.0',
   jest: 'jest@30.5.2',
+  libsql: 'libsql@0.5.29',
   ncc: '@vercel/ncc@0.45.0',
   nodemon: 'nodemon@3.1.14',
   pm2: 'pm2@7.0.4',

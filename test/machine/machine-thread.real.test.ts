@@ -2,12 +2,12 @@
 import test from 'ava';
 import { Applier } from '../../src/actor/apply/applier.js';
 import { nodeEventLoop } from '../../src/base/time/clock.js';
-import { MachineThread } from '../../src/machine/machine-thread.js';
 import { digestOf } from '../../src/machine/outcomes.js';
 import { asLogIndex, asTerm } from '../../src/raft/brands.js';
 import type { Entry } from '../../src/raft/log.js';
 import { follower } from '../raft/harness.js';
 import { at, command } from '../raft/setup.js';
+import { realMachine } from './real-machine.js';
 import { snapshotOf } from './support.js';
 
 const module = new URL('../state-machines/kept-buffer.js', import.meta.url).href;
@@ -19,8 +19,7 @@ const entry: Entry = {
 };
 
 test('a state machine keeps its memory when a snapshot is taken of it', async (t) => {
-  const machine = new MachineThread(module, 'n1');
-  t.teardown(() => machine.close());
+  const machine = realMachine(t, module);
   await machine.apply([entry, entry]);
   const [first, second] = [await snapshotOf(machine), await snapshotOf(machine)];
   t.deepEqual(await machine.apply([entry]), ['3']);
@@ -32,11 +31,7 @@ test('a state machine keeps its memory when a snapshot is taken of it', async (t
 });
 
 test('only awaited results and errors leave the thread of the state machine', async (t) => {
-  const machine = new MachineThread(
-    new URL('../state-machines/large-results.js', import.meta.url).href,
-    'n1',
-  );
-  t.teardown(() => machine.close());
+  const machine = realMachine(t, new URL('../state-machines/large-results.js', import.meta.url).href);
   const entries = [600_000, 2, -600_000].map((length, place) => command(1, place + 1, length));
   t.deepEqual(await machine.apply(entries, [2, 2]), [
     digestOf(1, JSON.stringify('é'.repeat(600_000))),
@@ -46,8 +41,7 @@ test('only awaited results and errors leave the thread of the state machine', as
 });
 
 test('a snapshot requested after the halting command is not saved, and every waiting client gets a reply', async (t) => {
-  const machine = new MachineThread(new URL('../state-machines/stock.js', import.meta.url).href, 'n1');
-  t.teardown(() => machine.close());
+  const machine = realMachine(t, new URL('../state-machines/stock.js', import.meta.url).href);
   const entries = ['add', 'remove', 'add'].map((value, place) => command(1, place + 1, value));
   const { state, time } = follower({ term: 1, entries });
   state.commitIndex = asLogIndex(3);

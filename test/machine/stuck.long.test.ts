@@ -4,18 +4,18 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import type { JsonValue } from '../../src/index.js';
-import { MachineThread } from '../../src/machine/machine-thread.js';
+import type { MachineThread } from '../../src/machine/machine-thread.js';
 import { isHalt } from '../../src/machine/state-machine.js';
 import type { Command } from '../state-machines/scripted.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
 import { command } from '../raft/setup.js';
+import { realMachine } from './real-machine.js';
 import { snapshotOf } from './support.js';
 
 async function start(t: ExecutionContext, module = 'scripted.js'): Promise<MachineThread> {
   t.timeout(60_000);
-  const machine = new MachineThread(new URL(`../state-machines/${module}`, import.meta.url).href, 'n1');
-  t.teardown(() => machine.close());
+  const machine = realMachine(t, new URL(`../state-machines/${module}`, import.meta.url).href);
   await machine.apply([]);
   return machine;
 }

@@ -26,6 +26,17 @@ export const machine: MutantsByFile = {
     ['a used instance is restored', "message.type === 'restore' && this.#instance === 'used'", 'false'],
     ['a stuck query is retried at the next leader', 'json === running', 'false'],
   ],
+  'machine/machine-parent.ts': [
+    ['a thread is terminated before its safe point', 'await this.reachSafePoint();', ''],
+  ],
+  'machine/safe-point.ts': [
+    [
+      'a call starts after the safe point was requested',
+      'Atomics.load(this.#init.isRequested, 0) === 1',
+      'false',
+    ],
+    ['an asynchronous call is a safe point', 'await this.#settled;', ''],
+  ],
   'machine/call-watch.ts': [['a queue of quick calls counts as stuck', 'count !== this.#count', 'false']],
   'machine/outcomes.ts': [
     [

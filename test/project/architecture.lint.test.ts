@@ -100,6 +100,7 @@ test('the runtime that the cluster simulator runs gets its clock, timers, channe
       'src/client/check-runtime.ts',
       'src/cluster/supervisor/start-records.ts',
       'src/machine/output.ts',
+      'src/machine/safe-point.ts',
       'src/supervision/run-node.ts',
       'src/supervision/warm-up/warm-up.ts',
     ],

@@ -57,8 +57,14 @@ export type FromHosted =
       /** Earlier releases send and read only `code` and `error`. */
       readonly failure?: Failure;
     }
-  /** Reports the highest term and the total number of messages that were sent over sockets. */
-  | { readonly type: 'shown'; readonly term: Term; readonly sentDirect: number }
+  /** Reports the highest term that was sent, and the total number of messages that were sent over sockets. */
+  | {
+      readonly type: 'shown';
+      readonly term: Term;
+      readonly sentDirect: number;
+      /** The node has closed, and its process only waits for the state machine. Earlier releases ignore this. */
+      readonly isClosed?: true;
+    }
   | {
       readonly type: 'exited';
       readonly reason: string;

@@ -74,7 +74,10 @@ class HostedNode {
       onMembers: () => {},
       onStoreFailed: (failure) =>
         sendToParent({ type: 'storeFailed', code: failure.code, error: failure.reason, failure }),
-      onClosed: () => {},
+      onClosed: () => {
+        if (settings.stateMachine !== null)
+          sendToParent({ type: 'shown', ...this.#reported, isClosed: true });
+      },
       onExited: (failure, refused) => {
         this.#output.close();
         process.send?.(exitMessage(failure, refused), () => process.exit());
@@ -130,7 +133,7 @@ class HostedNode {
       else direct.set(peer, [{ message, sentMs }]);
     }
     for (const [peer, deliveries] of direct) peer.deliver(deliveries);
-    if (direct.size > 0) this.#reportCounters(messages, direct);
+    this.#reportCounters(messages, direct);
     if (routed.length > 0) this.#sendRouted(routed);
   }
 

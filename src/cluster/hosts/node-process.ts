@@ -183,6 +183,7 @@ export class NodeProcess implements NodeIncarnation {
             return listener.onStoreFailed(message.failure ?? failureFromText(message.code, message.error));
           case 'shown':
             this.counters = { highestSentTerm: message.term, sentDirect: message.sentDirect };
+            if (message.isClosed === true) listener.onClosed();
             return;
           case 'exited': {
             const { reason, refused } = message;

@@ -54,7 +54,11 @@ export async function runSupervisor(
 
 function withReusedThreads(platform: Platform): Platform {
   const start = reusingThreads((options) => platform.startThread('cachedNode', options));
-  return { ...platform, startThread: (_entry, options) => start(options) };
+  return {
+    ...platform,
+    startThread: (entry, options) =>
+      entry === 'stateMachine' ? platform.startThread(entry, options) : start(options),
+  };
 }
 
 /**

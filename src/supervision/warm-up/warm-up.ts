@@ -139,6 +139,7 @@ class WarmUpNode {
       controlPort: control.port2,
       requestPort: requests.port2,
       eventPort: events.port2,
+      machinePort: undefined,
     };
     // Disable the send trace, because nothing is written to disk. Ignore errors: a bug will also show in the
     // real node.

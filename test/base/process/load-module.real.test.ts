@@ -15,7 +15,7 @@ const thread = `
     workerData.asClass ? { default: (await importClass(workerData.url)).name } : await loadModule(workerData.url);
   load()
     .then(
-      (loaded) => ({ value: loaded.default ?? loaded, hasFacade: loaded.__esModule === true }),
+      (loaded) => ({ value: loaded.default ?? loaded }),
       (error) => ({ code: error.code, message: error.message }),
     )
     .then((outcome) => parentPort.postMessage(outcome));`;
@@ -56,8 +56,8 @@ for (const [what, files] of [
     { 'a.js': esm, 'package.json': `\uFEFF${typeModule}` },
   ],
 ] as const)
-  test(`regression: a thread loads ${what} without the facade of \`require\`, during which terminating it aborts the process`, async (t) => {
-    t.deepEqual(await loadOnThread(files), { value: 1, hasFacade: false, stderr: '' });
+  test(`a thread loads ${what}`, async (t) => {
+    t.deepEqual(await loadOnThread(files), { value: 1, stderr: '' });
   });
 
 const hasParent = 'module.exports = Boolean(module.parent);';

@@ -1,0 +1,49 @@
+/** Lets a node use a thread that its `MachineParent` has started as if it were the node's own child. */
+import { EventEmitter } from 'node:events';
+import type { MessagePort, WorkerOptions } from 'node:worker_threads';
+import { errnoOf } from '../base/errno.js';
+import type { Platform, Thread } from '../base/platform.js';
+import { asError } from './results.js';
+
+/** Asks the parent for a state machine's thread. */
+export interface ThreadRequest {
+  readonly options: WorkerOptions;
+  /** Carries each {@link ThreadNotice} to the node. A message from the node terminates the thread. */
+  readonly port: MessagePort;
+}
+
+/** An event of the thread's `Worker`. `exit` is the last. */
+export type ThreadNotice =
+  | { readonly type: 'error'; readonly fields: object }
+  | { readonly type: 'exit'; readonly exitCode: number };
+
+/** Returns a platform whose state machine threads are children of the `MachineParent` behind `parentPort`. */
+export function withSiblingThreads(platform: Platform, parentPort: MessagePort): Platform {
+  return { ...platform, startThread: (_entry, options) => startSibling(platform, parentPort, options) };
+}
+
+/** Copies the fields by which `MachineWorker` explains an error. A cloned `Error` would lose its codes. */
+export function errorNotice(thrown: unknown): ThreadNotice {
+  const { name, message, stack, code, cause }: NodeJS.ErrnoException = asError(thrown);
+  const origin = { stack: (cause as Error | undefined)?.stack, code: errnoOf(thrown) };
+  return { type: 'error', fields: { name, message, stack, code, cause: origin } };
+}
+
+function startSibling(platform: Platform, parentPort: MessagePort, options: WorkerOptions): Thread {
+  const { port1, port2: port } = platform.createChannel();
+  parentPort.postMessage({ options, port } satisfies ThreadRequest, [...(options.transferList ?? []), port]);
+  const thread = new EventEmitter();
+  const exited = new Promise((resolve) => thread.once('exit', resolve));
+  port1.on('message', (notice: ThreadNotice) => {
+    if (notice.type === 'exit') thread.emit('exit', notice.exitCode);
+    else thread.emit('error', Object.assign(new Error(), notice.fields));
+  });
+  return Object.assign(thread, {
+    ref: () => port1.ref(),
+    unref: () => port1.unref(),
+    terminate() {
+      port1.postMessage(null);
+      return exited;
+    },
+  });
+}
