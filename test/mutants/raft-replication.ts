@@ -419,7 +419,9 @@ export const raftReplication: MutantsByFile = {
       'advanceCommit(turn);',
     ],
     ['an overtaken mismatch takes next back', ' && isInFlight(peer, message)', ''],
-    ['the mismatch of an earlier copy counts', ' && sentMs <= sent.nowMs', ''],
+    ['the mismatch of an earlier copy counts', 'sentMs <= sent.nowMs', 'true'],
+    ['a late mismatch of the oldest batch is ignored', 'at === 0 || ', ''],
+    ['only a mismatch of the oldest batch counts', ' || sentMs <= sent.nowMs', ''],
     [
       'a peer that has lost entries is sent the same batch in a loop',
       ' && message.prevLogIndex > peer.matchIndex',

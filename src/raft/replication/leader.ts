@@ -224,11 +224,14 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
 }
 
 /**
- * Whether the reply belongs to a batch that is still in flight, rather than to an earlier batch with the same
- * start index.
+ * Whether a rejection concerns a batch in flight. Any copy of the oldest batch counts, because nothing in flight can
+ * repair the log before that batch, and slow entries may always be resent before their rejection arrives. Of a later
+ * batch, only the newest copy counts: otherwise each batch behind a lost one would resend the whole window again.
  */
 function isInFlight({ inFlight }: Progress, { prevLogIndex, sent }: AppendEntriesReply): boolean {
-  return inFlight.some(({ prevIndex, sentMs }) => prevIndex === prevLogIndex && sentMs <= sent.nowMs);
+  return inFlight.some(
+    ({ prevIndex, sentMs }, at) => prevIndex === prevLogIndex && (at === 0 || sentMs <= sent.nowMs),
+  );
 }
 
 /**

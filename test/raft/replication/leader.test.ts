@@ -247,13 +247,43 @@ test('on high-latency links the first entries are not resent while a slow disk p
   t.deepEqual(node.peer('n2').repliesToAppend(beat).sent, []);
 });
 
-test('a rejection of the first copy is stale once the entries have been resent', (t) => {
+/** Returns a new leader that has sent its first batch to n2 twice, and both copies. */
+function afterResend(): { node: TestNode; copies: AppendEntries[] } {
   const node = leader({ log: [1, 1, 1], term: 1 });
-  const first = batchTo(node, 'n2');
   node.advance(8);
   const beat = node.expire('heartbeat', node.timer('heartbeat').generation).message('appendEntries', 'n2');
-  t.is(node.peer('n2').repliesToAppend(beat).sent.length, 1);
-  t.deepEqual(node.peer('n2').repliesToAppend(first, { hint: { term: null, index: index(1) } }).sent, []);
+  node.peer('n2').repliesToAppend(beat);
+  node.advance(1);
+  return { node, copies: appendsTo(node, 'n2').filter(({ entries }) => entries.length > 0) };
+}
+
+test('regression: the late rejection of a resent batch counts, and that of its other copy does not', (t) => {
+  const { node, copies } = afterResend();
+  const hint = { term: null, index: index(2) };
+  const sent = copies.map((copy) => node.peer('n2').repliesToAppend(copy, { hint }).sent.length);
+  t.deepEqual(sent, [1, 0]);
+  t.deepEqual(batchTo(node, 'n2').prevLog, at(1, 1));
+});
+
+test('the late acknowledgement of a resent batch commits it', (t) => {
+  const { node, copies } = afterResend();
+  t.is(copies.length, 2);
+  for (const copy of copies) {
+    node.peer('n2').repliesToAppend(copy);
+    t.is(node.state.commitIndex, index(4));
+  }
+});
+
+test('the window is resent once when the peer rejects all batches after a lost one', (t) => {
+  const node = leader();
+  acknowledge(node, 'n2', 'n3');
+  const window = Array.from({ length: 5 }, () =>
+    node.proposeAll(['x', 'y', 'z']).message('appendEntries', 'n2'),
+  );
+  node.advance(2);
+  const hint = { term: null, index: index(2) };
+  const sent = window.slice(1).map((batch) => node.peer('n2').repliesToAppend(batch, { hint }).sent.length);
+  t.deepEqual(sent, [window.length, 0, 0, 0]);
 });
 
 test('lost entries are resent within two election timeouts, however long the last reply took', (t) => {
