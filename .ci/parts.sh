@@ -61,6 +61,8 @@ run_stages_of() {
       stage node dist/bench/slow-elections.js --seed 1 --cases 30
       stage node dist/bench/partial-failures.js --seed 1 --cases 60
       stage node dist/bench/partial-failures.js --histories --seed 1 --cases 20
+      stage node dist/bench/partial-failures.js --seed 713108167 --cases 1
+      stage node dist/bench/late-messages.js --seed 1 --cases 60
       stage simulate --seed 1 --seeds 100
       stage simulate --seed 1 --seeds 50 --profile replicas
       stage simulate --seed 1 --seeds 150 --profile members
@@ -78,6 +80,7 @@ run_stages_of() {
       # Without --seed, each prints the seed that it drew, and the command that replays a failure.
       for profile in mixed replicas members; do stage simulate --for 60 --profile "$profile"; done
       for profile in mixed members; do stage npm run judge:tla -- --for 90 --profile "$profile"; done
+      stage node dist/bench/late-messages.js --cases 1000
       ;;
     porcupine) stage npm run judge:porcupine -- --for 120 ;;
     # The `quick` tier has no timers, so a pause cannot change its results.

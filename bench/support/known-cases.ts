@@ -19,8 +19,8 @@ export const knownCases: Readonly<Record<number, { readonly misses: string; read
     why: `${losesEntries} beside a hung node, which narrowly misses the limit of a short adaptive timeout`,
   },
   713_106_835: { misses: late, why: stalls },
-  713_108_167: {
-    misses: 'cases without writes',
-    why: 'the only possible leader stalls for more than twice its adaptive timeout, and ignores late rejections',
+  533_233_359: {
+    misses: 'healthy quorums that keep electing',
+    why: 'the preferred node stalls for 90 % of the time and loses messages, and gets further tries as leader',
   },
 };
