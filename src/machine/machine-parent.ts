@@ -93,12 +93,12 @@ class ChildThread {
     return (this.#reached ??= new Promise((resolve) => {
       Atomics.store(this.#isRequested, 0, 1);
       const cancel = this.#platform.afterRunning(safePointMs, resolve);
-      const done = (): void => {
+      const reach = (): void => {
         cancel();
         resolve();
       };
-      this.#port.once('message', done).postMessage(null);
-      void this.#exited.then(done);
+      this.#port.once('message', reach).postMessage(null);
+      void this.#exited.then(reach);
     }));
   }
 
