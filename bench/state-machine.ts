@@ -10,7 +10,7 @@ import { measureWarmNodes } from '../src/supervision/warm-up/measured.js';
 import type BusyMachine from './support/busy-machine.js';
 import { figure, inTurns, libraryOf, otherBuild, ownBuild, printHeader, size } from './support/harness.js';
 
-type Library = typeof import('../src/index.js');
+type Library = typeof import('../src/cluster/cluster.js');
 type Samples = Record<string, number[]>;
 
 const stateMachine = new URL('support/busy-machine.js', import.meta.url);

@@ -8,7 +8,7 @@ import { SafePoint, type SafePointInit } from '../src/machine/safe-point.js';
 import { serveMachine } from '../src/machine/serve-machine.js';
 
 const init = workerData as MachineInit & { readonly safePoint: SafePointInit };
-const safePoint = new SafePoint(init.safePoint);
+const safePoint = new SafePoint(init.safePoint, init.port);
 // `process.exit` emits this event synchronously, so the stack shows who called it.
 process.once('exit', () =>
   init.port.postMessage({ exitFrames: userFramesOf(new Error()) } satisfies ExitCall),

@@ -37,6 +37,7 @@ export class Nodes {
   readonly #pending = new PendingCalls();
   /** The current or most recent incarnation of each node. */
   readonly #remotes = new Map<NodeId, RemoteNode>();
+  readonly #exiting = new Set<NodeId | null>();
   readonly #subscribers: Subscribers;
   readonly #warnings: Warnings;
   /** Callbacks of the callers that wait for a leader. They run after each batch of events. */
@@ -81,7 +82,14 @@ export class Nodes {
 
   /** Whether the event `exited` of a node is still to come, because its state machine is finishing a call. */
   get awaitsExit(): boolean {
-    return [...this.#remotes.values()].some((remote) => remote.isExiting);
+    return this.#exiting.size > 0 && this.#pending.ended === null;
+  }
+
+  /** Rejects the calls to a node that has closed, ahead of its event `exited`. */
+  endBeforeExit(node: NodeId, incarnation: number): void {
+    this.#exiting.add(node);
+    this.view.endIncarnation(node, incarnation);
+    this.#endIncarnation({ node, incarnation });
   }
 
   /**
@@ -139,6 +147,7 @@ export class Nodes {
       if (event.type === 'becameUnfit' || event.type === 'becameFit') this.unfit.observe(event);
       this.#warnings.observe(event);
       this.#observeFailure(event);
+      if (event.type === 'exited') this.#exiting.delete(event.node);
       if (event.type === 'crashed' || event.type === 'exited') this.#endIncarnation(event);
       else if (event.type === 'configurationInForce') this.failures.setMembers(event.configuration);
       // Further proposals must reach the leader, which refuses them if every state machine is stuck.
@@ -276,7 +285,7 @@ export class Nodes {
     this.failures.set(event.node, failure);
   }
 
-  #endIncarnation({ node, incarnation }: SupervisorEvent): void {
+  #endIncarnation({ node, incarnation }: Pick<SupervisorEvent, 'node' | 'incarnation'>): void {
     const remote = node === null ? undefined : this.#remotes.get(node);
     if (node !== null && remote?.incarnation === incarnation) remote.end(nodeDown(node));
   }

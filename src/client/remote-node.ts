@@ -106,7 +106,6 @@ export class RemoteNode {
   readonly #onResult: ((length: number) => void) | undefined;
   /** The counters that `peek` has taken from the node, which belong to the next `status`. */
   #strain: Strain | null = null;
-  #isClosed = false;
   #peek: Promise<NodeStatus> | null = null;
   /** Resolves when the node has finished the membership changes whose callers have stopped waiting. */
   #abandonedChanges: Promise<unknown> = Promise.resolve();
@@ -149,17 +148,9 @@ export class RemoteNode {
       drain(eventPort, (events: readonly NodeEvent[]) => listener.onEvents(events), platform),
     );
     // The reason for the exit comes from the supervisor, unless the supervisor has exited too.
-    controlPort.once('close', () => {
-      this.#isClosed = true;
-      listener.onClosed();
-    });
+    controlPort.once('close', () => listener.onClosed());
     // A port with a listener would keep the process alive. Only `keepAlive` may decide that.
     for (const port of this.#ports) port.unref();
-  }
-
-  /** Whether the node has closed its ports, but the supervisor has not yet said why. */
-  get isExiting(): boolean {
-    return this.#isClosed && this.#pending.ended === null;
   }
 
   status(options?: RaceOptions): Promise<NodeStatus> {

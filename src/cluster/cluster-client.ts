@@ -20,10 +20,9 @@ import { createCodeCache, type CodeCache } from '../supervision/warm-up/code-cac
 import { removeTemporary, type DataDir } from '../data-dir/data-dir.js';
 import { newGroup } from '../data-dir/identity.js';
 import { measuresWarmNodes } from '../supervision/warm-up/measured.js';
-import type { FromSupervisor } from '../supervision/supervised.js';
 import type { Engine } from './engine.js';
 import { Membership } from './membership.js';
-import type { ClusterNode, ClusterStatus, SupervisorInit } from './supervisor-api.js';
+import type { FromClusterSupervisor, ClusterNode, ClusterStatus, SupervisorInit } from './supervisor-api.js';
 import type { Supervisor } from './supervisor/supervisor.js';
 
 /** The settings that are not part of the public API. */
@@ -53,7 +52,7 @@ export class ClusterClient {
   /** The recordings' listeners for a call that ends partitions or isolations. No public event names those. */
   readonly onFaultsEnded: Set<(call: string, ended: readonly string[], atMs: number) => void> = new Set();
   readonly #dataDir: DataDir | null;
-  readonly #thread: SupervisorThread<Supervisor, FromSupervisor, SupervisorInit>;
+  readonly #thread: SupervisorThread<Supervisor, FromClusterSupervisor, SupervisorInit>;
   readonly #waits = new PendingCalls();
   readonly #speed: number | undefined;
   #endPacing: Cancel | undefined;
@@ -78,7 +77,7 @@ export class ClusterClient {
       removed: [],
     };
     const nodeIds = Object.freeze(nodes.map(asNodeId));
-    this.#thread = new SupervisorThread<Supervisor, FromSupervisor, SupervisorInit>(
+    this.#thread = new SupervisorThread<Supervisor, FromClusterSupervisor, SupervisorInit>(
       {
         options,
         group,
@@ -225,7 +224,7 @@ export class ClusterClient {
     return `${what} ${this.conditions.describe({ nodeIds, voters, leader: this.nodes.current, statuses, unfit })}${this.engine.origin}`;
   }
 
-  #receive(message: FromSupervisor): void {
+  #receive(message: FromClusterSupervisor): void {
     switch (message.type) {
       case 'event':
         this.conditions.faults.see(message.event, this.members.nodeIds);
@@ -234,6 +233,8 @@ export class ClusterClient {
         return this.nodes.add(message, () =>
           this.nodes.view.endIncarnation(message.node, message.incarnation),
         );
+      case 'slowExit':
+        return this.nodes.endBeforeExit(message.node, message.incarnation);
       default:
         return unreachable(message);
     }

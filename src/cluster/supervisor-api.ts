@@ -5,7 +5,7 @@ import type { ResolvedClusterOptions } from '../options/cluster-options.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { Role } from '../raft/events.js';
 import type { Leader } from '../supervision/leader-view.js';
-import type { SupervisedNode } from '../supervision/supervised.js';
+import type { FromSupervisor, SupervisedNode } from '../supervision/supervised.js';
 import type { CodeCache } from '../supervision/warm-up/code-cache.js';
 import type { Starts } from '../data-dir/identity.js';
 import type { NodeFaultType } from '../supervision/node-faults.js';
@@ -97,3 +97,9 @@ export interface ClusterStatus {
    */
   readonly clockErrorMs: number;
 }
+
+/** What a cluster's supervisor posts to the main thread. */
+export type FromClusterSupervisor =
+  | FromSupervisor
+  /** A node will reply to no more calls, although its event `exited` still waits for its state machine. */
+  | { readonly type: 'slowExit'; readonly node: NodeId; readonly incarnation: number };

@@ -3,6 +3,7 @@
  * inside a native addon, or while `require` links an ES module, aborts the whole process.
  */
 import type { MessagePort } from 'node:worker_threads';
+import { callerPlatform } from '../base/platform.js';
 import { realImmediate } from '../base/time/real-timers.js';
 import type { MachineClass } from './load-class.js';
 import { isThenable } from './state-machine-host.js';
@@ -15,15 +16,19 @@ export interface SafePointInit {
   readonly port: MessagePort;
 }
 
+/** How long an addon gets for work that no call awaits, in ms. Some addons never let the event loop become empty. */
+const backgroundWorkMs = 500;
+
 /** The thread's side. All calls of the user's code go through it, one at a time. */
 export class SafePoint {
   readonly #init: SafePointInit;
   /** Resolves when the latest call has settled. */
   #settled: Promise<void> = Promise.resolve();
 
-  constructor(init: SafePointInit) {
+  /** @param requestPort The port of the node's requests, which keeps the thread alive until the safe point. */
+  constructor(init: SafePointInit, requestPort: MessagePort) {
     this.#init = init;
-    init.port.once('message', () => void this.#enter());
+    init.port.once('message', () => void this.#approach(requestPort));
     // A thread whose module awaits something that can never happen must still exit, which reports the failure.
     init.port.unref();
   }
@@ -31,7 +36,8 @@ export class SafePoint {
   /** Returns the result of `call`. Once the safe point is requested, it calls nothing and never settles. */
   run<T>(call: () => T): T | Promise<Awaited<T>> {
     if (Atomics.load(this.#init.isRequested, 0) === 1) {
-      this.#init.port.ref();
+      // The thread must not exit before the parent's message has arrived.
+      if (this.#init.port.listenerCount('message') > 0) this.#init.port.ref();
       return new Promise(ignore);
     }
     const result = call();
@@ -54,10 +60,20 @@ export class SafePoint {
     } as InstanceType<MachineClass>;
   }
 
-  async #enter(): Promise<void> {
+  async #approach(requestPort: MessagePort): Promise<void> {
     await this.#settled;
     // The continuations of a promise that an addon has settled still run inside that addon's callback.
     await realImmediate();
+    requestPort.unref();
+    this.#init.port.unref();
+    // An addon may still be opening a database for the constructor. Node.js does not list such work, so only an empty
+    // event loop shows its end. A thread with timers or sockets would wait for that in vain.
+    if (process.getActiveResourcesInfo().length > 0) return this.#enter();
+    process.prependListener('beforeExit', () => this.#enter());
+    callerPlatform.afterRunning(backgroundWorkMs, () => this.#enter());
+  }
+
+  #enter(): void {
     this.#init.port.postMessage(null);
     // Block until the thread is terminated, so that no timer or callback of the user's code can begin.
     Atomics.wait(this.#init.isRequested, 0, 1);

@@ -24,8 +24,9 @@ export function withSiblingThreads(platform: Platform, parentPort: MessagePort):
 
 /** Copies the fields by which `MachineWorker` explains an error. A cloned `Error` would lose its codes. */
 export function errorNotice(thrown: unknown): ThreadNotice {
-  const { name, message, stack, code, cause }: NodeJS.ErrnoException = asError(thrown);
-  const origin = { stack: (cause as Error | undefined)?.stack, code: errnoOf(thrown) };
+  const error: NodeJS.ErrnoException = asError(thrown);
+  const { name, message, stack, code, cause } = error;
+  const origin = { stack: (cause as Error | undefined)?.stack, code: errnoOf(error) };
   return { type: 'error', fields: { name, message, stack, code, cause: origin } };
 }
 

@@ -52,7 +52,12 @@ interface NodeSupervisorDeps {
   publishPorts(thread: NodeIncarnation): void;
   /** Notifies all other nodes that this node's thread has exited. */
   notifyExit(incarnation: number, term: Term): void;
+  /** Tells the callers not to wait for the exit of a node that has closed. Only a `Cluster` with a state machine provides it. */
+  readonly reportSlowExit?: ((incarnation: number) => void) | undefined;
 }
+
+/** An exit that takes longer than this, in ms, probably waits for a call of the state machine. */
+const slowExitMs = 20;
 
 /** The supervisor of one node. Its fault methods throw `nodeDown` if the node is not running. */
 export class NodeSupervisor {
@@ -68,6 +73,7 @@ export class NodeSupervisor {
   #endedTerm = 0;
   /** Cancels the pending restart or replacement. */
   #cancelTimer: Cancel | null = null;
+  #cancelSlowExit: Cancel | undefined;
 
   constructor(id: NodeId, deps: NodeSupervisorDeps, loop: EventLoop = nodeEventLoop) {
     this.id = id;
@@ -434,11 +440,15 @@ export class NodeSupervisor {
     if (this.#state.name !== 'exiting') this.#beginExit(current, { type: 'died' });
     // Notify the peers before any restart, so that they know that this incarnation can no longer reply.
     if (noticed) this.#deps.notifyExit(current.thread.incarnation, current.lastTerm);
+    const { reportSlowExit } = this.#deps;
+    if (reportSlowExit !== undefined)
+      this.#cancelSlowExit = this.#loop.after(slowExitMs, () => reportSlowExit(current.thread.incarnation));
     return current.closed;
   }
 
   #exited(current: CurrentIncarnation, failure: Failure, refused: Failure | null): void {
     const { atMs: closedAtMs, noticed } = this.#closed(current);
+    this.#cancelSlowExit?.();
     invariant(this.#state.name === 'exiting', 'an incarnation whose port has closed is exiting');
     const { exit } = this.#state;
     this.#endedTerm = this.term;

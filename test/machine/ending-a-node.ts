@@ -30,10 +30,11 @@ export async function checkEnding(
     stateMachine: trace.stateMachine,
   });
   const { id, term } = await cluster.settle();
+  const node = cluster.node(id);
   const watch = new Watch(cluster);
   trace.hold('running');
   const reads = Promise.allSettled(
-    ['running', 'queued'].map((query) => cluster.node(id).read(query, { consistency: 'local' })),
+    ['running', 'queued'].map((query) => node.read(query, { consistency: 'local' })),
   );
   await trace.began('running');
 
@@ -43,7 +44,8 @@ export async function checkEnding(
   const gone = transfers ? cluster.waitFor('shutDown', { node: id }) : null;
   const ending = endings[name]?.(cluster, id);
   await Promise.all([gone, cluster.waitForLeader({ afterTerm: term })]);
-  await cluster.propose('later');
+  await Promise.all([cluster.propose('later'), reads]);
+  await t.throwsAsync(node.propose('refused'), { code: 'nodeDown' });
   t.deepEqual(watch.all('exited'), [], 'the others go on while the call still runs');
   trace.release('running');
 
@@ -55,7 +57,7 @@ export async function checkEnding(
     ['rejected', 'rejected'],
   );
   const late = watch.events.filter(
-    ({ node, incarnation, atMs }) => node === id && incarnation === 1 && atMs > closedAtMs,
+    (event) => event.node === id && event.incarnation === 1 && event.atMs > closedAtMs,
   );
   t.deepEqual(
     late.map(({ type }) => type),

@@ -24,6 +24,7 @@ const steps: [string, (machine: MachineThread) => unknown][] = [
   ['query', (machine) => Promise.all([machine.query('"query"'), machine.query('"next"')])],
   ['snapshot', (machine) => machine.snapshot()],
   ['restore', async (machine) => await machine.restore(await snapshotOf(machine))],
+  ['background', (machine) => machine.apply(commands('background'))],
   ['timer', (machine) => machine.apply(commands('timer'))],
 ];
 

@@ -2,6 +2,7 @@
  * A state machine whose steps a test can watch and hold. The module's URL names a folder. A step creates the file
  * `NAME.began` there, waits while `NAME.hold` exists, and creates `NAME.ended`. A command or query is its own name.
  */
+import { randomBytes } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -23,6 +24,12 @@ async function awaiting(name: string): Promise<null> {
   return blocking(name);
 }
 
+/** Like an addon, runs a chain of jobs on the thread pool, which Node.js does not list as active resources. */
+function inBackground(name: string, jobs = 20): void {
+  writeFileSync(file(`${name}.${jobs === 0 ? 'ended' : 'began'}`), '');
+  if (jobs > 0) randomBytes(1, () => inBackground(name, existsSync(file(`${name}.hold`)) ? jobs : jobs - 1));
+}
+
 const step = parameters.get('style') === 'async' ? awaiting : blocking;
 await step('load');
 
@@ -32,8 +39,9 @@ export default class Traced implements StateMachine<string, null, string, null> 
   }
 
   apply(name: string): null | Promise<null> {
-    if (name !== 'timer') return step(name);
-    setTimeout(() => blocking(name));
+    if (name === 'timer') setTimeout(() => blocking(name));
+    else if (name === 'background') inBackground(name);
+    else return step(name);
     return null;
   }
 

@@ -32,8 +32,12 @@ import type { ResolvedLinkPolicy } from '../../supervision/routing/link.js';
 import { NodeSupervisor } from '../../supervision/node-supervisor.js';
 import { PortChannels } from '../../supervision/routing/port-channels.js';
 import { checkNiceness, setThreadPriority } from '../../supervision/priority.js';
-import type { Injection, SupervisorInit, SupervisorStatus } from '../supervisor-api.js';
-import type { FromSupervisor } from '../../supervision/supervised.js';
+import type {
+  FromClusterSupervisor,
+  Injection,
+  SupervisorInit,
+  SupervisorStatus,
+} from '../supervisor-api.js';
 import { Router } from '../../supervision/routing/router.js';
 import { deriveSeed } from '../../supervision/seeds.js';
 import { LinkFaults, type LinkEnd, type LinkMode } from './link-faults.js';
@@ -395,6 +399,10 @@ export class Supervisor {
             requestPort,
             eventPort,
           ]),
+        reportSlowExit:
+          options.stateMachine === null
+            ? undefined
+            : (incarnation) => this.#post({ type: 'slowExit', node: id, incarnation }, []),
         notifyExit: (incarnation, term) => {
           for (const other of this.#others(id)) this.#node(other).peerExited(id, incarnation, term);
         },
@@ -494,7 +502,7 @@ export class Supervisor {
     return id;
   }
 
-  #post(message: FromSupervisor, ports: MessagePort[]): void {
+  #post(message: FromClusterSupervisor, ports: MessagePort[]): void {
     this.#init.eventPort.postMessage(message, ports);
   }
 }
