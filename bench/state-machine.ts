@@ -65,6 +65,8 @@ async function measureCrashes({ Cluster }: Library, exitNotice: boolean, applyMs
     await cluster.node(id).read(applyMs, { consistency: 'local' });
     const written = cluster.propose(null);
     await cluster.sleep(50);
+    // A round of heartbeats just before the crash removes their phase from the latency.
+    await cluster.readIndex();
     const [elected, crashed] = await Promise.all([cluster.waitFor('elected'), cluster.crash(id)]);
     latenciesMs.push(elected.atMs - crashed.atMs);
     await Promise.allSettled([written]);

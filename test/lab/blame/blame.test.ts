@@ -115,7 +115,8 @@ const cases: Readonly<Record<string, Case>> = {
     blame: ['link', null, 160, 340],
   },
   'the thread of n1 had exited unexpectedly': {
-    events: [done(1400, n1, { type: 'exited', planned: false, reason: 'out of memory' })],
+    // The state machine's last call has delayed the event beyond the gap.
+    events: [done(2400, n1, { type: 'exited', closedAtMs: 1400, planned: false, reason: 'out of memory' })],
     blame: ['exited', 'n1', 160, 400],
   },
 };
@@ -215,7 +216,12 @@ test('a follower that only sometimes waits for a CPU does not rank as slower tha
 test('two threads that wait at the same time outweigh neither a cut link nor an exited thread', (t) => {
   const busy = { slices: slices(1340, 1500, { waitedMs: { n1: 15, n3: 15 } }) };
   const cut = done(1300, null, { type: 'linkCut', from: n1, to: n3, oneWay: true });
-  const exited = done(1400, n1, { type: 'exited', planned: false, reason: 'out of memory' });
+  const exited = done(1400, n1, {
+    type: 'exited',
+    closedAtMs: 1400,
+    planned: false,
+    reason: 'out of memory',
+  });
   t.is(blameFor(runOf([cut], busy), suspicion).cause, 'link');
   t.is(blameFor(runOf([exited], busy), suspicion).cause, 'exited');
 });
