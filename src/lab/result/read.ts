@@ -381,6 +381,7 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   hasPreparedData: maybe(boolean),
   stability: maybe(object({ durationMs: number, falseElections: number })),
   reusedThreads: maybe(boolean),
+  lostLeaders: maybe(number),
 });
 
 const result: Shape<Result> = partly<Result>({

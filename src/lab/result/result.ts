@@ -81,6 +81,11 @@ export interface CellResult {
    * results of earlier releases.
    */
   readonly stability?: { readonly durationMs: number; readonly falseElections: number } | undefined;
+  /**
+   * How often the system of `bench --system` lost its leader without an injected fault, with or without a load. Polls
+   * can miss a short loss, so it is a lower bound. Absent if unknown: for other cases, and in results of earlier releases.
+   */
+  readonly lostLeaders?: number | undefined;
 }
 
 /** Samples of the operations that make up an election, in ms. */
