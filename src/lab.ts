@@ -27,8 +27,10 @@ import * as stressTest from './lab/experiments/stress.js';
 import * as results from './lab/result/read.js';
 import * as experiment from './lab/run/experiment.js';
 import { warningOfFailures } from './lab/run/failure-warnings.js';
+import * as output from './output/write-report.js';
 import { namesSystem, stressSystems } from './systems/stress/stress.js';
 
+export type { ReportOptions } from './output/write-report.js';
 export type { Recording } from './live/record.js';
 export type { RecordedElection } from './lab/analysis/election-history.js';
 export type { Election } from './lab/result/election.js';
@@ -41,6 +43,15 @@ const run = ['onTurn', 'onElection', 'onCluster', 'onResult', 'signal'];
 const preset = { parameters: ['options', run] };
 
 export const burn: typeof burners.burn = checked('burn', { parameters: ['threads'] }, burners.burn);
+export const writeReport: typeof output.writeReport = checked(
+  'writeReport',
+  {
+    parameters: ['result', ['html', 'svg', 'csv', 'json', 'force']],
+    hints: { report: 'use `html` for the page' },
+    refusal: 'rejects',
+  },
+  output.writeReport,
+);
 export const record: typeof recording.record = checked(
   'record',
   { parameters: ['cluster'], refusal: 'throws' },

@@ -9,9 +9,10 @@ interface Layer {
 
 /** The layers by folder, from the top down. */
 export const layers: Readonly<Record<string, Layer>> = {
-  cli: { job: 'provides the command line', imports: ['live', 'systems'] },
-  'lab.ts': { job: 'exports `electorate/lab`', imports: ['live', 'systems'] },
+  cli: { job: 'provides the command line', imports: ['live', 'output', 'systems'] },
+  'lab.ts': { job: 'exports `electorate/lab`', imports: ['live', 'output', 'systems'] },
   live: { job: 'shows a cluster on the live page', imports: ['report'] },
+  output: { job: 'writes results and reports to files', imports: ['report'] },
   systems: { job: 'benchmarks other systems as black boxes', imports: ['lab', 'replica'] },
   report: { job: 'presents results', imports: ['lab'] },
   lab: { job: 'runs experiments', imports: ['contention', 'core-simulator'] },

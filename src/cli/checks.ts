@@ -33,8 +33,9 @@ import { isRecord } from '../base/guards.js';
 import { counted } from '../text/format.js';
 import type { CommandSpec } from './command.js';
 import { untilInterrupted } from './exit.js';
-import { reserveStreams } from './output/destination.js';
-import { outputTable, resolveOutputs, writeResult } from './output/output.js';
+import { reserveStreams } from '../output/destination.js';
+import { writeResult } from '../output/files.js';
+import { outputTable, resolveOutputs } from './output/flags.js';
 import { maxQuietMs, print, showProgress } from './output/terminal.js';
 import { situations } from '../core-simulator/situations.js';
 

@@ -20,7 +20,7 @@ import { benchCases } from './bench-cases.js';
 import { parseCaseFlags } from './case-flags.js';
 import type { CommandSpec, Options } from './command.js';
 import { limitsOption, optionsOf, parseLimits } from './limits.js';
-import { csvOption, outputTable, type OutputFlags } from './output/output.js';
+import { csvOption, outputTable, type OutputFlags } from './output/flags.js';
 import { ruleOption } from './rule-flag.js';
 import { runAndReport } from './run-experiment.js';
 import { announceSkippedLoads } from './skipped-loads.js';

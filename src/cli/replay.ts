@@ -7,7 +7,8 @@ import { ClusterTimeline } from '../live/browser/timeline.js';
 import { readRecording } from '../live/recording.js';
 import type { CommandSpec } from './command.js';
 import { openBrowser } from '../live/open-browser.js';
-import { checkOutput, outputPath, outputTable, writePage } from './output/output.js';
+import { checkOutput, outputPath, writePage } from '../output/files.js';
+import { outputTable } from './output/flags.js';
 
 const replayTable = {
   picture: {

@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { compareCases } from '../lab/comparison/compare.js';
 import type { Election } from '../lab/result/election.js';
+import { withLabels } from '../lab/result/labels.js';
 import { readResult } from '../lab/result/read.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { checkValue, refuseOption, resolveOptions } from '../options/option-table.js';
@@ -59,7 +60,7 @@ const explain: CommandSpec = {
       refuseOption('slowest', slowest, 'to be omitted with `election`');
     }
     const result = await readResult(file);
-    const { cells } = result;
+    const { cells } = withLabels(result);
     if (cells.some(({ throughput }) => throughput.length > 0)) {
       const what = 'This file is a throughput result and has no elections to explain.';
       const text = `${what} Use \`electorate compare\` to compare two such files.`;

@@ -12,11 +12,11 @@ import { refuseOption } from '../options/option-table.js';
 import { isMeasured } from '../report/setup/conditions.js';
 import { describeElection } from '../report/words.js';
 import type { Options } from './command.js';
-import { reserveStreams } from './output/destination.js';
+import { reserveStreams } from '../output/destination.js';
 import { Interrupted, stderrLine, untilInterrupted } from './exit.js';
 import { parseLimits } from './limits.js';
-import { resolveOutputs, type OutputFlags } from './output/output.js';
-import { ResultFile } from './output/result-file.js';
+import { resolveOutputs, type OutputFlags } from './output/flags.js';
+import { ResultFile } from '../output/result-file.js';
 import { showProgress } from './output/terminal.js';
 import { presentResult } from './present-result.js';
 

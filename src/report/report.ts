@@ -1,4 +1,5 @@
 /** Selects the report for a result, based on the experiment that produced it. */
+import { withLabels } from '../lab/result/labels.js';
 import { layoutOf } from '../lab/result/layout.js';
 import type { Result } from '../lab/result/result.js';
 import { ablationReport } from './ablate.js';
@@ -14,7 +15,8 @@ import { throughputReport } from './throughput.js';
 import { wideAreaReport } from './wide-area.js';
 
 /** Builds the report of a result. Cases without data are listed in a warning and otherwise left out. */
-export function reportOf(result: Result): Report {
+export function reportOf(given: Result): Report {
+  const result = withLabels(given);
   const cells = result.cells.filter(isMeasured);
   if (cells.length === 0 && !result.complete)
     return { title: 'Ended early', cells, blocks: [say('Nothing was measured.', 'answer')] };

@@ -57,7 +57,7 @@ export function trendCharts(given: readonly CellResult[], { name, unit, note, po
         const label = options
           .flatMap((other) => (other === axis.option ? [] : describeValue(each, other)))
           .join(', ');
-        const text = `${each.cell.name || describeValue(each, axis.option)}: ${point.text}`;
+        const text = `${each.cell.name}: ${point.text}`;
         variants.set(label, [...(variants.get(label) ?? []), { ...point, x, text }]);
       }
       const lines = [...variants]

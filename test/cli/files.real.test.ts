@@ -2,7 +2,8 @@
 import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { resolveOutputs, writePage } from '../../src/cli/output/output.js';
+import { writePage } from '../../src/output/files.js';
+import { resolveOutputs } from '../../src/cli/output/flags.js';
 import { testRequiring } from '../support/requirements.js';
 import { inProcess } from './in-process.js';
 import { folderOf, simulated } from './support.js';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { checkOutput } from '../../src/cli/output/output.js';
+import { checkOutput } from '../../src/output/files.js';
 import { recordFeed } from '../../src/live/recording.js';
 import { startWith } from '../../src/cluster/cluster.js';
 import { startFeed, type EventFeed } from '../../src/live/feed.js';

@@ -107,7 +107,7 @@ test('the runtime that the cluster simulator runs gets its clock, timers, channe
   );
 });
 
-test('the lab loads the code of pages only when a recording is saved', (t) => {
+test('the lab loads the code of pages only when a recording or a report is saved', (t) => {
   const atOnce = loadedWith('src/lab.ts', (code) => importsOf(code.replaceAll('import(', '')));
   t.true(atOnce.has('src/live/record.ts'));
   t.deepEqual(

@@ -4,9 +4,11 @@
  */
 import { stringify } from '../../base/libraries/csv-stringify.cjs';
 import { isFalseElection, isStalled } from '../../lab/result/election.js';
+import { withLabels } from '../../lab/result/labels.js';
 import { layoutOf } from '../../lab/result/layout.js';
 import type { Calls, CellResult, Result } from '../../lab/result/result.js';
 import { appliesTo, runFigures, samplesOf, valueInRun } from '../../lab/result/run-figures.js';
+import { areExternal } from '../setup/external.js';
 
 const firstColumn = 'case';
 
@@ -16,7 +18,10 @@ type Row = Readonly<Record<string, string | number | boolean | null | undefined>
 const rowsPerPiece = 5000;
 
 /** Yields the text in pieces, because a million elections do not fit in one string. */
-export function* csvOf({ experiment, cells }: Result): Generator<string> {
+export function* csvOf(result: Result): Generator<string> {
+  const { experiment } = result;
+  // The varied options have columns of their own, but only the label tells two adapters of one name apart.
+  const { cells } = areExternal(result.cells) ? withLabels(result) : result;
   const rowsOf: typeof contentionRows =
     layoutOf({ experiment, cells }) === 'stress'
       ? contentionRows

@@ -1,9 +1,10 @@
 import { readdir, readFile, readlink, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { resolveOutputs, writeDocument, writePictures } from '../../../src/cli/output/output.js';
-import { testRequiring } from '../../support/requirements.js';
-import { folderOf } from '../support.js';
+import { writeDocument, writePictures } from '../../src/output/files.js';
+import { resolveOutputs } from '../../src/cli/output/flags.js';
+import { testRequiring } from '../support/requirements.js';
+import { folderOf } from '../cli/support.js';
 
 test('pictures are added to a directory only if its existing pictures are ours', async (t) => {
   const svg = join(await folderOf(t), 'charts');

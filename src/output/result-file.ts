@@ -1,9 +1,9 @@
 /** Saves the JSON result of an experiment, and its partial results meanwhile, in case the process is killed. */
-import { removePath } from '../../base/files/files.js';
-import { textOf } from '../../lab/result/long-result.js';
-import type { Result } from '../../lab/result/result.js';
-import { isMeasured } from '../../report/setup/conditions.js';
-import { holdsCompleteResult, isFile, partialPathOf, writeDocument } from './output.js';
+import { removePath } from '../base/files/files.js';
+import { textOf } from '../lab/result/long-result.js';
+import type { Result } from '../lab/result/result.js';
+import { isMeasured } from '../report/setup/conditions.js';
+import { holdsCompleteResult, isFile, partialPathOf, writeDocument } from './files.js';
 
 const minIntervalMs = 1000;
 /** Saving pauses the experiment, so it may take at most this share of the time. */

@@ -13,7 +13,7 @@ import {
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { attempt, type Destination } from './destination.js';
-import { errnoOf } from '../../base/errno.js';
+import { errnoOf } from '../base/errno.js';
 
 type Stream = Exclude<Destination, { type: 'file' }>;
 

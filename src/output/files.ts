@@ -1,5 +1,5 @@
 /**
- * Handles the outputs of `--json`, `--report`, `--svg` and the like. Paths are validated before a run starts.
+ * Writes the output files of the commands and of `writeReport`. Paths are validated before anything is written.
  * Files are replaced atomically where possible, and any other destination gets one document.
  */
 import {
@@ -16,70 +16,46 @@ import {
   type Stats,
 } from 'node:fs';
 import { dirname, join, parse, resolve, sep } from 'node:path';
-import { makeFolder, putFile } from '../../base/files/files.js';
-import { isSystemFile } from '../../base/files/system-files.js';
-import { warn } from '../../base/warn.js';
-import { checkValue, refuseOption, type OptionSpec } from '../../options/option-table.js';
-import { isResultCsv } from '../../report/render/csv.js';
-import { signature } from '../../report/render/signature.js';
-import { unwritable } from '../../lab/result/shape.js';
+import { makeFolder, putFile } from '../base/files/files.js';
+import { isSystemFile } from '../base/files/system-files.js';
+import { checkValue, refuseOption } from '../options/option-table.js';
+import { isResultCsv } from '../report/render/csv.js';
+import { signature } from '../report/render/signature.js';
+import { unwritable } from '../lab/result/shape.js';
 import { attempt, destinationOf, identityOf } from './destination.js';
 import { isWritableDescriptor, writeStream } from './stream-output.js';
 
-export interface OutputFlags {
-  readonly json?: string;
-  readonly report?: string;
-  readonly svg?: string;
-  readonly csv?: string;
-  readonly force?: boolean;
-}
-
-const named = (flag: string, about: string): OptionSpec => ({ type: 'path', default: null, flag, about });
-
-export const outputTable: Readonly<Record<Exclude<keyof OutputFlags, 'csv'>, OptionSpec>> = {
-  json: named('--json <file>', 'write the full result as JSON; use - for stdout'),
-  report: named('--report <file>', 'write a self-contained HTML report; use - for stdout'),
-  svg: named('--svg <folder>', 'write each chart to this folder as SVG, or all of them to one NAME.svg'),
-  force: { type: 'switch', flag: '--force', about: 'overwrite files that this command did not create' },
-};
-
-export const csvOption: OptionSpec = named(
-  '--csv <file>',
-  'write one row per election or run as CSV; use - for stdout',
-);
-
-/** Absolute output paths, or null for an output that is not written. `-` stands for stdout. */
-type Outputs = { readonly [K in 'json' | 'report' | 'svg' | 'csv']: string | null };
+/** Absolute output paths by option, or null for an output that is not written. `-` stands for stdout. */
+export type Paths<Option extends string> = Readonly<Record<Option, string | null>>;
 
 /**
  * Resolves and validates the output paths. Creates no files, so an interrupted command leaves nothing behind.
  *
+ * @param given The paths by option. An option other than `json`, `csv` and `svg` names an HTML page.
  * @param kind An existing JSON file may be overwritten only if this text appears near its start.
  * @throws {ElectorateError} `invalidOption` if a path is unusable or given twice.
  */
-export function resolveOutputs(given: OutputFlags, kind: string): Outputs {
-  const pathOf = (option: keyof Outputs): string | null => {
-    const path = given[option];
-    if (path === undefined) return null;
+export function resolvePaths<Option extends string>(
+  given: Readonly<Record<Option, string | undefined>>,
+  force: boolean,
+  kind: string,
+): Paths<Option> {
+  const paths = Object.entries<string | undefined>(given).map(([option, path]) => {
+    if (path === undefined) return [option, null] as const;
     const resolved = outputPath(checkValue(option, { type: 'path' }, path));
     // A final separator asks for a folder, whatever its name.
-    return option === 'svg' && /\.svg[/\\]$/iu.test(path) ? resolved + sep : resolved;
-  };
-  const outputs = { json: pathOf('json'), report: pathOf('report'), svg: pathOf('svg'), csv: pathOf('csv') };
+    return [option, option === 'svg' && /\.svg[/\\]$/iu.test(path) ? resolved + sep : resolved] as const;
+  });
   const taken = new Map<string, string>();
-  for (const [option, path] of Object.entries(outputs)) {
+  for (const [option, path] of paths) {
     if (path === null) continue;
     const identity = identityOf(path);
     const other = identity === null ? undefined : taken.get(identity);
     if (other !== undefined) refuseOption(option, path, `to differ from \`${other}\``);
     if (identity !== null) taken.set(identity, option);
-    checkOutput(option, path, given.force === true, kind);
+    checkOutput(option, path, force, kind);
   }
-  if (outputs.svg !== null && isPictureFile(outputs.svg) && statOf(outputs.svg) === undefined)
-    warn(
-      `\`--svg\` writes all charts to the file ${given.svg}. For the folder that earlier releases made, end the name with /`,
-    );
-  return outputs;
+  return Object.fromEntries(paths) as Paths<Option>;
 }
 
 /** Makes the value of an output flag absolute, unless it is `-`. */
@@ -101,7 +77,7 @@ export function isFile(path: string): boolean {
  * Checks that a path is writable and, unless `force` is set, that writing would overwrite only this command's
  * earlier output. Changes nothing on disk.
  *
- * @param kind See {@link resolveOutputs}.
+ * @param kind See {@link resolvePaths}.
  * @throws {ElectorateError} `invalidOption` if either check fails.
  */
 export function checkOutput(option: string, path: string, force: boolean, kind = ''): void {

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { ResultFile } from '../../../src/cli/output/result-file.js';
-import type { Result } from '../../../src/lab/result/result.js';
-import { temporaryFolder } from '../../cluster/support.js';
-import { cellOf, electionOf, resultOf } from '../../report/fixture.js';
+import { ResultFile } from '../../src/output/result-file.js';
+import type { Result } from '../../src/lab/result/result.js';
+import { temporaryFolder } from '../cluster/support.js';
+import { cellOf, electionOf, resultOf } from '../report/fixture.js';
 
 const resultNamed = (version: string, complete: boolean): Result =>
   resultOf('bench', [cellOf({}, [electionOf(140)])], { version, complete });

@@ -1,0 +1,41 @@
+/** The flags that name the outputs of a command. */
+import { existsSync } from 'node:fs';
+import { warn } from '../../base/warn.js';
+import type { OptionSpec } from '../../options/option-table.js';
+import { isPictureFile, resolvePaths, type Paths } from '../../output/files.js';
+
+export interface OutputFlags {
+  readonly json?: string;
+  readonly report?: string;
+  readonly svg?: string;
+  readonly csv?: string;
+  readonly force?: boolean;
+}
+
+const named = (flag: string, about: string): OptionSpec => ({ type: 'path', default: null, flag, about });
+
+export const outputTable: Readonly<Record<Exclude<keyof OutputFlags, 'csv'>, OptionSpec>> = {
+  json: named('--json <file>', 'write the full result as JSON; use - for stdout'),
+  report: named('--report <file>', 'write a self-contained HTML report; use - for stdout'),
+  svg: named('--svg <folder>', 'write each chart to this folder as SVG, or all of them to one NAME.svg'),
+  force: { type: 'switch', flag: '--force', about: 'overwrite files that this command did not create' },
+};
+
+export const csvOption: OptionSpec = named(
+  '--csv <file>',
+  'write one row per election or run as CSV; use - for stdout',
+);
+
+/**
+ * Resolves and validates the output flags with {@link resolvePaths}.
+ * @throws {ElectorateError} `invalidOption`
+ */
+export function resolveOutputs(given: OutputFlags, kind: string): Paths<'json' | 'report' | 'svg' | 'csv'> {
+  const { json, report, svg, csv, force } = given;
+  const outputs = resolvePaths({ json, report, svg, csv }, force === true, kind);
+  if (outputs.svg !== null && isPictureFile(outputs.svg) && !existsSync(outputs.svg))
+    warn(
+      `\`--svg\` writes all charts to the file ${given.svg}. For the folder that earlier releases made, end the name with /`,
+    );
+  return outputs;
+}

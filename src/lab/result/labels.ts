@@ -1,0 +1,73 @@
+/** Labels the cases of a result for reports, comparisons and verdicts. No side effects. */
+import { effectiveOptions } from '../run/varied.js';
+import { isLoadedBench, type Cell } from './cell.js';
+import type { Result } from './result.js';
+
+/**
+ * Returns a copy of the result in which `cell.name` tells each case from the others. A case without a name is labelled
+ * by the options that vary, and a repeated label gets a number, as in `redis #2`. A single case needs no label.
+ *
+ * The copy is for display only: a result that is saved or returned keeps the names that the caller gave.
+ */
+export function withLabels(result: Result): Result {
+  if (result.cells.length < 2) return result;
+  const given = result.cells.map(({ cell }) => cell);
+  const inferred = given.some(({ name, varied }) => !name && varied === undefined) ? inferVaried(given) : [];
+  const names = new Set(given.map(({ name }) => name));
+  const taken = new Set<string>();
+  const cells = result.cells.map((measured, at) => {
+    const { cell } = measured;
+    const name = cell.name || describeOptions(cell, cell.varied ?? inferred[at]) || `case ${at + 1}`;
+    // A label never takes the name that the caller gave to a later case.
+    const isFree = (label: string): boolean =>
+      !taken.has(label) && (label === cell.name || !names.has(label));
+    let labelled = { ...cell, name };
+    for (let count = 2; !isFree(labelled.name); count += 1) labelled = numbered({ ...cell, name }, count);
+    taken.add(labelled.name);
+    return labelled.name === cell.name ? measured : { ...measured, cell: labelled };
+  });
+  return { ...result, cells };
+}
+
+/**
+ * Results of early releases do not record which options the caller varied. This takes only as many as tell the cases
+ * apart, because many defaults follow from the profile, the size and the timeout.
+ */
+function inferVaried(cells: readonly Cell[]): Cell['varied'][] {
+  const options = cells.map(effectiveOptions);
+  const valuesOf = (names: readonly string[]): Cell['varied'][] =>
+    options.map((values) => Object.fromEntries(names.map((name) => [name, values.get(name) ?? null])));
+  const countVariants = (names: readonly string[]): number =>
+    new Set(valuesOf(names).map((values) => JSON.stringify(values))).size;
+  const chosen: string[] = [];
+  for (const name of new Set([
+    'profile',
+    'nodes',
+    'electionTimeoutMs',
+    ...options.flatMap((values) => [...values.keys()]),
+  ]))
+    if (countVariants([...chosen, name]) > countVariants(chosen)) chosen.push(name);
+  return valuesOf(chosen);
+}
+
+/** A case of a stress test begins with its load, as in the names that `stress` gives. */
+function describeOptions(cell: Cell, varied: Cell['varied'] = {}): string {
+  const isStress = typeof cell.contention === 'string' && !isLoadedBench(cell);
+  const options = Object.entries(varied)
+    .filter(([option]) => !isStress || option !== 'contention')
+    .map(([option, value]) => `${option} ${value ?? 'none'}`);
+  return (isStress ? [cell.contention, ...options] : options).join(', ');
+}
+
+/** If two adapters share a name, the system gets the number, so that it also has its own line in a chart. */
+function numbered(cell: Cell, count: number): Cell {
+  const { name, system } = cell;
+  const at = system === undefined ? -1 : `, ${name}, `.indexOf(`, ${system.name}, `);
+  if (system === undefined || at === -1) return { ...cell, name: `${name} #${count}` };
+  const label = `${system.name} #${count}`;
+  return {
+    ...cell,
+    name: name.slice(0, at) + label + name.slice(at + system.name.length),
+    system: { ...system, name: label },
+  };
+}

@@ -1,0 +1,42 @@
+/** The body of `writeReport`, which imports the renderers. */
+import type { Result } from '../lab/result/result.js';
+import { checkValue, refuseOption } from '../options/option-table.js';
+import { renderText } from '../report/render/text.js';
+import { reportOf } from '../report/report.js';
+import { resolvePaths } from './files.js';
+import { reportable } from './reportable.js';
+import { ResultFile } from './result-file.js';
+import { ResultOutputs } from './result-outputs.js';
+import type { ReportOptions } from './write-report.js';
+
+/** A command waits for the reader of a named pipe until Ctrl-C. A script needs a time limit instead. */
+const maxPipeWaitMs = 10_000;
+
+/** See `writeReport`. */
+export async function writeScriptReport(
+  given: Result,
+  { json, html, svg, csv, force = false }: ReportOptions,
+): Promise<string> {
+  if (given?.schema !== 'electorate/1' || !Array.isArray(given.cells))
+    refuseOption('result', given, 'to be the awaited result of an experiment or of `readResult`');
+  checkValue('force', { type: 'switch' }, force);
+  const paths = resolvePaths(
+    { json, html, svg, csv },
+    force,
+    `"experiment":${JSON.stringify(given.experiment)}`,
+  );
+  const result = reportable(given, 'The result');
+  const signal = AbortSignal.timeout(maxPipeWaitMs);
+  const resultFile = paths.json === null ? null : new ResultFile(paths.json, signal);
+  const outputs = new ResultOutputs(result, paths, signal);
+  await outputs.writeData(resultFile && (() => resultFile.save(inFileOrder(given))));
+  const report = reportOf(result);
+  await outputs.writePages(report);
+  outputs.throwIfFailed();
+  return renderText(report);
+}
+
+/** A later write recognizes a result by the start of its file, and `readResult` returns the fields in another order. */
+function inFileOrder({ schema, version, experiment, machine, complete, cells, ...others }: Result): Result {
+  return { schema, version, experiment, machine, complete, cells, ...others };
+}
