@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { readResult, writeReport, type ReportOptions, type Result } from '../../src/lab.js';
 import { inProcess } from '../cli/in-process.js';
-import { folderOf, simulated } from '../cli/support.js';
+import { folderOf } from '../cli/support.js';
 import { cellOf, electionOf, resultOf, runOf, simulatedBench, unwon } from '../report/fixture.js';
 import { testRequiring } from '../support/requirements.js';
 
@@ -26,19 +26,10 @@ async function filesIn(folder: string): Promise<Record<string, string>> {
 test.serial('writeReport writes the files of the command, and resolves with its text', async (t) => {
   const [ofCommand, ofScript] = [await folderOf(t), await folderOf(t)];
   const { html, svg, csv, json } = pathsIn(ofCommand);
-  const { stdout } = await inProcess([
-    ...simulated,
-    '--report',
-    html,
-    '--svg',
-    svg,
-    '--csv',
-    csv,
-    '--json',
-    json,
-  ]);
+  await writeReport(result, { json });
+  const { stdout } = await inProcess(['report', json, '--report', html, '--svg', svg, '--csv', csv]);
   const text = await writeReport(await readResult(json), pathsIn(ofScript));
-  t.is(text, stdout.slice(0, stdout.indexOf('\n\nJSON result: ')));
+  t.is(text, stdout.slice(0, stdout.indexOf('\n\nCSV: ')));
   t.deepEqual(
     { ...(await filesIn(ofScript)), 'a.json': '' },
     { ...(await filesIn(ofCommand)), 'a.json': '' },
