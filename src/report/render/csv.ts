@@ -5,7 +5,7 @@
 import { stringify } from '../../base/libraries/csv-stringify.cjs';
 import { isFalseElection, isStalled } from '../../lab/result/election.js';
 import { withLabels } from '../../lab/result/labels.js';
-import { layoutOf } from '../../lab/result/layout.js';
+import { casesOutsideLayout, layoutOf } from '../../lab/result/layout.js';
 import type { Calls, CellResult, Result } from '../../lab/result/result.js';
 import { appliesTo, runFigures, samplesOf, valueInRun } from '../../lab/result/run-figures.js';
 import { areExternal } from '../setup/external.js';
@@ -18,36 +18,47 @@ type Row = Readonly<Record<string, string | number | boolean | null | undefined>
 const rowsPerPiece = 5000;
 
 /** Yields the text in pieces, because a million elections do not fit in one string. */
-export function* csvOf(result: Result): Generator<string> {
-  const { experiment } = result;
+export function* csvOf(given: Result): Generator<string> {
   // The varied options have columns of their own, but only the label tells two adapters of one name apart.
-  const { cells } = areExternal(result.cells) ? withLabels(result) : result;
-  const rowsOf: typeof contentionRows =
-    layoutOf({ experiment, cells }) === 'stress'
-      ? contentionRows
-      : cells.some(({ cell }) => cell.writes !== null)
-        ? throughputRows
-        : electionRows;
+  const result = areExternal(given.cells) ? withLabels(given) : given;
+  const { cells } = result;
+  const others = casesOutsideLayout(result);
+  const [usualRows, otherRows] = [rowsFor(result), rowsFor({ ...result, cells: others })];
+  const rowsOf = (measured: CellResult, from: number): Row[] => {
+    const { name, varied } = measured.cell;
+    const labels = { [firstColumn]: name || `case ${cells.indexOf(measured) + 1}`, ...varied };
+    return (others.includes(measured) ? otherRows : usualRows)(measured, from, cells).map((row) => ({
+      ...labels,
+      ...row,
+    }));
+  };
+  const columnsFor = (some: readonly CellResult[]): string[] => {
+    for (const measured of some) {
+      const [row] = rowsOf(measured, 0);
+      if (row !== undefined) return Object.keys(row);
+    }
+    return [];
+  };
+  const columns = [...new Set([cells.filter((each) => !others.includes(each)), others].flatMap(columnsFor))];
   // Excel reads a file without a byte order mark in the system's code page, and other readers trip over the mark.
   const bom = cells.some(({ cell }) =>
     /[^ -~]/u.test(JSON.stringify([cell.name, cell.varied, cell.cluster.voters])),
   );
-  let columns: string[] | null = null;
-  for (const [at, measured] of cells.entries()) {
-    const { name, varied } = measured.cell;
+  let header = true;
+  for (const measured of cells) {
     for (let from = 0; ; from += rowsPerPiece) {
-      const rows = rowsOf(measured, from, cells).map((row) => ({
-        [firstColumn]: name || `case ${at + 1}`,
-        ...varied,
-        ...row,
-      }));
-      if (rows[0] === undefined) break;
-      const header = columns === null;
-      columns ??= Object.keys(rows[0]);
+      const rows = rowsOf(measured, from);
+      if (rows.length === 0) break;
       yield stringify(rows, { columns, header, bom: bom && header, cast });
+      header = false;
     }
   }
-  if (columns === null) yield `${firstColumn}\n`;
+  if (header) yield `${firstColumn}\n`;
+}
+
+function rowsFor(result: Result): typeof contentionRows {
+  if (layoutOf(result) === 'stress') return contentionRows;
+  return result.cells.some(({ cell }) => cell.writes !== null) ? throughputRows : electionRows;
 }
 
 /** Whether a file that begins with these Latin-1 characters was written by {@link csvOf}. */

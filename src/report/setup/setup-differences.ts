@@ -7,6 +7,7 @@ import { isFaultInduced, isStalled } from '../../lab/result/election.js';
 import type { Cell } from '../../lab/result/cell.js';
 import { unforcedElections } from '../../lab/result/false-elections.js';
 import { stressRunsOf } from '../../lab/result/loads.js';
+import { layoutOf } from '../../lab/result/layout.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';
 import { clusterOptionTable } from '../../options/cluster-options.js';
@@ -63,9 +64,10 @@ function differing(a: Facts, b: Facts): SetupDifference[] {
   });
 }
 
-function originOf({ experiment, version, complete }: Result): Facts {
+function originOf(result: Result): Facts {
+  const { version, complete } = result;
   const end = complete === undefined ? undefined : complete ? 'no' : 'yes';
-  return { experiment, 'electorate version': version, 'ended early': end };
+  return { experiment: layoutOf(result), 'electorate version': version, 'ended early': end };
 }
 
 /** No release before 0.4.0 reused threads, and that one did so without recording it. */

@@ -1,0 +1,53 @@
+/** Tests that no label makes a result lose its cases. */
+import test from 'ava';
+import { layoutOf } from '../../../src/lab/result/layout.js';
+import type { CellResult, Result } from '../../../src/lab/result/result.js';
+import { csvOf } from '../../../src/report/render/csv.js';
+import { renderText } from '../../../src/report/render/text.js';
+import { reportOf } from '../../../src/report/report.js';
+import { cellOf, electionOf, resultOf, runOf, throughputOf } from '../../report/fixture.js';
+
+const labels = [
+  'bench',
+  'stress',
+  'advise',
+  'ablate',
+  'figure-16',
+  'wide-area',
+  'dynatune',
+  'mine',
+  '',
+] as Result['experiment'][];
+const elections = cellOf({ name: 'idle' }, [electionOf(140)]);
+const stressed = cellOf({ contention: 'burners:4x' }, [], [runOf()]);
+
+function outputsOf(label: Result['experiment'], ...cells: CellResult[]): { text: string; csv: string } {
+  const result = resultOf(label, cells);
+  return { text: renderText(reportOf(result)), csv: [...csvOf(result)].join('') };
+}
+
+for (const [kind, layout, measured] of [
+  ['elections', 'bench', elections],
+  [
+    'elections under load',
+    'bench',
+    cellOf({ contention: 'burners:4x', elections: 1 }, [electionOf(140)], [runOf()]),
+  ],
+  ['throughput', 'bench', cellOf({ writes: true }, [], [], [throughputOf(100)])],
+  ['stress runs', 'stress', stressed],
+] as const)
+  test(`a case of ${kind} has the same report and CSV under every label`, (t) => {
+    for (const label of labels) {
+      t.is(layoutOf(resultOf(label, [measured])), layout, label);
+      t.deepEqual(outputsOf(label, measured), outputsOf(layout, measured), label);
+    }
+  });
+
+test('a mix of elections and stress runs keeps both under every label', (t) => {
+  for (const label of labels) {
+    const { text, csv } = outputsOf(label, elections, stressed);
+    t.regex(text, /Election latency with idle: 140 ms/u, label);
+    t.regex(text, /No false elections under burners:4x/u, label);
+    t.regex(csv, /\nidle,.*,140,.*\nburners:4x,.*,measured,/u, label);
+  }
+});
