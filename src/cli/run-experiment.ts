@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { tmpdirVariable } from '../base/files/files.js';
+import type { Cell } from '../lab/result/cell.js';
 import type { Result } from '../lab/result/result.js';
 import type { ExperimentRun } from '../lab/run/experiment.js';
 import { showExperiment } from '../live/experiment-page.js';
@@ -13,12 +14,18 @@ import { isMeasured } from '../report/setup/conditions.js';
 import { describeElection } from '../report/words.js';
 import type { Options } from './command.js';
 import { reserveStreams } from '../output/destination.js';
-import { Interrupted, stderrLine, untilInterrupted } from './exit.js';
+import { exitStatusOf, Interrupted, stderrLine, untilInterrupted } from './exit.js';
 import { parseLimits } from './limits.js';
 import { resolveOutputs, type OutputFlags } from './output/flags.js';
 import { ResultFile } from '../output/result-file.js';
 import { showProgress } from './output/terminal.js';
 import { presentResult } from './present-result.js';
+
+/** A turn that has ended: its case, and the function that builds the partial result. */
+interface Turn {
+  readonly cell: Cell;
+  readonly soFar: () => Result;
+}
 
 /**
  * Runs an experiment, writes its output files and prints the report. The report goes to stderr if a
@@ -26,6 +33,7 @@ import { presentResult } from './present-result.js';
  *
  * @throws {ElectorateError} `invalidOption` before the run starts, or `resultUnwritable` after all other
  * output has been written.
+ * @throws The error that ended the experiment, after its partial result has been reported.
  * @throws {Interrupted} If a signal ended the run early, after the partial result has been reported.
  */
 export async function runAndReport(
@@ -66,6 +74,15 @@ export async function runAndReport(
     });
   await using page = flags['page'] === true ? await showExperiment() : null;
   const resultFile = json === null ? null : new ResultFile(json, signal);
+  const present = (result: Result): Promise<void> =>
+    presentResult(
+      result,
+      { csv, svg, report: file, saveJson: resultFile && (() => resultFile.save(result)) },
+      limits,
+      screen,
+      signal,
+    );
+  let lastTurn: Turn | undefined;
   const result = await measure({
     signal,
     onCluster: page?.attach,
@@ -79,22 +96,38 @@ export async function runAndReport(
         () => `${combinations.length > 1 ? `${cell.name}: ` : ''}${describeElection(election)}`,
       );
     },
-    onResult: (soFar, { cell }) => resultFile?.savePartial(soFar, cell.engine !== 'simulation'),
+    onResult: (soFar, { cell }) => {
+      lastTurn = { cell, soFar };
+      return resultFile?.savePartial(soFar, cell.engine !== 'simulation');
+    },
   })
     .finally(progress.stop)
-    .catch((error: unknown) => {
-      if (resultFile?.partialPath) screen.write(`Partial JSON result: ${resultFile.partialPath}\n`);
+    .catch(async (error: unknown) => {
+      const failed = lastTurn && failedResult(lastTurn, error);
+      // An output that cannot be written must not hide why the experiment ended.
+      if (failed)
+        await present(failed).catch((later: unknown) => {
+          if (!(later instanceof Interrupted)) process.stderr.write(stderrLine(exitStatusOf(later).line));
+        });
       throw error;
     });
   if (!result.cells.some(isMeasured)) signal.throwIfAborted();
+  await present(result);
+}
 
-  await presentResult(
-    result,
-    { csv, svg, report: file, saveJson: resultFile && (() => resultFile.save(result)) },
-    limits,
-    screen,
-    signal,
-  );
+/**
+ * Returns the result of an experiment that has rejected, or null for a usage error before any measurement. If no case
+ * has recorded a failure, the case that ran last gets the error.
+ */
+function failedResult({ cell, soFar }: Turn, error: unknown): Result | null {
+  const result = soFar();
+  if (exitStatusOf(error).exitCode !== 1 && !result.cells.some(isMeasured)) return null;
+  if (result.cells.some(({ failure }) => failure !== undefined)) return result;
+  const failure = {
+    code: error instanceof ElectorateError ? error.code : 'unexpected',
+    message: messageOf(error),
+  };
+  return { ...result, cells: result.cells.map((each) => (each.cell === cell ? { ...each, failure } : each)) };
 }
 
 function listOf(combinations: readonly Options[]): string {

@@ -21,10 +21,6 @@ export class ResultFile {
     this.#signal = signal;
   }
 
-  get partialPath(): string | null {
-    return this.#partialPath;
-  }
-
   /**
    * Saves a partial result, if the output is a file. Write errors are ignored, because a full disk may have space
    * again by the end.

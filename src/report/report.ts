@@ -1,14 +1,15 @@
-/** Selects the report for a result, based on the experiment that produced it. */
+/** Selects the report for a result, based on the kind of its run. */
 import { withLabels } from '../lab/result/labels.js';
-import { layoutOf } from '../lab/result/layout.js';
+import { casesOutsideLayout, layoutOf } from '../lab/result/layout.js';
 import type { Result } from '../lab/result/result.js';
 import { ablationReport } from './ablate.js';
 import { adviceReport } from './advise.js';
 import { benchReport } from './bench.js';
-import { say, type Report } from './blocks.js';
+import { isChart, say, type Block, type Report } from './blocks.js';
 import { endedEarly, failedCases, isMeasured } from './setup/conditions.js';
 import { dynatuneReport } from './dynatune.js';
 import { figure16Report } from './figure-16.js';
+import { memberExits } from './member-exits.js';
 import { stressReport } from './stress.js';
 import { sweepReport } from './sweep.js';
 import { throughputReport } from './throughput.js';
@@ -18,15 +19,38 @@ import { wideAreaReport } from './wide-area.js';
 export function reportOf(given: Result): Report {
   const result = withLabels(given);
   const cells = result.cells.filter(isMeasured);
-  if (cells.length === 0 && !result.complete)
-    return { title: 'Ended early', cells, blocks: [say('Nothing was measured.', 'answer')] };
-  const report = experimentReport({ ...result, cells }, result.cells.length > 1);
-  return { ...report, blocks: [...endedEarly(result), ...failedCases(result), ...report.blocks] };
+  if (cells.length === 0 && !result.complete) {
+    const blocks = [...failedCases(result), say('Nothing was measured.', 'answer'), ...memberExits(result)];
+    return { title: 'Ended early', cells, blocks };
+  }
+  const { title, blocks } = measuredReport(result);
+  return {
+    title,
+    cells,
+    blocks: [...endedEarly(result), ...failedCases(result), ...blocks, ...memberExits(result)],
+  };
+}
+
+/** Reports the cases that have data. Those of another kind than the rest get a section of their own. */
+function measuredReport(result: Result): Pick<Report, 'title' | 'blocks'> {
+  const others = casesOutsideLayout(result).filter(isMeasured);
+  const cells = result.cells.filter((each) => isMeasured(each) && !others.includes(each));
+  const reportAs = (experiment: Result['experiment'], some: Result['cells']): Report =>
+    experimentReport({ ...result, experiment, cells: some }, result.cells.length > 1);
+  if (others.length === 0) return reportAs(layoutOf(result), cells);
+  const second = reportAs(layoutOf({ ...result, cells: others }), others);
+  if (cells.length === 0) return second;
+  const { title, blocks } = reportAs(layoutOf(result), cells);
+  // Exported charts are named after their titles.
+  const renamed = second.blocks.map((block): Block =>
+    isChart(block) ? { ...block, title: `${block.title}, other cases` } : block,
+  );
+  return { title, blocks: [...blocks, { type: 'heading', text: second.title }, ...renamed] };
 }
 
 function experimentReport(result: Result, hadSeveralCells: boolean): Report {
   const { cells } = result;
-  switch (layoutOf(result)) {
+  switch (result.experiment) {
     case 'bench': {
       const [only] = cells;
       if (cells.some(({ throughput }) => throughput.length > 0)) return throughputReport(result);

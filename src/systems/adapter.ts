@@ -6,7 +6,7 @@ import type { Task } from '../lab/run/cell-log.js';
 import { describeThrown } from './failures.js';
 import { groupOf, writesOf, type Adapter, type AdapterGroup, type Group } from './group.js';
 import type { Loopback } from './loopback.js';
-import type { Processes } from './processes.js';
+import type { Processes, Restarts } from './processes.js';
 import { scoped } from './scoped.js';
 import type { SystemSettings, SystemTools } from './system.js';
 
@@ -53,9 +53,12 @@ export function isStartTimeout(value: unknown): value is number {
   return typeof value === 'number' && value > 0;
 }
 
-/** Returns the members that are restarted when they exit. */
-export function restartedOf({ system, cell }: SystemTurn): readonly string[] {
-  return system.restartOnExit === true ? cell.cluster.voters : [];
+/** Says which members are restarted when they exit, and records their exits in the result. */
+export function restartsOf({ system, cell, task }: SystemTurn): Restarts {
+  return {
+    members: system.restartOnExit === true ? cell.cluster.voters : [],
+    record: (exit) => task.exited?.({ run: task.run, ...exit }),
+  };
 }
 
 /**
@@ -73,7 +76,7 @@ export async function startGroup(
   const own = await callModule(system.name, processes.signal, starting, startLimitMs(system, cell));
   const runningPidOf = (id: string): number | null =>
     processes.isRunning(id) && !isSuspended(id) ? processes.pidOf(id) : null;
-  return groupOf(system, own, cell.cluster.electionTimeoutMs, runningPidOf);
+  return groupOf(system, own, settingsOf(cell), runningPidOf);
 }
 
 /** Lets the adapter close its connections, even after an interruption. */

@@ -54,9 +54,11 @@ export function* restsOf({ cluster }: Cell, seed: number): Generator<number, nev
 
 /** Leaves the fault in place. Rejects only with the abort reason of the processes' signal. */
 export async function measureFailover(context: FailoverContext, leader: string): Promise<Found> {
-  const { cell, task, beganMs } = context;
+  const { cell, task, group, processes, beganMs } = context;
   const { fault } = cell;
   const others = cell.cluster.voters.filter((id) => id !== leader);
+  group.lostLeaders.beginFault(leader);
+  processes.markFaulted(leader);
   const cpuBefore = process.cpuUsage();
   const failover = await (fault === 'transfer' ? transferLeadership : signalLeader)(context, leader, others);
   const { user, system } = process.cpuUsage(cpuBefore);

@@ -30,6 +30,9 @@ const spareConnections = 40;
 
 const retryMs = 25;
 
+/** The interval at which a resting leader is polled, because it may lose its leadership and win it back meanwhile. */
+const restPollMs = 100;
+
 type Observed = Pick<SystemGroup, 'leads' | 'write' | 'transfer'> & Partial<Pick<Group, 'writes'>>;
 
 export interface Successor {
@@ -70,7 +73,12 @@ export class GroupObserver {
     for (;;) {
       const leader = await this.serving(ids, signal);
       await this.#openConnections(ids, signal);
-      await pause(restMs, signal);
+      const endMs = sharedNowMs() + restMs;
+      while (endMs - sharedNowMs() > restPollMs) {
+        await pause(restPollMs, signal);
+        await this.#leads(leader, signal);
+      }
+      await pause(endMs - sharedNowMs(), signal);
       if (leader === (await this.#onlyLeader(ids, signal))) return leader;
     }
   }

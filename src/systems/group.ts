@@ -1,7 +1,8 @@
 /** The group of an adapter as the measurements use it. Every poll passes through it, so that no claim is overlooked. */
 import { sharedNowMs } from '../base/time/clock.js';
 import { Claims } from './claims.js';
-import type { System, SystemGroup, SystemWithoutWrites } from './system.js';
+import { LostLeaders } from './lost-leaders.js';
+import type { System, SystemGroup, SystemSettings, SystemWithoutWrites } from './system.js';
 
 /** An adapter of either kind. */
 export type Adapter = System | SystemWithoutWrites;
@@ -13,6 +14,7 @@ export interface Group extends Required<Pick<SystemGroup, 'leads' | 'write' | 't
   /** Which members take writes. With `none`, `write` does nothing. */
   readonly writes: 'all' | 'leader' | 'none';
   readonly claims: Claims;
+  readonly lostLeaders: LostLeaders;
   /** Whether `leads` has returned an object, such as a whole reply, in place of a boolean. */
   hasObjectReplies: boolean;
   /** Resolves with whatever the adapter counts, or with undefined. */
@@ -28,7 +30,7 @@ export function writesOf({ writes }: Adapter): Group['writes'] {
 export function groupOf(
   system: Adapter,
   own: AdapterGroup,
-  electionTimeoutMs: number,
+  { ids, electionTimeoutMs }: SystemSettings,
   runningPidOf: (id: string) => number | null,
 ): Group {
   const [writes, claims] = [writesOf(system), new Claims(electionTimeoutMs)];
@@ -36,6 +38,7 @@ export function groupOf(
   const group: Group = {
     writes,
     claims,
+    lostLeaders: new LostLeaders(ids.length),
     hasObjectReplies: false,
     async leads(id, signal) {
       const askedMs = sharedNowMs();
@@ -50,6 +53,9 @@ export function groupOf(
         claimedBy.set(id, pid);
         claims.claim(id, askedMs, sharedNowMs());
       }
+      // An adapter may turn a poll that got no reply into a no.
+      if (pid !== null && !signal.aborted)
+        group.lostLeaders.record(id, { leads, pid, askedMs, repliedMs: sharedNowMs() });
       return leads;
     },
     write: async (id, signal) => (writes === 'none' ? undefined : await own.write?.(id, signal)),

@@ -12,12 +12,20 @@ import { Watchdog } from '../cluster/watchdog.js';
 import type { Signal } from '../cluster/hosts/node-process.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { firstFound, pause } from '../lab/faults/waiting.js';
+import type { MemberExit } from '../lab/result/result.js';
 import { plainText } from '../text/plain-text.js';
 import type { Exit, ParentCommand, ParentEvent, Program } from './parent.js';
 import { inTime } from './scoped.js';
 
 /** Called with each new process. The process executes its program only when the promise has resolved. */
 type Admit = (name: string, pid: number) => Promise<void>;
+
+/** The processes that are restarted when they exit by themselves. */
+export interface Restarts {
+  readonly members: readonly string[];
+  /** Called with each exit that leads to a restart. */
+  readonly record: (exit: Omit<MemberExit, 'run'>) => void;
+}
 
 /** The pause before a member that has exited is restarted, so that a crash loop does not take a whole CPU. */
 const restartAfterMs = 100;
@@ -39,7 +47,7 @@ export class Processes implements AsyncDisposable {
    */
   readonly signal: AbortSignal;
   /** Called when a member has exited by itself, and is about to be restarted. */
-  onExit: (id: string) => void = () => {};
+  onExit: (id: string, afterFault: boolean) => void = () => {};
 
   readonly #parent: ChildProcess;
   /** Cleans up if the helper is killed or suspended together with the command. */
@@ -57,6 +65,9 @@ export class Processes implements AsyncDisposable {
   readonly #exits: Map<string, number>;
   /** The members that have exited by themselves, until they run again. */
   readonly #restarting = new Set<string>();
+  /** The members whose current process has had an injected fault. */
+  readonly #faulted = new Set<string>();
+  readonly #restarts: Restarts | undefined;
   readonly #fail: (why: string) => void;
   readonly #ignored = new AbortController();
   #logs: Logs | null = null;
@@ -64,14 +75,14 @@ export class Processes implements AsyncDisposable {
   readonly #admit: Admit | undefined;
   #isReady = false;
 
-  /** @param restarted The names of the processes that are restarted when they exit by themselves. */
-  constructor(system: string, signal: AbortSignal, restarted: readonly string[] = [], admit?: Admit) {
+  constructor(system: string, signal: AbortSignal, restarts?: Restarts, admit?: Admit) {
     this.#admit = admit;
     const broken = new AbortController();
     const fail = (why: string): void =>
       broken.abort(new ElectorateError('systemFailed', plainText(`${system}: ${why}`)));
     this.#fail = fail;
-    this.#exits = new Map(restarted.map((name) => [name, 0]));
+    this.#restarts = restarts;
+    this.#exits = new Map(restarts?.members.map((name) => [name, 0]));
     this.signal = AbortSignal.any([signal, broken.signal]);
     this.#parent = fork(new URL('../../workers/system-parent.js', import.meta.url), [this.folder], {
       execArgv: resolverFlags(),
@@ -121,6 +132,11 @@ export class Processes implements AsyncDisposable {
   /** Call it once the group has had a leader. From then on, an exit is no failure to start. */
   markServing(): void {
     this.#hasServed = true;
+  }
+
+  /** Call it before a fault is injected into a member, which may then exit because it has lost its leadership. */
+  markFaulted(name: string): void {
+    this.#faulted.add(name);
   }
 
   /** Call it when the measurement is over. From then on, a process that exits is neither a failure nor restarted. */
@@ -183,6 +199,7 @@ export class Processes implements AsyncDisposable {
       this.#pids.delete(event.name);
       this.#halted.delete(event.name);
       if (event.exit !== null && !this.#ignored.signal.aborted) this.#handleExit(event.name, event.exit);
+      this.#faulted.delete(event.name);
     } else {
       const awaited = this.#awaited.shift();
       if (awaited !== undefined) awaited.done = event;
@@ -199,7 +216,12 @@ export class Processes implements AsyncDisposable {
       return this.#fail(describeExit(name, exit, isDaemon, this.#hasServed && this.#exits.size === 0));
     this.#exits.set(name, exits + 1);
     this.#restarting.add(name);
-    this.onExit(name);
+    const [{ status, output }, afterFault] = [exit, this.#faulted.has(name)];
+    const [code, signal] = typeof status === 'number' ? [status, null] : [null, status];
+    // Ctrl-C also ends the members.
+    if (!this.signal.aborted)
+      this.#restarts?.record({ member: name, code, signal, afterFault, output: printable(output) });
+    this.onExit(name, afterFault);
     void pause(restartAfterMs, AbortSignal.any([this.signal, this.#ignored.signal]))
       .then(() => this.#start(name))
       .catch((error: unknown) => this.#ignored.signal.aborted || this.#fail(messageOf(error)))
@@ -243,8 +265,12 @@ function describeExit(
     : mayRestart
       ? '\nIf a member is meant to exit when it loses leadership, set `restartOnExit: true` in the adapter.'
       : '';
-  const last = output.trimEnd().replaceAll('\r\n', '\n').replaceAll('\t', '    ').replace(/^\n+/u, '');
+  const last = printable(output);
   return `${name} exited unexpectedly with ${status}. Its last output:${last.includes('\n') ? '\n' : ' '}${last || 'none'}${hint}`;
+}
+
+function printable(output: string): string {
+  return plainText(output.trimEnd().replaceAll('\r\n', '\n').replaceAll('\t', '    ').replace(/^\n+/u, ''));
 }
 
 /** The user's `PATH` with absolute entries, so that it works in another working directory. */

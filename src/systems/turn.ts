@@ -9,7 +9,7 @@ import { loadPhaseWaits } from '../lab/faults/load-phase.js';
 import { pause } from '../lab/faults/waiting.js';
 import type { Found } from '../lab/run/cell-log.js';
 import { plainText } from '../text/plain-text.js';
-import { leaderLimitMs, restartedOf, startGroup, stopGroup, type SystemTurn } from './adapter.js';
+import { leaderLimitMs, restartsOf, startGroup, stopGroup, type SystemTurn } from './adapter.js';
 import { measureFailover, restsOf, undoFault, type FailoverContext } from './failover.js';
 import { withLogs } from './failures.js';
 import { GroupObserver } from './group-observer.js';
@@ -30,7 +30,7 @@ export async function takeTurn(turn: SystemTurn): Promise<void> {
   await using processes = new Processes(
     system.name,
     AbortSignal.any([task.signal, hooks.signal]),
-    restartedOf(turn),
+    restartsOf(turn),
   );
   let group: Group | undefined;
   try {
@@ -60,10 +60,9 @@ export async function takeTurn(turn: SystemTurn): Promise<void> {
  */
 function failoversOf(context: FailoverContext): (leader: string) => Promise<Found> {
   const { system, cell, processes } = context;
-  const deposed = new Set<string>();
   const firstCpuMs = new Map<string, number | undefined>();
   let exits = 0;
-  processes.onExit = (id) => void (deposed.delete(id) || (exits += 1));
+  processes.onExit = (_, afterFault) => void (afterFault || (exits += 1));
   const cpuMsOf = (id: string): number | undefined => {
     const pid = processes.pidOf(id);
     return pid === null ? undefined : timesOfTree(pid)?.ranMs;
@@ -73,7 +72,6 @@ function failoversOf(context: FailoverContext): (leader: string) => Promise<Foun
     return fromMs === undefined || untilMs === undefined || untilMs < fromMs ? undefined : untilMs - fromMs;
   };
   return async (leader) => {
-    if (cell.fault !== 'kill') deposed.add(leader);
     if (cell.fault === 'hang' && !firstCpuMs.has(leader)) firstCpuMs.set(leader, cpuMsOf(leader));
     const found = await measureFailover(context, leader);
     if (cell.fault === 'hang' && found.election.winner === null) {
@@ -88,7 +86,7 @@ function failoversOf(context: FailoverContext): (leader: string) => Promise<Foun
 }
 
 /**
- * Measures the task's elections on a running group, each from a settled state.
+ * Measures the task's elections on a running group, each from a settled state, and counts the leaders lost in between.
  * @param measure Injects the fault, and measures the election.
  * @returns The last former leader, whose fault is still in place.
  * @throws {ElectorateError} `trialTimedOut`. Also throws the abort reason of the processes' signal.
@@ -97,14 +95,14 @@ export async function runFailovers(
   context: FailoverContext,
   measure: (leader: string) => Promise<Found>,
 ): Promise<string> {
-  const { system, cell, task, processes, observer } = context;
+  const { system, cell, task, group, processes, observer } = context;
   const [rests, waits] = [restsOf(cell, task.seed), loadPhaseWaits(cell, task.seed)];
   for (let held = 1; ; held += 1) {
     const [restMs, waitMs] = [rests.next().value, waits.next().value];
     if (waitMs > 0) await pause(waitMs, processes.signal);
     const leader = await awaitLeader(context, observer, (limit) =>
       observer.settle(cell.cluster.voters, restMs, limit),
-    );
+    ).finally(() => task.lostLeaders?.(group.lostLeaders.take()));
     const found = await measure(leader);
     if (cell.fault === 'transfer' && found.election.winner === null)
       throw timedOut(system.name, 'transfer leadership', leaderLimitMs(cell), observer);

@@ -37,7 +37,12 @@ for (const [title, steps, members, timeoutMs] of [
 test('regression: a claim ends with its process, and a yes for a suspended member is none', async (t) => {
   const pids = new Map<string, number | null>([['n1', null]]);
   const system = { name: 'any', describe: () => '', start: () => Promise.reject(new Error('unused')) };
-  const group = groupOf(system, { leads: async () => true }, 150, (id) => pids.get(id) ?? null);
+  const group = groupOf(
+    system,
+    { leads: async () => true },
+    { ids: [...pids.keys()], electionTimeoutMs: 150, heartbeatMs: 30 },
+    (id) => pids.get(id) ?? null,
+  );
   const claimantsAfter = async (id: string): Promise<string> => {
     await group.leads(id, new AbortController().signal);
     return group.claims.claimants.join();

@@ -229,9 +229,11 @@ export async function adviseTimeouts(options: AdviseOptions = {}, run: Experimen
     untilShare: number,
     ...steps: CellOptions[]
   ): Promise<CellResult[]> => {
+    // A caller may build the partial result after this step has been added to `cells`.
+    const earlier = [...cells];
     const part = partOf(run, fromShare, untilShare, (result) => ({
       ...result,
-      cells: [...cells, ...result.cells],
+      cells: [...earlier, ...result.cells],
     }));
     const result = await runExperiment('advise', steps, part);
     last = { ...result, machine: last?.machine ?? result.machine };

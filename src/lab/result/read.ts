@@ -14,11 +14,12 @@ import { readLines } from './long-result.js';
 import type { Cell } from './cell.js';
 import { runFigures } from './run-figures.js';
 import type { Run, RunLoad, SystemRun } from './run.js';
-import type { Calls, CellResult, Costs, Result } from './result.js';
+import type { Calls, CellResult, Costs, MemberExit, Result } from './result.js';
 import {
   boolean,
   listOf,
   maybe,
+  multiline,
   nested,
   number,
   object,
@@ -345,6 +346,15 @@ const run: Shape<Run> = (value) => {
   return runRecord(value);
 };
 
+const memberExit: Shape<MemberExit> = object({
+  run: number,
+  member: string,
+  code: numberOrNull,
+  signal: orNull(string),
+  afterFault: boolean,
+  output: multiline,
+});
+
 const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: readonly ReadElection[] }>({
   cell: partly<Cell>({
     name: string,
@@ -377,11 +387,12 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   ),
   costs,
   summary,
-  failure: maybe(object({ code: string, message: string })),
+  failure: maybe(object({ code: string, message: multiline })),
   hasPreparedData: maybe(boolean),
   stability: maybe(object({ durationMs: number, falseElections: number })),
   reusedThreads: maybe(boolean),
   lostLeaders: maybe(number),
+  exits: maybe(object({ count: number, last: listOf(memberExit) })),
 });
 
 const result: Shape<Result> = partly<Result>({

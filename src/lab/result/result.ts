@@ -19,11 +19,11 @@ export interface Result {
   readonly schema: 'electorate/1';
   /** The version of electorate that made the measurement. */
   readonly version: string;
-  /** The kind of experiment. It selects the report layout. */
+  /** The label of the experiment. It selects the report layout if it fits the cases, which otherwise decide. */
   readonly experiment: 'bench' | 'figure-16' | 'wide-area' | 'dynatune' | 'ablate' | 'advise' | 'stress';
   /** The machine on which the experiment ran. */
   readonly machine: Machine;
-  /** False if the experiment was aborted or is still running, so that the result is partial. */
+  /** False if the experiment was aborted, ended with an error or is still running, so that the result is partial. */
   readonly complete: boolean;
   /** The measurements of each benchmark case, in the order in which the cases were given. */
   readonly cells: readonly CellResult[];
@@ -86,6 +86,31 @@ export interface CellResult {
    * can miss a short loss, so it is a lower bound. Absent if unknown: for other cases, and in results of earlier releases.
    */
   readonly lostLeaders?: number | undefined;
+  /** The exits after which `restartOnExit` restarted a member. Absent if there was none, and in results of earlier releases. */
+  readonly exits?:
+    | {
+        /** The number of exits, including those after an injected fault. */
+        readonly count: number;
+        /** The last three exits after an injected fault and the last three others, oldest first. */
+        readonly last: readonly MemberExit[];
+      }
+    | undefined;
+}
+
+/** How a member of a system exited by itself. */
+export interface MemberExit {
+  /** The number of the run, starting at 1. */
+  readonly run: number;
+  /** The id of the member. */
+  readonly member: string;
+  /** The exit code, or null if a signal ended the process. */
+  readonly code: number | null;
+  /** The signal that ended the process, such as `SIGABRT`, or null. */
+  readonly signal: string | null;
+  /** Whether a fault had been injected into this process, at any time since it started. */
+  readonly afterFault: boolean;
+  /** The last 6,000 characters that the process wrote to stdout and stderr, with tabs and control codes replaced. */
+  readonly output: string;
 }
 
 /** Samples of the operations that make up an election, in ms. */

@@ -8,7 +8,7 @@ import type { Cluster } from '../../cluster/cluster.js';
 import { isFaultInduced, type Election, type Timeline } from '../result/election.js';
 import type { Cell } from '../result/cell.js';
 import type { Run } from '../result/run.js';
-import type { CellResult, Costs, Throughput } from '../result/result.js';
+import type { CellResult, Costs, MemberExit, Throughput } from '../result/result.js';
 import { summarizeCell } from '../result/summary.js';
 
 /**
@@ -41,6 +41,10 @@ export interface Task {
    * because elections that follow it in the same thread are slower.
    */
   readonly watched?: (stability: () => CellResult['stability']) => void;
+  /** Called with the number of leaders that a system has lost without a fault since the last call, even if it is 0. */
+  readonly lostLeaders?: (count: number) => void;
+  /** Called when a member of a system has exited, and will be restarted. */
+  readonly exited?: (exit: MemberExit) => void;
   readonly found: (found: Found) => void;
   /** Called with the measurements of a contention run, after its elections. */
   readonly ran: (run: Run) => void;
@@ -56,6 +60,8 @@ const maxTimelines = 500;
 const maxRounds = 100;
 /** The maximum number of elections per cell whose message and write times are sampled. */
 const maxSampled = 300;
+/** A case keeps this many exits after a fault, and as many others, so that intended exits cannot displace a crash. */
+const maxExits = 3;
 
 export class CellLog {
   readonly cell: Cell;
@@ -67,6 +73,8 @@ export class CellLog {
   hasPreparedData = false;
   reusedThreads: boolean | undefined;
   stability: (() => CellResult['stability']) | undefined;
+  lostLeaders: number | undefined;
+  #exits: CellResult['exits'];
   readonly #sampled: Costs[] = [];
   readonly #timelines: number;
   /** The time spent in completed turns, and the start of the current turn (null between turns). */
@@ -105,9 +113,9 @@ export class CellLog {
     return this.#elections.length + this.runs.length + this.throughput.length === 0;
   }
 
-  /** Ends the case early. It keeps what it has measured. */
+  /** Ends the case early. It keeps what it has measured, and the first reason. */
   fail(error: ElectorateError): void {
-    this.#failure = error;
+    this.#failure ??= error;
   }
 
   /** Starts timing a turn. */
@@ -142,6 +150,13 @@ export class CellLog {
     if (this.#slowest.length > 2 * this.#timelines) this.#dropFastest();
   }
 
+  /** Counts the exit of a member, and keeps it among the most recent ones. */
+  exited(exit: MemberExit): void {
+    const { count = 0, last = [] } = this.#exits ?? {};
+    const dropped = last.filter(({ afterFault }) => afterFault === exit.afterFault).at(-maxExits);
+    this.#exits = { count: count + 1, last: [...last.filter((each) => each !== dropped), exit] };
+  }
+
   /** Returns the cell's result so far. Only a final one has the stability. */
   result(isFinal = true): CellResult {
     this.#dropFastest();
@@ -162,6 +177,8 @@ export class CellLog {
       throughput,
       costs,
       ...(stability && { stability }),
+      ...(this.lostLeaders !== undefined && { lostLeaders: this.lostLeaders }),
+      ...(this.#exits && { exits: this.#exits }),
     };
     const failure = this.#failure && {
       failure: { code: this.#failure.code, message: this.#failure.message },

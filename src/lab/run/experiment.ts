@@ -85,8 +85,8 @@ interface ExperimentProgress {
  * Each cluster runs in a new subfolder of `cluster.dataDir`. If that folder holds the data of a stopped cluster, each
  * starts from a copy of it.
  *
- * @param experiment The label that is stored in the result and selects the report layout. Use `'bench'` for
- * your own cells.
+ * @param experiment The label that is stored in the result. Use `'bench'` for your own cells. If a label does not fit
+ * the cells, they select the report layout.
  * @param options The options of each cell, 1 to 1000 entries. Cells without `cluster.seed` share one random
  * seed.
  * @param run Progress callbacks and an abort signal.
@@ -95,7 +95,7 @@ interface ExperimentProgress {
  * @throws {ElectorateError} `trialTimedOut` if a cluster does not reach a stable leader, `storeFailed` if a
  * node cannot write, `leftBehind` if a contention run cannot be cleaned up, or any error of `Cluster.start`.
  * With several cells, `leftBehind` ends the experiment, and the others only if no cell measured anything.
- * `onResult` has received the measurements up to that point.
+ * `onResult` has received the measurements up to that point, with the case's `failure` and `complete: false`.
  * @example
  * ```js
  * import { runExperiment } from 'electorate/lab';
@@ -226,6 +226,8 @@ export async function runCells(
           },
           restarts: (reusesThreads) => void (log.reusedThreads = reusesThreads),
           watched: (stability) => void (log.stability = stability),
+          lostLeaders: (count) => void (log.lostLeaders = (log.lostLeaders ?? 0) + count),
+          exited: (exit) => log.exited(exit),
           ran: (run) => void log.runs.push(run),
           wrote: (throughput) => void log.throughput.push(throughput),
           giveUp: (error) => log.fail(error),
@@ -233,8 +235,8 @@ export async function runCells(
       } catch (error) {
         const isLeftBehind = error instanceof ElectorateError && error.code === 'leftBehind';
         if (signal.aborted && !isLeftBehind) return resultSoFar(false);
-        if (failsOnlyItsCase(error) && logs.length > 1 && experiment !== 'advise') log.fail(error);
-        else failure = error;
+        if (error instanceof ElectorateError) log.fail(error);
+        if (!failsOnlyItsCase(error) || logs.length === 1 || experiment === 'advise') failure = error;
       }
       log.end();
       await onResult?.(() => resultSoFar(false), progress());
@@ -247,13 +249,14 @@ export async function runCells(
 }
 
 /** Whether the other cases are worth measuring after this error. Leftovers and unusable options concern them all. */
-function failsOnlyItsCase(error: unknown): error is ElectorateError {
+function failsOnlyItsCase(error: unknown): boolean {
   return error instanceof ElectorateError && error.code !== 'leftBehind' && error.code !== 'invalidOption';
 }
 
-/** Returns the first case's error, with a message that names the case. */
+/** Returns the first case's error, with a message that names the case if there are several. */
 function failureOfAll(logs: readonly CellLog[]): ElectorateError {
   const { cell, failure } = logs[0] as CellLog;
+  if (logs.length === 1) return failure as ElectorateError;
   const { code, message, details } = failure as ElectorateError;
   const first = cell.name === '' ? 'The first' : `The first, "${cell.name}"`;
   return new ElectorateError(code, `All ${logs.length} cases failed. ${first}: ${message}`, {

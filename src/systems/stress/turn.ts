@@ -10,7 +10,7 @@ import { isLoadedBench, type Cell } from '../../lab/result/cell.js';
 import { toMicrosecond } from '../../lab/result/election.js';
 import { skipsRun } from '../../lab/run/contended.js';
 import { asNodeId, type NodeId } from '../../raft/brands.js';
-import { noHooks, restartedOf, startGroup, stopGroup, type SystemTurn } from '../adapter.js';
+import { noHooks, restartsOf, startGroup, stopGroup, type SystemTurn } from '../adapter.js';
 import { saveLogs, withLogs } from '../failures.js';
 import { GroupObserver } from '../group-observer.js';
 import type { Group } from '../group.js';
@@ -47,7 +47,7 @@ export async function stressTurn(turn: SystemTurn): Promise<void> {
   await using processes = new Processes(
     system.name,
     AbortSignal.any([task.signal, hooks.signal, broken.signal]),
-    restartedOf(turn),
+    restartsOf(turn),
     async (name, pid) => {
       const member = ids.find((id) => id === name);
       if (member !== undefined) await containers.admit(member, pid);

@@ -3,7 +3,9 @@ import test from 'ava';
 import { ElectorateError, type ErrorCode } from '../../../src/base/errors.js';
 import { noCosts } from '../../../src/lab/analysis/analyse.js';
 import type { Result } from '../../../src/lab/result/result.js';
-import { resolveCells, runCells } from '../../../src/lab/run/experiment.js';
+import { resolveCells, runCells, type ExperimentRun } from '../../../src/lab/run/experiment.js';
+import { renderText } from '../../../src/report/render/text.js';
+import { reportOf } from '../../../src/report/report.js';
 import { electionOf } from '../../report/fixture.js';
 
 /** Runs cases of five elections. A case named `fails after N` throws in the turn after N elections. */
@@ -11,6 +13,7 @@ function run(
   names: readonly string[],
   code: ErrorCode = 'trialTimedOut',
   experiment: Result['experiment'] = 'bench',
+  callbacks: ExperimentRun = {},
 ): Promise<Result> {
   const cells = resolveCells(names.map((name) => ({ name, engine: 'simulation', elections: 5 })));
   const done = new Map<string, number>();
@@ -23,7 +26,7 @@ function run(
       done.set(name, count + 1);
       found({ election: electionOf(140), costs: () => noCosts, timeline: () => null });
     },
-    {},
+    callbacks,
   );
 }
 
@@ -46,3 +49,20 @@ test('leftovers end a sweep, and any failure ends the steps of an advice', async
   await t.throwsAsync(run(['fails after 1', 'works'], 'leftBehind'), { code: 'leftBehind' });
   await t.throwsAsync(run(['fails after 1', 'works'], 'trialTimedOut', 'advise'), { code: 'trialTimedOut' });
 });
+
+for (const [names, code, experiment] of [
+  [['fails after 0'], 'trialTimedOut', 'bench'],
+  [['fails after 2'], 'storeFailed', 'bench'],
+  [['a fails after 0', 'b fails after 0'], 'startFailed', 'ablate'],
+  [['fails after 1', 'works'], 'leftBehind', 'bench'],
+  [['fails after 1', 'works'], 'trialTimedOut', 'advise'],
+] as const)
+  test(`the partial result and its report keep the ${code} that ended ${experiment}`, async (t) => {
+    const saved: Result[] = [];
+    await t.throwsAsync(run(names, code, experiment, { onResult: (soFar) => void saved.push(soFar()) }), {
+      code,
+    });
+    const last = saved.at(-1) as Result;
+    t.like(last, { complete: false, cells: [{ failure: { code, message: 'No leader.' } }] });
+    t.regex(renderText(reportOf(last)), /failed.*No leader\./u);
+  });

@@ -7,6 +7,28 @@ const gate = '--fail-above interruptions=0';
 
 /** The rows that mostly wait. */
 export const defectiveRows: readonly Row[] = [
+  ...['--elections 2', '--elections 2 --contention none'].flatMap((options): Row[] => [
+    {
+      title: `counts a second leader that resigns and wins again, with ${options}`,
+      service: { secondLeader: 'resigns' },
+      command: 'bench',
+      leaseMs: 1000,
+      options: `--fault hang ${options}`,
+      code: 0,
+      check: (t, { measured }) => t.is(measured?.lostLeaders, 1),
+    },
+    {
+      title: `keeps the exception of a second leader that is restarted, with ${options}`,
+      service: { secondLeader: 'crashes', restartOnExit: true },
+      command: 'bench',
+      leaseMs: 1000,
+      options,
+      code: 0,
+      says: [/exited with code 1 in run 1\. Its last output: .*the database is locked/u],
+      check: (t, { measured }) =>
+        t.like(measured, { lostLeaders: 1, exits: { count: 1, last: [{ code: 1, afterFault: false }] } }),
+    },
+  ]),
   {
     title: 'fails a leader that never notices its lost lease',
     service: { onLostLease: 'never notices' },

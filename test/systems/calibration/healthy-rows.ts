@@ -32,6 +32,8 @@ export const healthyRows: readonly Row[] = [
       leaseMs: 500,
       options: `--fault ${fault} --elections 3 --fail-above 60s`,
       code: 0,
+      // A starved leader can really lose so short a lease.
+      check: (t, { measured, truth }) => t.true(Number(measured?.lostLeaders) <= truth.all('led').length - 4),
     },
     {
       title: `counts no interruption for ${fault}s of a service with ${what}`,

@@ -87,6 +87,13 @@ function campaign(): void {
   ledTerm = term;
   log({ type: 'led', id, term });
   publishRole();
+  if (term === 2 && switches.secondLeader !== undefined) setTimeout(failAsLeader, 400);
+}
+
+function failAsLeader(): void {
+  if (switches.secondLeader === 'crashes') openDatabase(40);
+  stepDown();
+  setTimeout(campaign, 300);
 }
 
 function stepDown(): void {
