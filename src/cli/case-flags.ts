@@ -1,8 +1,9 @@
 /** Parses the flags of a benchmark case that have a notation of their own, such as `uniform:30:40`. */
 import type { Delay } from '../options/delay.js';
 import { refuseOption } from '../options/option-table.js';
+import { parseMs } from '../options/units.js';
 import type { Options } from './command.js';
-import { parseAssignments, parseMs, parseRange } from './flag-values.js';
+import { parseAssignments, parseRange } from './flag-values.js';
 
 const parsers = new Map<string, (option: string, word: unknown) => unknown>([
   ['linkDelay', delayFrom],

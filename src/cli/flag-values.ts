@@ -4,26 +4,21 @@
  */
 import { ElectorateError } from '../base/errors.js';
 import { refuseOption, type OptionSpec } from '../options/option-table.js';
+import { parseMs, parseQuantity, timeUnits, type Units } from '../options/units.js';
 import { isJitterShare } from './jitter-flag.js';
-
-const milliseconds: Units = { ms: 1, s: 1_000, m: 60_000, min: 60_000, h: 3_600_000 };
 
 /**
  * The accepted units and their conversion factors, keyed by the flag's placeholder, such as `ms` in
  * `--duration <ms>`.
  */
 const unitsOf: Readonly<Record<string, Units>> = {
-  ms: milliseconds,
-  delay: milliseconds,
+  ms: timeUnits,
+  delay: timeUnits,
   seconds: { ms: 0.001, s: 1, m: 60, min: 60, h: 3_600 },
   percent: { '%': 1 },
   factor: { x: 1 },
   times: { x: 1 },
 };
-
-type Units = Readonly<Record<string, number>>;
-
-const number = /^(?<digits>[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?) ?(?<unit>[a-z%]*)$/iu;
 
 /**
  * Converts a flag's text to the value that a script would pass. Invalid text is returned unchanged if the
@@ -67,7 +62,7 @@ export function parseFlagValue(flag: string, spec: OptionSpec, text: string): un
 /** Whether the text is a bare number for the length of a run, and would be valid as seconds. */
 function fitsAsSeconds(flag: string, spec: OptionSpec, typed: string): boolean {
   if (spec.type !== 'number' || !/^--(?:duration|watch) <ms>$/u.test(flag)) return false;
-  const ms = number.exec(typed)?.groups?.['unit'] === '' ? 1000 * Number(typed) : Number.NaN;
+  const ms = 1000 * (parseQuantity(typed, {}) ?? Number.NaN);
   return ms >= (spec.min ?? 0) && ms <= (spec.max ?? 0);
 }
 
@@ -87,11 +82,6 @@ function parsePriorities(flag: string, text: string): Record<string, unknown> {
   return Object.fromEntries(assignments.map(([id, word]) => [id, parseNumber(flag, word) ?? word]));
 }
 
-/** Parses a time such as `40` or `1.5s` into milliseconds, or returns null. */
-export function parseMs(text: string): number | null {
-  return parseNumber('<ms>', text.trim());
-}
-
 /** Parses a range of times such as `150-300` or `30..40ms`, or returns null. */
 export function parseRange(text: string): { readonly minMs: number; readonly maxMs: number } | null {
   const [, low, lowUnit, high, unit] =
@@ -102,10 +92,7 @@ export function parseRange(text: string): { readonly minMs: number; readonly max
 
 /** Returns null if the text is not a number, or has a unit that this flag does not accept. */
 function parseNumber(flag: string, text: string): number | null {
-  const { digits, unit = '' } = number.exec(text)?.groups ?? {};
-  const factor =
-    unit === '' ? 1 : new Map(Object.entries(unitsOf[placeholderOf(flag)] ?? {})).get(unit.toLowerCase());
-  return digits === undefined || factor === undefined ? null : Number(digits) * factor;
+  return parseQuantity(text, unitsOf[placeholderOf(flag)] ?? {});
 }
 
 function refuseNumber(flag: string, text: string): never {

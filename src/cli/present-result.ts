@@ -1,9 +1,10 @@
 /** Writes the outputs of a result, prints its report and sets the exit code, after a run and for `electorate report`. */
-import { hasFailed } from '../lab/analysis/case-problems.js';
 import type { Result } from '../lab/result/result.js';
-import type { Report } from '../report/blocks.js';
+import { checkLimits } from '../lab/verdict/check-limits.js';
+import { failsCommand } from '../lab/verdict/findings.js';
+import type { Limit } from '../lab/verdict/limits.js';
+import { say, type Report } from '../report/blocks.js';
 import { reportOf } from '../report/report.js';
-import { checkLimits, type Limit } from './check-limits.js';
 import { ResultOutputs } from '../output/result-outputs.js';
 import { print, repeatHeadline } from './output/terminal.js';
 
@@ -31,19 +32,20 @@ export async function presentResult(
   const outputs = new ResultOutputs(result, { csv, svg, html }, signal);
   await outputs.writeData(saveJson ?? null);
   const verdict = checkLimits(result, limits);
+  const verdictBlocks = verdict.sentences.map(({ text, tone }) => say(text, tone));
   let report: Report;
   try {
     report = reportOf(result);
     print(withReminders(report), screen);
-    await outputs.writePages(report, verdict.blocks);
+    await outputs.writePages(report, verdictBlocks);
   } finally {
     screen.write(`\n${outputs.written.map((line) => `${line}\n`).join('')}`);
   }
   repeatHeadline(report, screen);
-  if (limits.length > 0) print({ ...report, blocks: verdict.blocks }, screen);
+  if (limits.length > 0) print({ ...report, blocks: verdictBlocks }, screen);
   outputs.throwIfFailed();
   if (!result.complete) signal?.throwIfAborted();
-  if (hasFailed(result) || !result.complete || !verdict.passed) process.exitCode = 1;
+  if (failsCommand(result) || !verdict.passed) process.exitCode = 1;
 }
 
 function withReminders(report: Report): Report {

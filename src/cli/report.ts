@@ -1,11 +1,12 @@
 /** The command `report`, which presents a saved result as its run did. */
 import { layoutOf } from '../lab/result/layout.js';
 import { readResult } from '../lab/result/read.js';
+import { optionsOf, parseLimits } from '../lab/verdict/limits.js';
 import { refuseOption } from '../options/option-table.js';
 import { reportable } from '../output/reportable.js';
 import type { CommandSpec } from './command.js';
 import { stderrLine } from './exit.js';
-import { limitsOption, optionsOf, parseLimits } from './limits.js';
+import { limitsOption } from './limits-flag.js';
 import { identityOf, reserveStreams } from '../output/destination.js';
 import { outputPath } from '../output/files.js';
 import { csvOption, outputTable, resolveOutputs } from './output/flags.js';

@@ -1,6 +1,6 @@
 /** The commands that read saved results: `explain`, `compare` and `replay`. */
 import { resolve } from 'node:path';
-import { compareCases } from '../lab/comparison/compare.js';
+import { compareCases, hasPassed } from '../lab/comparison/compare.js';
 import type { Election } from '../lab/result/election.js';
 import { withLabels } from '../lab/result/labels.js';
 import { readResult } from '../lab/result/read.js';
@@ -172,7 +172,7 @@ const comparison: CommandSpec = {
       blocks: [...compared.blocks, ...preparedDataNotes(...all), ...flushWarnings(...all)],
     };
     const regressed = cells.some(({ figures }) => figures.some((figure) => figure.regressed));
-    const passed = !regressed && problems.every(({ type }) => type === 'note');
+    const passed = hasPassed(found);
     const { text: verdict } = verdictOf(found, maxRegression / 100);
     if (format === 'text') {
       print(report);

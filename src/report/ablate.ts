@@ -5,13 +5,13 @@
 import { isFaultInduced } from '../lab/result/election.js';
 import type { CellResult, JudgedSituation, Result } from '../lab/result/result.js';
 import { differenceOf, type Difference } from '../lab/result/difference.js';
+import { hasFinding } from '../lab/verdict/findings.js';
 import { inMs, listed } from '../text/format.js';
 import { say, type Block, type Report } from './blocks.js';
 import { describeFault, conditions, warnings } from './setup/conditions.js';
 import { byTime, unstableCases } from './shared.js';
 import { counted, formatDifference, digits } from './words.js';
 import { inTwoLines } from '../text/two-lines.js';
-import { isUnstable } from '../lab/result/stability.js';
 
 export function ablationReport(result: Result): Report {
   const { cells, complete } = result;
@@ -95,7 +95,7 @@ function headline(sides: readonly Variant[], complete: boolean): string {
     .slice(0, 3)
     .map(
       ({ side, difference: { difference: ms } }) =>
-        `${inMs(Math.abs(ms))} ${ms < 0 ? 'lower' : 'higher'} ${side.cell.name}${isUnstable(side) ? ' (unstable)' : ''}`,
+        `${inMs(Math.abs(ms))} ${ms < 0 ? 'lower' : 'higher'} ${side.cell.name}${hasFinding(side, 'unstable') ? ' (unstable)' : ''}`,
     );
   if (largest.length === 0)
     return `No feature${complete ? '' : ' that was fully measured'} changed election latency significantly.`;

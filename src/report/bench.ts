@@ -14,6 +14,7 @@ import { idealCdf } from '../lab/result/ideal.js';
 import { latencySummary } from '../lab/result/latency.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { idealInput } from '../lab/result/summary.js';
+import { hasFinding } from '../lab/verdict/findings.js';
 import { inMs } from '../text/format.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';
 import { describeFault, conditions, expectsIdleMachine, titleOf, warnings } from './setup/conditions.js';
@@ -31,7 +32,6 @@ import {
 } from './shared.js';
 import { counted, digits, markWords, percent, phaseWords } from './words.js';
 import { inTwoLines } from '../text/two-lines.js';
-import { isUnstable } from '../lab/result/stability.js';
 
 export function benchReport(result: Result, measured: CellResult): Report {
   const { cell, elections } = measured;
@@ -134,7 +134,9 @@ function headline(measured: CellResult): string {
   const isNew = cell.fault !== null && faults[cell.fault].leader === 'none';
   const load = (cell.contention ?? 'none') === 'none' ? '' : ` under ${cell.contention}`;
   const subject = `Election latency${isNew ? ' at cold start' : ''}`;
-  const unstable = isUnstable(measured) ? `, but unstable: ${describeFalseElections(measured)}` : '';
+  const unstable = hasFinding(measured, 'unstable')
+    ? `, but unstable: ${describeFalseElections(measured)}`
+    : '';
   return inTwoLines(
     `${subject}${load}: ${formatLatency(latency, formatMedianInterval(measured))}${unstable}`,
     `${subject}: ${formatLatency(latency, formatMedianInterval(measured))}${unstable}`,

@@ -3,6 +3,7 @@ import { isFaultInduced } from '../lab/result/election.js';
 import { stressRunsOf } from '../lab/result/loads.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import type { Run } from '../lab/result/run.js';
+import { hasFinding } from '../lab/verdict/findings.js';
 import { listed } from '../text/format.js';
 import { say, type Block } from './blocks.js';
 import { judge, type Contended } from './stress-cases.js';
@@ -37,7 +38,7 @@ function interruptionWarning(cells: readonly CellResult[]): Block[] {
 }
 
 export function safetyWarning(cases: readonly Contended[]): Block[] {
-  const broken = cases.filter(({ runs }) => runs.some(({ violations }) => violations > 0));
+  const broken = cases.filter(({ of }) => hasFinding(of, 'unsafe'));
   const text = `SAFETY VIOLATION: two leaders in one term under ${listed(broken.map(({ name }) => name))}.`;
   // The failure of a benchmark says the same.
   const several = cases.flatMap(({ name, severalLeaders, of }) =>

@@ -9,11 +9,12 @@ import {
 } from '../lab/result/election.js';
 import type { CellResult } from '../lab/result/result.js';
 import { medianInterval, minSamplesForP99, type Summary } from '../lab/result/statistics.js';
+import { hasFinding } from '../lab/verdict/findings.js';
+import { latencyInMs } from '../text/format.js';
 import { say, type Block, type Chart, type Line } from './blocks.js';
-import { counted, digits, latencyInMs } from './words.js';
+import { counted, digits } from './words.js';
 import { latenciesOf } from '../lab/result/latency.js';
 import { inTwoLines } from '../text/two-lines.js';
-import { isUnstable } from '../lab/result/stability.js';
 
 /** The minimum number of elections for a comparison with a published figure. */
 export const minSamplesToCompare = 30;
@@ -83,7 +84,9 @@ export function describeFalseElections({ summary, stability }: CellResult): stri
 
 /** Lists the cases that had false elections. */
 export function unstableCases(cells: readonly CellResult[]): Block[] {
-  const rows = cells.filter(isUnstable).map((each) => [each.cell.name, describeFalseElections(each)]);
+  const rows = cells
+    .filter((each) => hasFinding(each, 'unstable'))
+    .map((each) => [each.cell.name, describeFalseElections(each)]);
   return rows.length === 0 ? [] : [{ type: 'table', head: ['Unstable', 'without an injected fault'], rows }];
 }
 

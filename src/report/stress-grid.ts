@@ -1,6 +1,7 @@
 /** Arranges the cases of a `stress` sweep by load and option value, and charts their false elections. */
+import { formatRate } from '../text/format.js';
 import type { Block } from './blocks.js';
-import { areSystems, describeCount, formatRate, worstFirst, type Contended } from './stress-cases.js';
+import { areSystems, describeCount, worstFirst, type Contended } from './stress-cases.js';
 import { optionWords } from './words.js';
 
 type Value = string | number | boolean | null;

@@ -1,4 +1,5 @@
 /** Groups the cases of a `stress` sweep by the setting of the nodes, and finds what speaks against each setting. */
+import { hasFinding } from '../lab/verdict/findings.js';
 import {
   closestCall,
   describeCount,
@@ -73,8 +74,7 @@ export function instabilityOf(setting: Setting): string | null {
 /** Says what rules a setting out whatever its clients got, or returns null. */
 export function failureOf({ cases, others, isComplete }: Setting): string | null {
   const all = [...cases, ...others];
-  if (all.some(({ runs }) => runs.some(({ violations }) => violations > 0)))
-    return 'had two leaders in one term';
+  if (all.some(({ of }) => hasFinding(of, 'unsafe'))) return 'had two leaders in one term';
   if (all.some(({ stoppedServing }) => stoppedServing !== null)) return 'stopped serving';
   return isComplete ? null : 'was not fully tested';
 }

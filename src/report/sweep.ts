@@ -2,7 +2,8 @@
 import { latenciesOf, latencySummary } from '../lab/result/latency.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { minSamplesForP99 } from '../lab/result/statistics.js';
-import { listed } from '../text/format.js';
+import { hasFinding } from '../lab/verdict/findings.js';
+import { latencyInMs, listed } from '../text/format.js';
 import { caseDetails } from './bench.js';
 import { isChart, onPage, say, type Block, type Report } from './blocks.js';
 import { describeFault, conditions, describeExitNotice, titleOf, warnings } from './setup/conditions.js';
@@ -21,8 +22,7 @@ import {
 } from './shared.js';
 import { loadEvidence } from './stress-runs.js';
 import { trendCharts } from './trends.js';
-import { counted, latencyInMs } from './words.js';
-import { isUnstable } from '../lab/result/stability.js';
+import { counted } from './words.js';
 
 /** With more cases, each gets only its tables and timelines, because drawing their charts would take minutes. */
 const maxChartedCases = 60;
@@ -33,7 +33,7 @@ export function sweepReport(result: Result): Report {
   const [fault = null] = faults.size === 1 ? faults : [];
   // An unstable setting must not win. A load is no choice, though, and the heaviest would be missing from the headline.
   const variesOnlyLoad = cells.every(({ cell }) => Object.keys(cell.varied ?? {}).join() === 'contention');
-  const isLeftOut: StabilityTest = (measured) => !variesOnlyLoad && isUnstable(measured);
+  const isLeftOut: StabilityTest = (measured) => !variesOnlyLoad && hasFinding(measured, 'unstable');
   const rows = cells.map((of) => ({ of, latency: latencySummary(of) }));
   return {
     title: `${titleOf(fault)} (${counted(cells.length, 'benchmark case')})`,

@@ -2,6 +2,8 @@
 import { faults } from '../lab/faults/faults.js';
 import type { Calls, CellResult, CellSummary, Result, Throughput } from '../lab/result/result.js';
 import { median, summarize, type Summary } from '../lab/result/statistics.js';
+import { hasFinding } from '../lab/verdict/findings.js';
+import { unplannedTerms } from '../lab/verdict/stability.js';
 import { inMs, listed } from '../text/format.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
 import { conditions, describeExitNotice, warnings } from './setup/conditions.js';
@@ -9,7 +11,6 @@ import { rankingHeadline } from './ranking.js';
 import { rangesChart } from './shared.js';
 import { trendCharts } from './trends.js';
 import { counted, digits } from './words.js';
-import { isUnstable, unplannedTerms } from '../lab/result/stability.js';
 
 export function throughputReport(result: Result): Report {
   const cells = result.cells.filter(({ throughput }) => throughput.length > 0);
@@ -80,7 +81,7 @@ function headline(cells: readonly CellResult[]): Block[] {
   const entries = cells.map((each) => ({
     name: nameOf(each),
     samples: each.throughput.map(({ writes }) => writes.perSecond),
-    isUnstable: isUnstable(each),
+    isUnstable: hasFinding(each, 'unstable'),
   }));
   return rankingHeadline(entries, {
     name: 'Throughput',

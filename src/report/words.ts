@@ -79,11 +79,6 @@ export function digits(ms: number | null | undefined): string {
   return ms > 0 && ms < 0.005 ? '<0.01' : inMs(ms).replace(' ms', '');
 }
 
-/** Formats a latency, which is infinite if no leader was elected. */
-export function latencyInMs(ms: number): string {
-  return ms === Infinity ? '∞' : inMs(ms);
-}
-
 /**
  * Turns an option name into a label and its unit, such as `electionTimeoutMs` into `election timeout` in `ms`.
  * @returns Also the factor from the option's value to that unit.

@@ -82,3 +82,19 @@ export function refusalClause(reason: RefusalReason): string {
       return 'already voted for another node';
   }
 }
+
+/** Formats a latency, which is infinite if no leader was elected. */
+export function latencyInMs(ms: number): string {
+  return ms === Infinity ? '∞' : inMs(ms);
+}
+
+/** Formats a number of events per minute with two significant digits, or as a whole number. */
+export function formatRate(perMinute: number): string {
+  return String(perMinute >= 10 ? Math.round(perMinute) : Number(perMinute.toPrecision(2)));
+}
+
+/** Formats the length of a measurement in seconds, minutes or hours. */
+export function formatDuration(minutes: number): string {
+  if (minutes < 2) return `${formatRate(60 * minutes)} s`;
+  return minutes < 120 ? `${formatRate(minutes)} minutes` : `${formatRate(minutes / 60)} hours`;
+}

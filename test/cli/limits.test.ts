@@ -1,7 +1,7 @@
 /** Tests the forms of `--fail-above` that decide between the exit codes 0, 1 and 2. */
 import test from 'ava';
-import { checkLimits } from '../../src/cli/check-limits.js';
-import { parseLimits } from '../../src/cli/limits.js';
+import { checkLimits } from '../../src/lab/verdict/check-limits.js';
+import { parseLimits } from '../../src/lab/verdict/limits.js';
 import { cellOf, electionOf, resultOf } from '../report/fixture.js';
 
 const maximaOf = (...texts: string[]): number[] =>
@@ -58,5 +58,5 @@ test('the client wait of a benchmark is the longest outage of its faults', (t) =
 });
 
 test('without limits, even an unfinished result passes silently', (t) => {
-  t.deepEqual(checkLimits(resultOf('bench', [], { complete: false }), []), { passed: true, blocks: [] });
+  t.deepEqual(checkLimits(resultOf('bench', [], { complete: false }), []), { passed: true, sentences: [] });
 });

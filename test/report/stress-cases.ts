@@ -1,12 +1,11 @@
 /** Builds the cases of a stress test from short sketches, and checks them against limits. */
-import { checkLimits } from '../../src/cli/check-limits.js';
-import { parseLimits } from '../../src/cli/limits.js';
 import { declaredLoads } from '../../src/contention/contentions.js';
 import type { Election } from '../../src/lab/result/election.js';
 import type { CellResult } from '../../src/lab/result/result.js';
 import type { Run, RunLoad } from '../../src/lab/result/run.js';
 import { summarize } from '../../src/lab/result/statistics.js';
-import { renderText } from '../../src/report/render/text.js';
+import { checkLimits } from '../../src/lab/verdict/check-limits.js';
+import { parseLimits } from '../../src/lab/verdict/limits.js';
 import { cellOf, clientsOf, measuredOf, needlessOf, resultOf, runOf, unwon } from './fixture.js';
 
 /** How a case differs from one quiet run. With `runs`, it has one run for each entry. */
@@ -91,6 +90,6 @@ export function sweep(loads: Readonly<Record<string, readonly Sketch[]>>, varied
 
 export function gate(limits: string, ...cells: CellResult[]): { passed: boolean; text: string } {
   const parsed = parseLimits([limits], 'stress', [{ fault: 'crash' }]).limits;
-  const { passed, blocks } = checkLimits(resultOf('stress', cells), parsed);
-  return { passed, text: renderText({ blocks }, { columns: 1000 }) };
+  const { passed, sentences } = checkLimits(resultOf('stress', cells), parsed);
+  return { passed, text: sentences.map(({ text }) => `${text}\n`).join('') };
 }

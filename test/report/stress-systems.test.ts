@@ -1,10 +1,10 @@
 /** Tests the report, the limits, the comparison and the CSV of `stress --system`, on synthetic results. */
 import test from 'ava';
-import { checkLimits } from '../../src/cli/check-limits.js';
-import { parseLimits } from '../../src/cli/limits.js';
 import { compareCases } from '../../src/lab/comparison/compare.js';
 import type { CellResult } from '../../src/lab/result/result.js';
 import type { SystemRun } from '../../src/lab/result/run.js';
+import { checkLimits } from '../../src/lab/verdict/check-limits.js';
+import { parseLimits } from '../../src/lab/verdict/limits.js';
 import { csvOf } from '../../src/report/render/csv.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';
@@ -172,7 +172,7 @@ test('a limit fails on an unknown count and on a system that stopped serving, an
     const { limits } = parseLimits([limit], 'stress', [{ system: 'etcd' }]);
     const verdict = checkLimits(resultOf('stress', [caseOf(sketch)]), limits);
     t.is(verdict.passed, expected, limit);
-    t.regex(renderText(verdict, { columns: 1000 }), reason);
+    t.regex(verdict.sentences.map((each) => each.text).join(' '), reason);
   }
 });
 

@@ -1,7 +1,7 @@
 /** Tests that the verdict of `stress` and its limits claim only what the runs tested. */
 import test from 'ava';
-import { parseLimits } from '../../src/cli/limits.js';
 import type { CellResult, Result } from '../../src/lab/result/result.js';
+import { parseLimits } from '../../src/lab/verdict/limits.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';
 import { needlessOf, resultOf } from './fixture.js';

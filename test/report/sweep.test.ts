@@ -1,13 +1,13 @@
 /** Tests the report and the CSV of a sweep, and the verdict of limits. */
 import test from 'ava';
-import { parseLimits } from '../../src/cli/limits.js';
 import type { Election } from '../../src/lab/result/election.js';
 import type { CellResult, Result } from '../../src/lab/result/result.js';
 import type { CellOptions } from '../../src/lab/run/cell-options.js';
 import { resolveCells } from '../../src/lab/run/experiment.js';
+import { checkLimits } from '../../src/lab/verdict/check-limits.js';
+import { parseLimits } from '../../src/lab/verdict/limits.js';
 import { unfolded, type Block } from '../../src/report/blocks.js';
 import { csvOf, isResultCsv } from '../../src/report/render/csv.js';
-import { checkLimits } from '../../src/cli/check-limits.js';
 import { renderPage } from '../../src/report/render/page.js';
 import { renderPictures } from '../../src/report/render/pictures.js';
 import { reportOf } from '../../src/report/report.js';
@@ -218,11 +218,11 @@ test('a CSV of runs has one row per run, and no figures for a run that was skipp
 });
 
 function verdictOf(result: Result, limits: string): [passed: boolean, text: string] {
-  const { passed, blocks } = checkLimits(
+  const { passed, sentences } = checkLimits(
     result,
     parseLimits([limits], result.experiment, [{ clients: 1 }]).limits,
   );
-  return [passed, renderText({ blocks }, { columns: 1000 })];
+  return [passed, sentences.map(({ text }) => `${text}\n`).join('')];
 }
 
 test('a fault without a leader counts as infinitely slow for a limit', (t) => {

@@ -1,7 +1,7 @@
 /** Finds the reasons to doubt a case in which no figure has regressed. */
 import { isHigherBetter } from '../result/quality.js';
 import type { CellResult } from '../result/result.js';
-import { problemOf, type CaseProblem } from '../analysis/case-problems.js';
+import { problemOf, type CaseProblem } from './case-problems.js';
 import { listFigures, specOf } from './figures.js';
 import type { ComparedCells, ComparedFigure } from './compared.js';
 import { judgeRow, latencyNoiseMs, shiftByMethod, suspiciousRatio } from './judge.js';

@@ -2,27 +2,34 @@
 import { realImmediate } from '../../base/time/real-timers.js';
 import { warn } from '../../base/warn.js';
 import type { CellResult, Result } from '../result/result.js';
+import type { CaseFindingType } from '../verdict/finding-table.js';
+import { caseFindings } from '../verdict/findings.js';
 
-/** Makes an experiment emit a process warning for each case that failed, and for its failed or skipped runs. */
+/** Makes an experiment emit a process warning for each finding that the table marks with `warns`. */
 export function warningOfFailures<Arguments extends unknown[]>(
   experiment: (...args: Arguments) => Promise<Result>,
 ): (...args: Arguments) => Promise<Result> {
   return async (...args) => {
     const result = await experiment(...args);
-    for (const text of result.cells.flatMap(failuresOf)) warn(text);
+    for (const text of result.cells.flatMap(warningsOf)) warn(text);
     // Node.js prints a warning in the next tick, which a script that exits at once would never reach.
     await realImmediate();
     return result;
   };
 }
 
-function failuresOf({ cell, failure, runs }: CellResult, at: number): string[] {
+function warningsOf(measured: CellResult, at: number): string[] {
+  const { cell, failure } = measured;
   const name = cell.name === '' ? `case ${at + 1}` : `case "${cell.name}"`;
-  const outcomes = runs.flatMap(({ missing }) =>
-    missing === null ? [] : [`${missing.type === 'failed' ? 'failed' : 'was skipped'}: ${missing.reason}`],
-  );
-  return [
-    ...(failure === undefined ? [] : [`Benchmark ${name} failed (${failure.code}): ${failure.message}`]),
-    ...[...new Set(outcomes)].map((outcome) => `A run of benchmark ${name} ${outcome}`),
-  ];
+  const wordings: Partial<Record<CaseFindingType, string>> = {
+    failed: `Benchmark ${name} failed (${failure?.code})`,
+    skipped: `A run of benchmark ${name} was skipped`,
+    runFailed: `A run of benchmark ${name} failed`,
+  };
+  return caseFindings(measured)
+    .filter(({ warns }) => warns)
+    .map(
+      ({ type, what, reason }) =>
+        `${wordings[type] ?? `Benchmark ${name} ${what}`}${reason === null ? '' : `: ${reason}`}`,
+    );
 }

@@ -1,21 +1,31 @@
 /** Parses `--fail-above`, and refuses a limit on a figure that the command will not measure. */
-import type { Cell } from '../lab/result/cell.js';
-import { runFigures } from '../lab/result/run-figures.js';
-import { checkValue, refuseOption, type OptionSpec } from '../options/option-table.js';
-import type { Limit } from './check-limits.js';
-import type { Options } from './command.js';
-import { parseMs } from './flag-values.js';
+import { checkValue, refuseOption } from '../../options/option-table.js';
+import { parseMs } from '../../options/units.js';
+import type { Cell } from '../result/cell.js';
+import { runFigures, type RunFigure } from '../result/run-figures.js';
+
+/** The highest value of a figure that each case may have. */
+export type Limit = { readonly max: number } & (
+  | {
+      readonly figure: 'latency';
+      /** The statistic as the user wrote it, such as `p99`, and its percentile as a fraction. Null is the mean. */
+      readonly name: string;
+      readonly share: number | null;
+    }
+  /** A figure of each run, so that the worst run decides. Of a benchmark, the client wait is the outage of each fault. */
+  | ({ readonly figure: 'ofRuns'; readonly of: RunFigure } & NonNullable<RunFigure['limit']>)
+  /**
+   * A count over all runs of a case with their recoveries, or a rate under the load. `max` is then per minute, and `per`
+   * is the unit that the user wrote.
+   */
+  | { readonly figure: 'falseElections'; readonly per: 'minute' | 'hour' | null }
+);
+
+/** The options of a case, as a script would pass them. */
+type Options = Readonly<Record<string, unknown>>;
 
 const runLimits = runFigures.flatMap((of) => (of.limit === null ? [] : { of, ...of.limit }));
 const forms = `200ms (the p50), p99=200ms, max=1s, mean=150ms, ${runLimits.map(({ word }) => `${word}=500ms`).join(', ')}, false-elections=0 or false-elections=2/min`;
-
-/** The flag's entry in a command's options. The command must list the flag as `cumulative`. */
-export const limitsOption = (examples: string): OptionSpec => ({
-  type: 'text',
-  defaultText: 'no limit',
-  flag: '--fail-above <limits>',
-  about: `exit with 1 if a case exceeds a limit, e.g. ${examples}`,
-});
 
 /**
  * Parses the values of all `--fail-above` flags, each a comma-separated list of limits. Limits on different figures add

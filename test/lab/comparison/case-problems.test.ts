@@ -1,8 +1,9 @@
 /** Tests which results fail a command or a comparison, whatever their figures are. */
 import test from 'ava';
-import { caseProblems, hasFailed } from '../../../src/lab/analysis/case-problems.js';
+import { caseProblems } from '../../../src/lab/comparison/case-problems.js';
 import type { CellResult, Result } from '../../../src/lab/result/result.js';
 import type { Run } from '../../../src/lab/result/run.js';
+import { failsCommand } from '../../../src/lab/verdict/findings.js';
 import { cellOf, electionOf, resultOf, runOf, throughputOf } from '../../report/fixture.js';
 
 const stressed = (...runs: Partial<Run>[]): CellResult =>
@@ -26,12 +27,12 @@ test('one failed or unsafe case fails an experiment, and a skipped one does not'
     ['no election', 'bench', cellOf({}, []), true],
     ['a failure', 'bench', { ...elected, failure: { code: 'storeFailed', message: 'full' } }, true],
   ] as const)
-    t.is(hasFailed(resultOf(experiment, [elected, cell])), expected, what);
+    t.is(failsCommand(resultOf(experiment, [elected, cell])), expected, what);
 });
 
 test('advice fails an experiment only if its trial refuted it', (t) => {
   for (const holds of [true, false])
-    t.is(hasFailed(resultOf('advise', [elected], { advice: { holds } as Result['advice'] })), !holds);
+    t.is(failsCommand(resultOf('advise', [elected], { advice: { holds } as Result['advice'] })), !holds);
 });
 
 test('cases are comparable only if both sides measured the same kind of figure', (t) => {

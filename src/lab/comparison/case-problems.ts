@@ -1,10 +1,10 @@
-/** Finds what keeps the measurements of a benchmark case from supporting a verdict. No side effects. */
+/** Finds what keeps the two sides of a benchmark case from being compared. No side effects. */
+import { interruptionsOf } from '../analysis/system-figures.js';
 import type { Cell } from '../result/cell.js';
-import { isFaultInduced } from '../result/election.js';
-import type { CellResult, Result } from '../result/result.js';
-import { layoutOf } from '../result/layout.js';
-import { couldNotTell, testsContention } from '../result/loads.js';
-import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from './system-figures.js';
+import type { CellResult } from '../result/result.js';
+import { couldNotTell, isSkipped } from '../result/loads.js';
+import { caseFindings, hasFinding } from '../verdict/findings.js';
+import { reasonSuffix } from '../verdict/words.js';
 
 /** A reason why a case could not be compared, or not completely. */
 export interface CaseProblem {
@@ -47,14 +47,16 @@ export function caseProblems(first: readonly CellResult[], second: readonly Cell
   // A machine that cannot apply a contention skips it every time.
   if ([...first, ...second].every(isSkipped))
     return [problemOf(cell, 'note', `was skipped in both results: ${first[0]?.runs[0]?.missing?.reason}`)];
-  const flaws = flawProblems(first, second);
-  if (flaws.length > 0) return flaws;
+  const findings = findingProblems(first, second);
+  if (findings.length > 0) return findings;
   const [kindA, kindB] = [first, second].map((turns) => kindOf(turns[0] as CellResult));
   if (kindA !== kindB)
     return [
       problemOf(cell, 'unmeasured', `measures ${kindA} in the first result and ${kindB} in the second`),
     ];
-  const idle = Object.entries({ first, second }).filter(([, turns]) => turns.every(hadNoEffect));
+  const idle = Object.entries({ first, second }).filter(([, turns]) =>
+    turns.every((turn) => hasFinding(turn, 'noEffect')),
+  );
   return idle.length === 1 && !idle[0]?.[1].every(({ runs }) => runs.every(couldNotTell))
     ? [problemOf(cell, 'weak', `had no effective contention in the ${idle[0]?.[0]} result`)]
     : countingProblems(first, second);
@@ -65,21 +67,27 @@ export function newerCaseProblems(
   first: readonly CellResult[],
   second: readonly CellResult[],
 ): CaseProblem[] {
-  const flaws = flawProblems(first, second);
-  if (flaws.length > 0 && ![...first, ...second].every(isSkipped)) return flaws;
+  const findings = findingProblems(first, second);
+  if (findings.length > 0 && ![...first, ...second].every(isSkipped)) return findings;
   const { cell } = (first[0] ?? second[0]) as CellResult;
   const side = first.length === 0 ? 'first' : 'second';
   const what = `is not compared, because the release of the ${side} result could not measure it`;
   return [{ ...problemOf(cell, 'note', what), isNewerCase: true }];
 }
 
-function flawProblems(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem[] {
+function findingProblems(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem[] {
   const { cell } = (first[0] ?? second[0]) as CellResult;
   return Object.entries({ first, second }).flatMap(([side, turns]) => {
-    const [flaw] = turns.flatMap((turn) => flawOf(turn) ?? []);
-    return flaw === undefined
+    const [finding] = turns.flatMap((turn) => caseFindings(turn, 'comparison'));
+    return finding === undefined
       ? []
-      : [problemOf(cell, 'unmeasured', `${flaw.what} in the ${side} result${flaw.why}`)];
+      : [
+          problemOf(
+            cell,
+            'unmeasured',
+            `${finding.what} in the ${side} result${reasonSuffix(finding.reason)}`,
+          ),
+        ];
   });
 }
 
@@ -98,68 +106,8 @@ function countingOf(turns: readonly CellResult[]): 'no' | 'a polled' | 'an exact
   return all.exact ? 'an exact' : 'a polled';
 }
 
-/** Whether a case has a contention that took effect in none of its runs. */
-export function hadNoEffect({ cell, runs }: CellResult): boolean {
-  return runs.length > 0 && !runs.some((run) => testsContention(cell.contention, run));
-}
-
-/** Whether the stress runs of an external system all ended before it was ready for its first fault. */
-export function missedItsFault({ cell, runs, elections }: CellResult): boolean {
-  return cell.fault !== null && elections.length === 0 && runs.some(({ system }) => system !== undefined);
-}
-
-/**
- * Says what is wrong with the measurements of a case, or returns null if nothing is.
- * @returns A predicate such as `was skipped`, and its reason after a colon, if there is one.
- */
-export function flawOf(measured: CellResult): { readonly what: string; readonly why: string } | null {
-  const { failure, runs, elections, throughput } = measured;
-  const [missing] = runs.flatMap((run) => run.missing ?? []);
-  if (runs.some(({ violations }) => violations > 0)) return { what: 'had a safety violation', why: '' };
-  const several = whySeveralLeaders(runs);
-  if (several !== null) return { what: 'had several leaders', why: because(several) };
-  if (failure !== undefined) return { what: 'failed', why: because(failure.message) };
-  if (missing !== undefined) {
-    const what = missing.type === 'skipped' ? 'was skipped' : 'had a run that failed';
-    return { what, why: because(missing.reason) };
-  }
-  const stopped = whyStoppedServing(runs);
-  if (stopped !== null) return { what: 'stopped serving', why: because(stopped) };
-  const [notTested] = runs.flatMap(({ system }) => system?.notTested ?? []);
-  if (notTested !== undefined) return { what: 'was not tested', why: because(notTested) };
-  if (missedItsFault(measured)) return { what: 'ended before its first fault', why: '' };
-  const hasData = runs.length + throughput.length > 0 || elections.some(isFaultInduced);
-  return hasData ? null : { what: 'was not measured', why: '' };
-}
-
-/**
- * Returns true if recommended timeouts failed verification, a benchmark elected no leader, a case or a run
- * failed, or two nodes led at once.
- */
-export function hasFailed({ experiment, advice, cells }: Result): boolean {
-  const runs = cells.flatMap((cell) => cell.runs);
-  return (
-    advice?.holds === false ||
-    cells.some(({ failure }) => failure !== undefined) ||
-    (layoutOf({ experiment, cells }) === 'bench' &&
-      cells.some(
-        (each) => each.cell.writes === null && each.summary.electedMs === null && !isSkipped(each),
-      )) ||
-    whySeveralLeaders(runs) !== null ||
-    runs.some(({ missing, violations }) => missing?.type === 'failed' || violations > 0)
-  );
-}
-
-function isSkipped({ runs }: CellResult): boolean {
-  return runs.length > 0 && runs.every(({ missing }) => missing?.type === 'skipped');
-}
-
 /** A benchmark and a stress test with a fault both measure elections, so they can be compared. */
 function kindOf({ cell, throughput }: CellResult): string {
   if (throughput.length > 0) return 'throughput';
   return cell.fault === null ? 'stability without a fault' : 'elections after a fault';
-}
-
-function because(reason: string): string {
-  return `: ${reason.replace(/\.$/u, '')}`;
 }

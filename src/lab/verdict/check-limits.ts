@@ -1,0 +1,128 @@
+/** Checks a result against the limits of `--fail-above`, and words the verdict. */
+import { inMs, latencyInMs, listed } from '../../text/format.js';
+import type { CellResult, Result } from '../result/result.js';
+import type { CaseFindingType, Check } from './finding-table.js';
+import { caseFindings, hasFinding, resultFindings } from './findings.js';
+import { limitedValue } from './limited-values.js';
+import type { Limit } from './limits.js';
+import { reservationOf } from './reservations.js';
+import { caseNoun, describeLimitation, lossNoun } from './words.js';
+
+/** One sentence of a verdict. */
+interface Sentence {
+  readonly text: string;
+  readonly tone: 'good' | 'warning' | 'bad';
+}
+
+/** Returns whether all cases are within all limits, and the sentences that say so. No limits give no sentences. */
+export function checkLimits(
+  result: Result,
+  limits: readonly Limit[],
+): { passed: boolean; sentences: Sentence[] } {
+  if (limits.length === 0) return { passed: true, sentences: [] };
+  const { cells, complete } = result;
+  const limitsCount = limits.some(({ figure }) => figure === 'falseElections');
+  const checks: Check[] = limitsCount ? ['limits', 'countLimits'] : ['limits'];
+  const sentences: Sentence[] = [];
+  const sound: CellResult[] = [];
+  for (const measured of cells) {
+    // A load may have had no time to take effect in a run that ended early, which is the reason to name then.
+    const finding = caseFindings(measured, ...checks).find(({ type }) => complete || type !== 'noEffect');
+    if (finding === undefined) sound.push(measured);
+    else
+      sentences.push(
+        failure(`The limits are not met, because the ${caseNoun(measured, cells)} ${finding.what}.`),
+      );
+  }
+  const [ofResult] = resultFindings(result, ...checks);
+  const canPass = ofResult === undefined && sound.length === cells.length;
+  for (const limit of limits) {
+    const exceeded = sound.flatMap((measured) => aboveLimit(limit, measured) ?? []);
+    sentences.push(...(exceeded.length === 0 && canPass ? [withinLimit(limit, cells)] : exceeded));
+  }
+  if (sentences.some(({ tone }) => tone === 'bad')) return { passed: false, sentences };
+  if (ofResult !== undefined)
+    return {
+      passed: false,
+      sentences: [failure(`The run ${ofResult.what}, so it does not meet the limits.`)],
+    };
+  return { passed: true, sentences: [...sentences, ...loadCaveats(cells, limitsCount)] };
+}
+
+function failure(text: string): Sentence {
+  return { text: `✗ ${text}`, tone: 'bad' };
+}
+
+/** Words a limit that a case exceeds, or returns null if the case meets it. */
+function aboveLimit(limit: Limit, measured: CellResult): Sentence | null {
+  const value = limitedValue(measured, limit);
+  if (!(value > limit.max)) return null;
+  const [shown, max] = formatApart(limit, value);
+  const { name } = measured.cell;
+  return failure(
+    `${nameOf(limit, [measured])} of ${shown} exceeds the limit of ${max}${name === '' ? '' : ` (${name})`}.`,
+  );
+}
+
+/** Words a limit that all cases meet, with what their samples leave open. */
+function withinLimit(limit: Limit, cells: readonly CellResult[]): Sentence {
+  const [shown, max] = formatApart(
+    limit,
+    Math.max(...cells.map((measured) => limitedValue(measured, limit))),
+  );
+  const where = cells.length > 1 ? ', in the worst case,' : '';
+  const text = `✓ ${nameOf(limit, cells)} of ${shown}${where} is within the limit of ${max}`;
+  const reservations = cells.map((measured) => reservationOf(measured, limit));
+  const [weakest] = reservations.filter((each) => each !== null).toSorted((a, b) => b.doubt - a.doubt);
+  if (weakest === undefined) return { text: `${text}.`, tone: 'good' };
+  // The reservation may concern another case than the one with the worst value.
+  const isShared = reservations.every((each) => each?.text === weakest.text);
+  const which = isShared ? '' : `in the case "${cells[reservations.indexOf(weakest)]?.cell.name}", `;
+  return { text: `${text}, but ${which}${weakest.text}.`, tone: 'warning' };
+}
+
+/** Qualifies limits that were met. The report has the reasons and the remedies, so these sentences are short. */
+function loadCaveats(cells: readonly CellResult[], limitsCount: boolean): Sentence[] {
+  const loaded = cells.filter(({ cell }) => (cell.contention ?? 'none') !== 'none');
+  const idle = loaded.filter(({ runs }) => runs.some(({ exerted }) => !exerted)).map(({ cell }) => cell.name);
+  const texts =
+    idle.length === 0
+      ? []
+      : [
+          `The contention did not take effect in every run of ${listed(idle)}, so the limits prove less there.`,
+        ];
+  // A shared pause hides false elections, but clients feel it in full.
+  const types: CaseFindingType[] = limitsCount
+    ? ['leftLeader', 'sharedPause', 'commandQuota']
+    : ['leftLeader'];
+  for (const type of types) {
+    const affected = (loaded.length > 0 ? loaded : cells).filter((each) => hasFinding(each, type));
+    const loads = [...new Set(affected.map(({ cell }) => cell.contention ?? 'none'))];
+    if (loads.length > 0)
+      texts.push(`The limits prove less, because ${describeLimitation(type, listed(loads))}.`);
+  }
+  return texts.map((text) => ({ text, tone: 'warning' }));
+}
+
+function nameOf(limit: Limit, cells: readonly CellResult[]): string {
+  if (limit.figure === 'latency') return `Election latency ${limit.name}`;
+  if (limit.figure === 'ofRuns') return limit.subject;
+  return `The ${lossNoun(cells)} ${limit.per !== null ? 'rate' : 'count'}`;
+}
+
+/** Formats a value and its limit, with more digits if a value above the limit would look equal to it. */
+function formatApart(limit: Limit, value: number): [value: string, max: string] {
+  if (limit.figure === 'falseElections') {
+    const unit = limit.per === null ? '' : ` per ${limit.per}`;
+    const factor = limit.per === 'hour' ? 60 : 1;
+    return [
+      `${Number((factor * value).toFixed(2))}${unit}`,
+      `${Number((factor * limit.max).toPrecision(3))}${unit}`,
+    ];
+  }
+  const isClose = value > limit.max && inMs(value) === inMs(limit.max);
+  return [
+    isClose ? `${Number(value.toFixed(3))} ms` : latencyInMs(value),
+    `${Number(limit.max.toFixed(3))} ms`,
+  ];
+}

@@ -1,0 +1,223 @@
+/**
+ * The table of findings: each defect that a measurement can have, how to detect it, and what it fails. The exit code,
+ * limits, comparisons, rankings, reports and warnings all derive from it. CONTRIBUTING.md has the recipe for a new
+ * finding. No side effects.
+ */
+import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from '../analysis/system-figures.js';
+import { isFaultInduced } from '../result/election.js';
+import { layoutOf } from '../result/layout.js';
+import {
+  completedRuns,
+  hasLeftLeader,
+  isOnFollowers,
+  isSkipped,
+  loadsByRun,
+  stressRunsOf,
+  testsContention,
+} from '../result/loads.js';
+import type { CellResult, Result } from '../result/result.js';
+import { lostLeadersOf, unplannedTerms } from './stability.js';
+
+/** The defects that one benchmark case can have. */
+export type CaseFindingType =
+  | 'unsafe'
+  | 'severalLeaders'
+  | 'failed'
+  | 'skipped'
+  | 'runFailed'
+  | 'stoppedServing'
+  | 'notTested'
+  | 'unelected'
+  | 'unstable'
+  | 'missedFault'
+  | 'notMeasured'
+  | 'partial'
+  | 'noEffect'
+  | 'uncounted'
+  | 'idleRun'
+  | 'sharedPause'
+  | 'commandQuota'
+  | 'leftLeader'
+  | 'followersOnly';
+
+/** The defects of a result as a whole. */
+export type ResultFindingType = 'endedEarly' | 'noLatency' | 'adviceRefuted';
+
+/**
+ * What a finding can fail.
+ *
+ * - `command`: the command exits with 1, with or without limits.
+ * - `limits`: no limit is met.
+ * - `countLimits`: no limit on false elections or interruptions is met.
+ * - `comparison`: no comparison passes, whichever side has the finding.
+ * - `ranking`: a sweep does not rank the case.
+ * - `timeout`: the case confirms no election timeout, however quiet it was.
+ */
+export type Check = 'command' | 'limits' | 'countLimits' | 'comparison' | 'ranking' | 'timeout';
+
+/** Whether a case of `stress` withstood its load, did not, lacks measurements, or was not put to the test. */
+export type StressOutcome = 'held' | 'broke' | 'unmeasured' | 'ineffective';
+
+/** One row of the table. */
+export interface FindingRule<Subject> {
+  /** The predicate of a sentence about the subject, such as `was skipped`. */
+  readonly what: string;
+  /** Returns the reasons, or true for a defect without one. False, null and an empty list mean that it is absent. */
+  readonly find: (subject: Subject) => boolean | string | readonly string[] | null;
+  readonly fails: readonly Check[];
+  /** What the finding makes of a case of `stress`. */
+  readonly stress?: Exclude<StressOutcome, 'held'>;
+  /** Set if a script gets a process warning. A sound or aborted experiment must never have such a finding. */
+  readonly warns?: true;
+}
+
+/** The order matters: a failed check names the first finding that fails it, and the first `stress` outcome counts. */
+export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>>> = {
+  unsafe: {
+    what: 'had a safety violation',
+    find: ({ runs }) => runs.some(({ violations }) => violations > 0),
+    fails: ['command', 'limits', 'comparison'],
+    stress: 'broke',
+  },
+  severalLeaders: {
+    what: 'had several leaders',
+    find: ({ runs }) => whySeveralLeaders(runs),
+    fails: ['command', 'limits', 'comparison'],
+    stress: 'broke',
+  },
+  // The next three leave the outcome of `stress` to `partial`, because the other runs may show that the case broke.
+  failed: {
+    what: 'failed',
+    find: ({ failure }) => failure?.message ?? null,
+    fails: ['command', 'limits', 'comparison'],
+    warns: true,
+  },
+  skipped: {
+    what: 'was skipped',
+    find: ({ runs }) => runs.flatMap(({ missing }) => (missing?.type === 'skipped' ? missing.reason : [])),
+    fails: ['limits', 'comparison'],
+    warns: true,
+  },
+  runFailed: {
+    what: 'had a run that failed',
+    find: ({ runs }) => runs.flatMap(({ missing }) => (missing?.type === 'failed' ? missing.reason : [])),
+    fails: ['command', 'limits', 'comparison'],
+    warns: true,
+  },
+  stoppedServing: {
+    what: 'stopped serving',
+    find: ({ runs }) => whyStoppedServing(runs),
+    fails: ['limits', 'comparison'],
+    stress: 'broke',
+  },
+  // This precedes `unstable`, because pauses that were too long can cause interruptions of their own.
+  notTested: {
+    what: 'was not tested',
+    find: ({ runs }) => runs.flatMap(({ system }) => system?.notTested ?? []),
+    fails: ['limits', 'comparison'],
+    stress: 'ineffective',
+  },
+  // Limits count such a fault as infinitely slow, and a comparison has a figure for their share.
+  unelected: {
+    what: 'had a fault without a new leader',
+    find: ({ summary }) => summary.unelected > 0,
+    fails: [],
+    stress: 'broke',
+  },
+  unstable: {
+    what: 'lost a leader without an injected fault',
+    find: (measured) => lostLeadersOf(measured) > 0 || unplannedTerms(measured).length > 0,
+    fails: ['ranking'],
+    stress: 'broke',
+  },
+  missedFault: {
+    what: 'ended before its first fault',
+    find: ({ cell, runs, elections }) =>
+      cell.fault !== null && elections.length === 0 && runs.some(({ system }) => system !== undefined),
+    fails: ['limits', 'comparison'],
+    stress: 'unmeasured',
+  },
+  notMeasured: {
+    what: 'was not measured',
+    find: ({ runs, throughput, elections }) =>
+      runs.length + throughput.length === 0 && !elections.some(isFaultInduced),
+    fails: ['limits', 'comparison'],
+    stress: 'unmeasured',
+  },
+  partial: {
+    what: 'did not complete its runs',
+    find: ({ cell, runs, failure }) =>
+      runs.length > 0 &&
+      (failure !== undefined || completedRuns(runs).length < Math.max(runs.length, cell.runs ?? 0)),
+    fails: [],
+    stress: 'unmeasured',
+  },
+  // The next two fail a comparison only if its sides differ in them: see `caseProblems`.
+  noEffect: {
+    what: 'had no effective contention',
+    find: ({ cell, runs }) =>
+      completedRuns(runs).length > 0 && !runs.some((run) => testsContention(cell.contention, run)),
+    fails: ['limits'],
+  },
+  uncounted: {
+    what: 'has no count of interruptions',
+    find: (measured) =>
+      measured.cell.system !== undefined &&
+      completedRuns(stressRunsOf(measured)).some((run) => interruptionsOf([run]) === null),
+    fails: ['countLimits'],
+    stress: 'unmeasured',
+  },
+  idleRun: {
+    what: 'had a run without effective contention',
+    find: ({ cell, runs }) => completedRuns(runs).some((run) => !testsContention(cell.contention, run)),
+    fails: [],
+    stress: 'ineffective',
+  },
+  sharedPause: {
+    what: 'had a load that paused all nodes together',
+    find: ({ runs }) =>
+      loadsByRun(runs)
+        .flat()
+        .some(({ pauses, exerted }) => pauses === 'together' && exerted),
+    fails: ['timeout'],
+  },
+  commandQuota: {
+    what: "was throttled by the command's CPU quota",
+    find: ({ runs }) => completedRuns(runs).some(({ commandQuota }) => (commandQuota?.throttled ?? 0) > 0),
+    fails: ['timeout'],
+  },
+  leftLeader: {
+    what: 'had a load that left the leader',
+    find: ({ runs }) => loadsByRun(runs).flat().some(hasLeftLeader),
+    fails: ['timeout'],
+  },
+  followersOnly: {
+    what: 'had its load only on followers',
+    find: ({ runs }) => loadsByRun(runs).some((loads) => loads.length > 0 && loads.every(isOnFollowers)),
+    fails: ['timeout'],
+  },
+};
+
+/** The findings that no single case shows. */
+export const resultRules: Readonly<Record<ResultFindingType, FindingRule<Result>>> = {
+  endedEarly: {
+    what: 'ended early',
+    find: ({ complete }) => complete === false,
+    fails: ['command', 'limits', 'comparison'],
+  },
+  // Other experiments look for the settings and loads under which no leader is elected.
+  noLatency: {
+    what: 'lacks the election latency of a case',
+    find: (result) =>
+      layoutOf(result) === 'bench' &&
+      result.cells.some(
+        (each) => each.cell.writes === null && each.summary.electedMs === null && !isSkipped(each),
+      ),
+    fails: ['command'],
+  },
+  adviceRefuted: {
+    what: 'did not confirm the recommended timeouts',
+    find: ({ advice }) => advice?.holds === false,
+    fails: ['command'],
+  },
+};

@@ -1,0 +1,93 @@
+/** Looks up the findings of a case or a result. They are never stored, so old results get them too. No side effects. */
+import type { CellResult, Result } from '../result/result.js';
+import {
+  caseRules,
+  resultRules,
+  type CaseFindingType,
+  type Check,
+  type FindingRule,
+  type ResultFindingType,
+  type StressOutcome,
+} from './finding-table.js';
+import { caseNoun, reasonSuffix } from './words.js';
+
+/** A defect of a benchmark case, or of a whole result. */
+export interface Finding {
+  /** The kind of defect. Later releases may add kinds. */
+  readonly type: CaseFindingType | ResultFindingType;
+  /** The index of the case in `result.cells`, or null if the finding concerns the whole result. */
+  readonly cellIndex: number | null;
+  /** A sentence that names the case, the defect and its reason. */
+  readonly message: string;
+  /** What the finding fails. It is empty if the finding only qualifies the figures. */
+  readonly fails: readonly Check[];
+}
+
+/** A row of the table that applies, with one of its reasons. */
+export interface MatchedRule<Type = CaseFindingType> extends Omit<FindingRule<never>, 'find'> {
+  readonly type: Type;
+  readonly reason: string | null;
+}
+
+/** Returns all findings of a result: those of each case, and then those of the whole. */
+export function findingsOf(result: Result): Finding[] {
+  return [
+    ...result.cells.flatMap((measured, at) =>
+      caseFindings(measured).map((rule) => findingOf(rule, `The ${caseNoun(measured, result.cells)}`, at)),
+    ),
+    ...resultFindings(result).map((rule) => findingOf(rule, 'The run', null)),
+  ];
+}
+
+/** Whether the command exits with 1 for this result, whatever its limits are. */
+export function failsCommand(result: Result): boolean {
+  return findingsOf(result).some(({ fails }) => fails.includes('command'));
+}
+
+/** Returns the findings of a case in the order of the table: all, or those that fail one of `checks`. */
+export function caseFindings(measured: CellResult, ...checks: readonly Check[]): MatchedRule[] {
+  return matchRules(caseRules, measured, checks);
+}
+
+/** Like {@link caseFindings}, for the findings of a result as a whole. */
+export function resultFindings(
+  result: Result,
+  ...checks: readonly Check[]
+): MatchedRule<ResultFindingType>[] {
+  return matchRules(resultRules, result, checks);
+}
+
+/** Whether a case has one particular finding. */
+export function hasFinding(measured: CellResult, type: CaseFindingType): boolean {
+  return reasonsOf(caseRules[type], measured).length > 0;
+}
+
+/** A case has held only if it ran, and no finding says otherwise. */
+export function stressOutcomeOf(measured: CellResult): StressOutcome {
+  const [outcome] = caseFindings(measured).flatMap(({ stress }) => stress ?? []);
+  return outcome ?? (measured.runs.length > 0 ? 'held' : 'unmeasured');
+}
+
+function findingOf(
+  { type, what, reason, fails }: MatchedRule<Finding['type']>,
+  subject: string,
+  cellIndex: number | null,
+): Finding {
+  return { type, cellIndex, message: `${subject} ${what}${reasonSuffix(reason)}.`, fails: [...fails] };
+}
+
+function matchRules<Type extends string, Subject>(
+  rules: Readonly<Record<Type, FindingRule<Subject>>>,
+  subject: Subject,
+  checks: readonly Check[],
+): MatchedRule<Type>[] {
+  return (Object.entries(rules) as [Type, FindingRule<Subject>][])
+    .filter(([, { fails }]) => checks.length === 0 || checks.some((check) => fails.includes(check)))
+    .flatMap(([type, rule]) => reasonsOf(rule, subject).map((reason) => ({ ...rule, type, reason })));
+}
+
+function reasonsOf<Subject>({ find }: FindingRule<Subject>, subject: Subject): (string | null)[] {
+  const found = find(subject);
+  if (found === null || found === false) return [];
+  return found === true ? [null] : [...new Set([found].flat())];
+}

@@ -1,0 +1,55 @@
+/** Computes the figure of a case that a limit applies to. No side effects. */
+import { interruptionsOf } from '../analysis/system-figures.js';
+import { unforcedElections } from '../result/false-elections.js';
+import { latenciesOf } from '../result/latency.js';
+import { stressRunsOf } from '../result/loads.js';
+import type { CellResult } from '../result/result.js';
+import { samplesOf, valueInRun } from '../result/run-figures.js';
+import { inOrder, nearestRank, rankOf } from '../result/statistics.js';
+import type { Limit } from './limits.js';
+
+/** Returns the value that must not exceed `limit.max`. What never ended counts as infinitely slow. */
+export function limitedValue(measured: CellResult, limit: Limit): number {
+  const runs = stressRunsOf(measured);
+  switch (limit.figure) {
+    case 'latency': {
+      const latencies = latenciesOf(measured);
+      // A stress run injects no fault while it has no leader.
+      if (latencies.length === 0) return Infinity;
+      return limit.share === null
+        ? latencies.reduce((sum, ms) => sum + ms, 0) / latencies.length
+        : nearestRank(inOrder(latencies), limit.share);
+    }
+    case 'ofRuns': {
+      const { of, writeShare } = limit;
+      // A failed write is recorded at its deadline, but must not meet a limit above that.
+      const isFailedWrite =
+        writeShare !== undefined &&
+        runs.some(
+          ({ clients }) => clients !== null && clients.acknowledged < rankOf(writeShare, clients.sent),
+        );
+      const values =
+        runs.length > 0
+          ? samplesOf(measured).map((sample) => valueInRun(of, sample) ?? Infinity)
+          : latenciesOf(measured, 'outageMs');
+      return isFailedWrite ? Infinity : values.reduce((worst, ms) => Math.max(worst, ms), 0);
+    }
+    case 'falseElections':
+      return lossCount(measured, limit.per) / (limit.per === null ? 1 : minutesOf(measured));
+  }
+}
+
+/**
+ * Returns the false elections or, for an external system, the interruptions. NaN means that they are unknown.
+ * @param per The unit of a rate, which leaves out the recovery, or null for a count.
+ */
+export function lossCount(measured: CellResult, per: string | null): number {
+  if (measured.cell.system !== undefined) return interruptionsOf(measured.runs)?.count ?? Number.NaN;
+  const { underLoad, inRecovery } = unforcedElections(measured);
+  return underLoad.length + (per === null ? inRecovery.length : 0);
+}
+
+/** Returns the total duration of the runs of a case. */
+export function minutesOf({ runs }: CellResult): number {
+  return runs.reduce((sum, run) => sum + run.durationMs, 0) / 60_000;
+}

@@ -1,0 +1,115 @@
+/** Says what the samples of a case leave open about a limit. No side effects. */
+import { counted, formatDuration, formatRate, inMs } from '../../text/format.js';
+import { interruptionsOf } from '../analysis/system-figures.js';
+import { latenciesOf } from '../result/latency.js';
+import { stressRunsOf } from '../result/loads.js';
+import type { CellResult } from '../result/result.js';
+import { countBound, shareBound, summarize } from '../result/statistics.js';
+import { lossCount, minutesOf } from './limited-values.js';
+import type { Limit } from './limits.js';
+import { faultsHide, lossNoun } from './words.js';
+
+/** What a case that is within a limit leaves open. The verdict names the case with the largest `doubt`. */
+interface Reservation {
+  readonly doubt: number;
+  readonly text: string;
+}
+
+/** Returns null if the samples show with 95 % confidence that further runs of the case would be within the limit too. */
+export function reservationOf(measured: CellResult, limit: Limit): Reservation | null {
+  const isOverTime = stressRunsOf(measured).length > 0;
+  switch (limit.figure) {
+    case 'latency':
+      return latencyReservation(latenciesOf(measured), limit);
+    case 'ofRuns':
+      if (!isOverTime) return maximumReservation(latenciesOf(measured, 'outageMs').length);
+      return limit.writeShare !== undefined && limit.writeShare < 1
+        ? writeReservation(measured, limit.writeShare)
+        : waitReservation(measured);
+    case 'falseElections': {
+      if (measured.cell.fault !== null && measured.cell.contention !== null)
+        return { doubt: Number.MAX_VALUE, text: `injected ${faultsHide(lossNoun([measured]))}` };
+      if (interruptionsOf(measured.runs)?.exact === false)
+        return {
+          doubt: Number.MAX_VALUE,
+          text: 'it is only a lower bound, because polling can miss an interruption',
+        };
+      if (isOverTime) return rateReservation(measured, limit);
+      const faults = latenciesOf(measured).length;
+      const bound = countBound(measured.summary.falseElections) / faults;
+      const text = `a run of ${counted(faults, 'fault')} shows only that the rate is below ${formatRate(100 * bound)} per 100 faults, with 95 % confidence`;
+      return { doubt: bound, text };
+    }
+  }
+}
+
+function waitReservation(measured: CellResult): Reservation {
+  const minutes = minutesOf(measured);
+  const text = `${formatDuration(minutes)} of measurement shows only that longer waits occur fewer than ${formatRate((60 * countBound(0)) / minutes)} times per hour, with 95 % confidence`;
+  return { doubt: 1 / minutes, text };
+}
+
+/** One stall delays many writes, so they are not independent samples, and give no confidence bound. */
+function writeReservation({ runs }: CellResult, share: number): Reservation | null {
+  const sent = runs.reduce((sum, { clients }) => sum + (clients?.sent ?? 0), 0);
+  const needed = samplesNeeded(share);
+  const text = `it rests on ${counted(sent, 'write')}, and a reliable p${100 * share} needs ${needed}`;
+  return sent < needed ? { doubt: needed / sent, text } : null;
+}
+
+/** The tail above a percentile should hold at least three samples. */
+function samplesNeeded(share: number): number {
+  return Math.round(3 / (1 - share));
+}
+
+function latencyReservation(
+  latencies: readonly number[],
+  { name, share, max }: Extract<Limit, { figure: 'latency' }>,
+): Reservation | null {
+  const { length } = latencies;
+  if (share === 1) return maximumReservation(length);
+  const basis = `it rests on ${counted(length, 'election')}`;
+  if (share === null) {
+    const [, high = Infinity] = summarize(latencies).meanCi95 ?? [];
+    const why =
+      high === Infinity
+        ? 'a confidence interval needs 3'
+        : `its 95 % confidence interval reaches ${inMs(high)}`;
+    return high <= max ? null : { doubt: high, text: `${basis}, and ${why}` };
+  }
+  const needed = samplesNeeded(share);
+  if (length < needed)
+    return {
+      doubt: needed / length,
+      text: `${basis}, and a reliable ${name} needs ${needed.toLocaleString('en')}`,
+    };
+  const bound = shareBound(latencies.filter((ms) => ms > max).length, length);
+  return bound <= 1 - share ? null : { doubt: bound, text: `${basis}, ${describeShare(bound)}` };
+}
+
+/** No number of samples shows that a maximum will never be exceeded. */
+function maximumReservation(count: number): Reservation {
+  const bound = shareBound(0, count);
+  return { doubt: bound, text: `it rests on ${counted(count, 'election')}, ${describeShare(bound)}` };
+}
+
+function describeShare(bound: number): string {
+  return `so up to ${formatRate(100 * bound)} % of all faults may exceed the limit, with 95 % confidence`;
+}
+
+function rateReservation(
+  measured: CellResult,
+  { per, max }: Extract<Limit, { figure: 'falseElections' }>,
+): Reservation | null {
+  const minutes = minutesOf(measured);
+  const count = countBound(lossCount(measured, 'minute'));
+  const bound = count / minutes;
+  if (per !== null && bound <= max) return null;
+  const shown = `that the rate is below ${formatRate(per === 'minute' ? bound : 60 * bound)} per ${per ?? 'hour'}, with 95 % confidence`;
+  const length = `${formatDuration(minutes)} of measurement`;
+  const text =
+    per === null || max === 0
+      ? `${length} shows only ${shown}`
+      : `${length} is too short to confirm that. It shows only ${shown}. To confirm the limit, a case must run for ${formatDuration(count / max)} without a further ${lossNoun([measured])}`;
+  return { doubt: bound, text };
+}
