@@ -28,6 +28,7 @@ import * as results from './lab/result/read.js';
 import * as experiment from './lab/run/experiment.js';
 import { warningOfFailures } from './lab/run/failure-warnings.js';
 import * as output from './output/write-report.js';
+import * as verdict from './lab/verdict/check-result.js';
 import { namesSystem, stressSystems } from './systems/stress/stress.js';
 
 export type { ReportOptions } from './output/write-report.js';
@@ -37,6 +38,8 @@ export type { Election } from './lab/result/election.js';
 export type { CellResult, Result } from './lab/result/result.js';
 export type { CellOptions } from './lab/run/cell-options.js';
 export type { ExperimentRun } from './lab/run/experiment.js';
+export type { Verdict } from './lab/verdict/check-result.js';
+export type { Finding } from './lab/verdict/findings.js';
 
 // The arguments are checked here, because these functions also call each other.
 const run = ['onTurn', 'onElection', 'onCluster', 'onResult', 'signal'];
@@ -56,6 +59,11 @@ export const record: typeof recording.record = checked(
   'record',
   { parameters: ['cluster'], refusal: 'throws' },
   recording.record,
+);
+export const checkResult: typeof verdict.checkResult = checked(
+  'checkResult',
+  { parameters: ['result', 'limits'], refusal: 'throws' },
+  verdict.checkResult,
 );
 export const compare: typeof comparison.compare = checked(
   'compare',

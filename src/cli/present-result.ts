@@ -1,7 +1,6 @@
 /** Writes the outputs of a result, prints its report and sets the exit code, after a run and for `electorate report`. */
 import type { Result } from '../lab/result/result.js';
-import { checkLimits } from '../lab/verdict/check-limits.js';
-import { failsCommand } from '../lab/verdict/findings.js';
+import { judgeResult } from '../lab/verdict/check-result.js';
 import type { Limit } from '../lab/verdict/limits.js';
 import { say, type Report } from '../report/blocks.js';
 import { reportOf } from '../report/report.js';
@@ -31,8 +30,9 @@ export async function presentResult(
 ): Promise<void> {
   const outputs = new ResultOutputs(result, { csv, svg, html }, signal);
   await outputs.writeData(saveJson ?? null);
-  const verdict = checkLimits(result, limits);
-  const verdictBlocks = verdict.sentences.map(({ text, tone }) => say(text, tone));
+  const verdict = judgeResult(result, limits);
+  // Without limits, the report says all that there is to say.
+  const verdictBlocks = limits.length === 0 ? [] : verdict.sentences.map(({ text, tone }) => say(text, tone));
   let report: Report;
   try {
     report = reportOf(result);
@@ -45,7 +45,7 @@ export async function presentResult(
   if (limits.length > 0) print({ ...report, blocks: verdictBlocks }, screen);
   outputs.throwIfFailed();
   if (!result.complete) signal?.throwIfAborted();
-  if (failsCommand(result) || !verdict.passed) process.exitCode = 1;
+  if (!verdict.passed) process.exitCode = 1;
 }
 
 function withReminders(report: Report): Report {

@@ -1,9 +1,10 @@
 /** The command `report`, which presents a saved result as its run did. */
 import { layoutOf } from '../lab/result/layout.js';
 import { readResult } from '../lab/result/read.js';
+import { restoreResult } from '../lab/result/restore.js';
 import { optionsOf, parseLimits } from '../lab/verdict/limits.js';
 import { refuseOption } from '../options/option-table.js';
-import { reportable } from '../output/reportable.js';
+import { reportOf } from '../report/report.js';
 import type { CommandSpec } from './command.js';
 import { stderrLine } from './exit.js';
 import { limitsOption } from './limits-flag.js';
@@ -31,7 +32,7 @@ export const report: CommandSpec = {
     for (const [option, path] of Object.entries(outputs))
       if (path !== null && file !== '-' && identityOf(path) === identityOf(outputPath(file)))
         refuseOption(option, path, 'to differ from the result that is read');
-    const result = reportable(await readResult(file), file);
+    const result = restoreResult(await readResult(file), file, reportOf);
     const texts = (flags['failAbove'] ?? []) as string[];
     const { limits, warnings } = parseLimits(
       texts,

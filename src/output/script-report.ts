@@ -1,10 +1,10 @@
 /** The body of `writeReport`, which imports the renderers. */
+import { expectResult, restoreResult } from '../lab/result/restore.js';
 import type { Result } from '../lab/result/result.js';
-import { checkValue, refuseOption } from '../options/option-table.js';
+import { checkValue } from '../options/option-table.js';
 import { renderText } from '../report/render/text.js';
 import { reportOf } from '../report/report.js';
 import { resolvePaths } from './files.js';
-import { reportable } from './reportable.js';
 import { ResultFile } from './result-file.js';
 import { ResultOutputs } from './result-outputs.js';
 import type { ReportOptions } from './write-report.js';
@@ -17,15 +17,14 @@ export async function writeScriptReport(
   given: Result,
   { json, html, svg, csv, force = false }: ReportOptions,
 ): Promise<string> {
-  if (given?.schema !== 'electorate/1' || !Array.isArray(given.cells))
-    refuseOption('result', given, 'to be the awaited result of an experiment or of `readResult`');
+  expectResult(given);
   checkValue('force', { type: 'switch' }, force);
   const paths = resolvePaths(
     { json, html, svg, csv },
     force,
     `"experiment":${JSON.stringify(given.experiment)}`,
   );
-  const result = reportable(given, 'The result');
+  const result = restoreResult(given, 'The result', reportOf);
   const signal = AbortSignal.timeout(maxPipeWaitMs);
   const resultFile = paths.json === null ? null : new ResultFile(paths.json, signal);
   const outputs = new ResultOutputs(result, paths, signal);

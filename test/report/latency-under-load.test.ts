@@ -5,7 +5,7 @@ import { compareCases } from '../../src/lab/comparison/compare.js';
 import type { CellResult, Result } from '../../src/lab/result/result.js';
 import type { Run } from '../../src/lab/result/run.js';
 import { checkLimits } from '../../src/lab/verdict/check-limits.js';
-import { failsCommand } from '../../src/lab/verdict/findings.js';
+import { judgeResult } from '../../src/lab/verdict/check-result.js';
 import { parseLimits } from '../../src/lab/verdict/limits.js';
 import { csvOf } from '../../src/report/render/csv.js';
 import { renderPictures } from '../../src/report/render/pictures.js';
@@ -62,7 +62,7 @@ test('a load that was skipped, had no effect or left the leader is named, and ga
       t.regex(textOf(result), warning);
       t.notRegex(textOf(result), /No leader was elected|--duration/u);
       t.is(limitOf(result, 'p50=1s').passed, passes, warning.source);
-      t.is(failsCommand(result), warning.source.startsWith('SAFETY'));
+      t.is(!judgeResult(result, []).passed, warning.source.startsWith('SAFETY'));
     }
 });
 
@@ -135,7 +135,7 @@ test("regression: a script's result gets the layout of its cases, whatever its l
     t.regex([...csvOf(counted)].join(''), /^case,fault,run,election,/u);
     const timed = resultOf(label, [cellOf(unnamed, [], [runOf()])]);
     t.regex(textOf(timed), /^No false elections under burners:2/u);
-    t.false(failsCommand(timed));
+    t.true(judgeResult(timed, []).passed);
     const crashed = resultOf(label, [
       cellOf({ ...unnamed, fault: 'crash' }, electionsAround(150), [runOf()]),
     ]);

@@ -91,5 +91,5 @@ export function sweep(loads: Readonly<Record<string, readonly Sketch[]>>, varied
 export function gate(limits: string, ...cells: CellResult[]): { passed: boolean; text: string } {
   const parsed = parseLimits([limits], 'stress', [{ fault: 'crash' }]).limits;
   const { passed, sentences } = checkLimits(resultOf('stress', cells), parsed);
-  return { passed, text: sentences.map(({ text }) => `${text}\n`).join('') };
+  return { passed, text: sentences.map(({ text }) => text).join('\n') };
 }

@@ -222,7 +222,7 @@ function verdictOf(result: Result, limits: string): [passed: boolean, text: stri
     result,
     parseLimits([limits], result.experiment, [{ clients: 1 }]).limits,
   );
-  return [passed, sentences.map(({ text }) => `${text}\n`).join('')];
+  return [passed, sentences.map(({ text }) => text).join('\n')];
 }
 
 test('a fault without a leader counts as infinitely slow for a limit', (t) => {

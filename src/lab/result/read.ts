@@ -58,7 +58,7 @@ export async function readResult(file: string): Promise<Result> {
   const { size } = await stat(file).catch(() => ({ size: 0 }));
   return size < maxTextBytes
     ? parseResult(await readText(file), file === '-' ? 'stdin' : file)
-    : checkResult(await readLines(file).catch((error: unknown) => refuseLong(file, error)), file);
+    : validateResult(await readLines(file).catch((error: unknown) => refuseLong(file, error)), file);
 }
 
 function refuseLong(file: string, cause: unknown): never {
@@ -75,10 +75,10 @@ function refuseLong(file: string, cause: unknown): never {
  * @throws {ElectorateError} `resultUnreadable`
  */
 export function parseResult(text: string, source: string): Result {
-  return checkResult(parseJson(text, source), source);
+  return validateResult(parseJson(text, source), source);
 }
 
-function checkResult(value: unknown, source: string): Result {
+function validateResult(value: unknown, source: string): Result {
   if (!isRecord(value) || typeof value['schema'] !== 'string') {
     throw unreadable(source, `${source} is not an electorate result`);
   }

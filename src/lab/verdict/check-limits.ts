@@ -1,5 +1,6 @@
 /** Checks a result against the limits of `--fail-above`, and words the verdict. */
 import { inMs, latencyInMs, listed } from '../../text/format.js';
+import { withLabels } from '../result/labels.js';
 import type { CellResult, Result } from '../result/result.js';
 import type { CaseFindingType, Check } from './finding-table.js';
 import { caseFindings, hasFinding, resultFindings } from './findings.js';
@@ -9,9 +10,11 @@ import { reservationOf } from './reservations.js';
 import { caseNoun, describeLimitation, lossNoun } from './words.js';
 
 /** One sentence of a verdict. */
-interface Sentence {
+export interface Sentence {
   readonly text: string;
   readonly tone: 'good' | 'warning' | 'bad';
+  /** The reason of the finding that `text` names. A command leaves it to its report. */
+  readonly reason?: string | null;
 }
 
 /** Returns whether all cases are within all limits, and the sentences that say so. No limits give no sentences. */
@@ -20,7 +23,7 @@ export function checkLimits(
   limits: readonly Limit[],
 ): { passed: boolean; sentences: Sentence[] } {
   if (limits.length === 0) return { passed: true, sentences: [] };
-  const { cells, complete } = result;
+  const { cells, complete } = withLabels(result);
   const limitsCount = limits.some(({ figure }) => figure === 'falseElections');
   const checks: Check[] = limitsCount ? ['limits', 'countLimits'] : ['limits'];
   const sentences: Sentence[] = [];
@@ -29,10 +32,7 @@ export function checkLimits(
     // A load may have had no time to take effect in a run that ended early, which is the reason to name then.
     const finding = caseFindings(measured, ...checks).find(({ type }) => complete || type !== 'noEffect');
     if (finding === undefined) sound.push(measured);
-    else
-      sentences.push(
-        failure(`The limits are not met, because the ${caseNoun(measured, cells)} ${finding.what}.`),
-      );
+    else sentences.push({ ...failureSentence(`The limits are not met, because the ${caseNoun(measured)} ${finding.what}.`), reason: finding.reason });
   }
   const [ofResult] = resultFindings(result, ...checks);
   const canPass = ofResult === undefined && sound.length === cells.length;
@@ -44,12 +44,13 @@ export function checkLimits(
   if (ofResult !== undefined)
     return {
       passed: false,
-      sentences: [failure(`The run ${ofResult.what}, so it does not meet the limits.`)],
+      sentences: [failureSentence(`The run ${ofResult.what}, so it does not meet the limits.`)],
     };
   return { passed: true, sentences: [...sentences, ...loadCaveats(cells, limitsCount)] };
 }
 
-function failure(text: string): Sentence {
+/** Marks a reason why a verdict fails. */
+export function failureSentence(text: string): Sentence {
   return { text: `✗ ${text}`, tone: 'bad' };
 }
 
@@ -59,7 +60,7 @@ function aboveLimit(limit: Limit, measured: CellResult): Sentence | null {
   if (!(value > limit.max)) return null;
   const [shown, max] = formatApart(limit, value);
   const { name } = measured.cell;
-  return failure(
+  return failureSentence(
     `${nameOf(limit, [measured])} of ${shown} exceeds the limit of ${max}${name === '' ? '' : ` (${name})`}.`,
   );
 }

@@ -1,4 +1,5 @@
 /** Looks up the findings of a case or a result. They are never stored, so old results get them too. No side effects. */
+import { withLabels } from '../result/labels.js';
 import type { CellResult, Result } from '../result/result.js';
 import {
   caseRules,
@@ -29,19 +30,14 @@ export interface MatchedRule<Type = CaseFindingType> extends Omit<FindingRule<ne
   readonly reason: string | null;
 }
 
-/** Returns all findings of a result: those of each case, and then those of the whole. */
-export function findingsOf(result: Result): Finding[] {
+/** Returns the findings of each case and then of the whole result: all, or those that fail one of `checks`. */
+export function findingsOf(result: Result, ...checks: readonly Check[]): Finding[] {
   return [
-    ...result.cells.flatMap((measured, at) =>
-      caseFindings(measured).map((rule) => findingOf(rule, `The ${caseNoun(measured, result.cells)}`, at)),
+    ...withLabels(result).cells.flatMap((measured, at) =>
+      caseFindings(measured, ...checks).map((rule) => findingOf(rule, `The ${caseNoun(measured)}`, at)),
     ),
-    ...resultFindings(result).map((rule) => findingOf(rule, 'The run', null)),
+    ...resultFindings(result, ...checks).map((rule) => findingOf(rule, 'The run', null)),
   ];
-}
-
-/** Whether the command exits with 1 for this result, whatever its limits are. */
-export function failsCommand(result: Result): boolean {
-  return findingsOf(result).some(({ fails }) => fails.includes('command'));
 }
 
 /** Returns the findings of a case in the order of the table: all, or those that fail one of `checks`. */

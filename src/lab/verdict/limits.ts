@@ -31,6 +31,7 @@ const forms = `200ms (the p50), p99=200ms, max=1s, mean=150ms, ${runLimits.map((
  * Parses the values of all `--fail-above` flags, each a comma-separated list of limits. Limits on different figures add
  * up. Of two flags that limit the same figure, the later one counts.
  * @param cases The options of each case, as a script would pass them.
+ * @param option The name of the limits in an error.
  * @returns The limits, and a warning for each one that has no effect.
  * @throws {ElectorateError} `invalidOption`
  */
@@ -38,6 +39,7 @@ export function parseLimits(
   texts: readonly string[],
   command: string,
   cases: readonly Options[],
+  option = 'failAbove',
 ): { limits: Limit[]; warnings: string[] } {
   const limits: Limit[] = [];
   const warnings: string[] = [];
@@ -50,9 +52,9 @@ export function parseLimits(
       warn(text);
       continue;
     }
-    for (const { word, limit } of parseList(text).toReversed()) {
+    for (const { word, limit } of parseList(text, option).toReversed()) {
       const [rule] = cases.flatMap((options) => brokenRule(limit, command, options) ?? []);
-      if (rule !== undefined) refuseOption('failAbove', word, rule);
+      if (rule !== undefined) refuseOption(option, word, rule);
       if (isLimited(kindOf(limit))) warn(word);
       else limits.unshift(limit);
     }
@@ -73,17 +75,17 @@ export function optionsOf(cell: Cell): Options {
 }
 
 /** Parses the value of one flag. It may repeat a limit, but not contradict it. */
-function parseList(text: string): { word: string; limit: Limit }[] {
+function parseList(text: string, option: string): { word: string; limit: Limit }[] {
   const words = text.split(',').map((word) => word.trim());
   const isOneTime = words.every(
     (word) => parseMs(word) !== null && parseMs(word) === parseMs(words[0] ?? ''),
   );
   if (!isOneTime && /\d,\d{3}(?!\d)/u.test(text))
-    refuseOption('failAbove', text, 'to have one limit for each figure, and numbers without a comma');
-  const parsed = words.map((word) => ({ word, limit: parseLimit(word) }));
+    refuseOption(option, text, 'to have one limit for each figure, and numbers without a comma');
+  const parsed = words.map((word) => ({ word, limit: parseLimit(word, option) }));
   const maxima = new Map(parsed.map(({ limit }) => [kindOf(limit), limit.max]));
   if (parsed.some(({ limit }) => maxima.get(kindOf(limit)) !== limit.max))
-    refuseOption('failAbove', text, 'to have one limit for each figure, such as p50=150ms,p99=200ms');
+    refuseOption(option, text, 'to have one limit for each figure, such as p50=150ms,p99=200ms');
   return parsed;
 }
 
@@ -93,12 +95,12 @@ function kindOf(limit: Limit): string {
   return limit.per !== null ? 'falseElectionRate' : limit.figure;
 }
 
-function parseLimit(word: string): Limit {
+function parseLimit(word: string, option: string): Limit {
   const [, given = 'p50', value = ''] = /^(?:([^=]*?)\s*=\s*)?(.*)$/su.exec(word.toLowerCase()) ?? [];
   const name = given === 'median' ? 'p50' : given.replaceAll(/[-_ ]/gu, '');
   if (name === 'falseelections' || name === 'interruptions') {
     const [, count, per] = /^(\d+(?:\.\d+)?)(?:\s*\/\s*(m|min|minute|h|hour))?$/u.exec(value) ?? [];
-    if (count === undefined) refuseOption('failAbove', word, `to be a limit such as ${forms}`);
+    if (count === undefined) refuseOption(option, word, `to be a limit such as ${forms}`);
     const unit = per === undefined ? null : per.startsWith('h') ? 'hour' : 'minute';
     return { figure: 'falseElections', per: unit, max: Number(count) / (unit === 'hour' ? 60 : 1) };
   }
@@ -107,8 +109,8 @@ function parseLimit(word: string): Limit {
   const ofRuns = runLimits.find((each) => each.word.replaceAll('-', '') === name);
   const isKnown = ofRuns !== undefined || share === null || (share > 0 && share <= 1);
   const ms = parseMs(value);
-  if (!isKnown || ms === null) refuseOption('failAbove', word, `to be a limit such as ${forms}`);
-  const max = checkValue('failAbove', { type: 'number', above: 0 }, ms);
+  if (!isKnown || ms === null) refuseOption(option, word, `to be a limit such as ${forms}`);
+  const max = checkValue(option, { type: 'number', above: 0 }, ms);
   return ofRuns === undefined
     ? { figure: 'latency', name, share, max }
     : { figure: 'ofRuns', ...ofRuns, max };

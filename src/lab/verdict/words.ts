@@ -2,8 +2,8 @@
 import type { CellResult } from '../result/result.js';
 import { caseRules, type CaseFindingType } from './finding-table.js';
 
-/** Returns what follows "the" in a sentence about one of these cases. */
-export function caseNoun({ cell }: CellResult, _cells: readonly CellResult[]): string {
+/** Returns what follows "the" in a sentence about a case. After `withLabels`, only a single case can lack a name. */
+export function caseNoun({ cell }: CellResult): string {
   return cell.name === '' ? 'benchmark' : `case "${cell.name}"`;
 }
 

@@ -3,7 +3,7 @@ import test from 'ava';
 import { caseProblems } from '../../../src/lab/comparison/case-problems.js';
 import type { CellResult, Result } from '../../../src/lab/result/result.js';
 import type { Run } from '../../../src/lab/result/run.js';
-import { failsCommand } from '../../../src/lab/verdict/findings.js';
+import { judgeResult } from '../../../src/lab/verdict/check-result.js';
 import { cellOf, electionOf, resultOf, runOf, throughputOf } from '../../report/fixture.js';
 
 const stressed = (...runs: Partial<Run>[]): CellResult =>
@@ -27,12 +27,15 @@ test('one failed or unsafe case fails an experiment, and a skipped one does not'
     ['no election', 'bench', cellOf({}, []), true],
     ['a failure', 'bench', { ...elected, failure: { code: 'storeFailed', message: 'full' } }, true],
   ] as const)
-    t.is(failsCommand(resultOf(experiment, [elected, cell])), expected, what);
+    t.is(!judgeResult(resultOf(experiment, [elected, cell]), []).passed, expected, what);
 });
 
 test('advice fails an experiment only if its trial refuted it', (t) => {
   for (const holds of [true, false])
-    t.is(failsCommand(resultOf('advise', [elected], { advice: { holds } as Result['advice'] })), !holds);
+    t.is(
+      !judgeResult(resultOf('advise', [elected], { advice: { holds } as Result['advice'] }), []).passed,
+      !holds,
+    );
 });
 
 test('cases are comparable only if both sides measured the same kind of figure', (t) => {

@@ -1,0 +1,46 @@
+/** Prepares a result that may have been saved and read again for its report or its verdict. */
+import { messageOf } from '../../base/errors.js';
+import { refuseOption } from '../../options/option-table.js';
+import type { Result } from './result.js';
+import { unreadable } from './shape.js';
+import { summarizeCell } from './summary.js';
+
+/**
+ * Computes the summaries of a result again, because JSON cannot hold their unknown and infinite values.
+ * @param file The name of the result in an error, or `-` for stdin.
+ * @param tryOut Uses the result as the caller will, and throws if data is missing.
+ * @throws {ElectorateError} `resultUnreadable` if the result lacks data that the caller needs.
+ */
+export function restoreResult(read: Result, file: string, tryOut: (result: Result) => unknown): Result {
+  const name = file === '-' ? 'stdin' : file;
+  if (read.cells.some(({ runs }) => runs.length > 0) && /^0\.[0-5]\./u.test(read.version))
+    throw unreadable(
+      file,
+      `${name} has stress runs of electorate ${read.version}, which lack figures that the report needs (0.6.0 or later has them). \`electorate compare\` and \`electorate explain\` still read it`,
+    );
+  try {
+    const cells = read.cells.map((each) => ({
+      ...each,
+      summary: { ...summarizeCell(each), situations: each.summary.situations },
+    }));
+    const result = { ...read, cells };
+    // The reader validates what `compare` and `explain` use. Only a trial shows whether the rest is there.
+    tryOut(result);
+    return result;
+  } catch (error) {
+    throw unreadable(
+      file,
+      `${name} is not a whole result as electorate writes it: ${messageOf(error)}`,
+      error,
+    );
+  }
+}
+
+/**
+ * Refuses an argument of a script that is not a result, such as a promise of one.
+ * @throws {ElectorateError} `invalidOption`
+ */
+export function expectResult(given: Result): void {
+  if (given?.schema !== 'electorate/1' || !Array.isArray(given.cells))
+    refuseOption('result', given, 'to be the awaited result of an experiment or of `readResult`');
+}

@@ -1,0 +1,67 @@
+/** The verdict on a result, which sets the exit code of a command and which a script gets from `checkResult`. */
+import { refuseOption } from '../../options/option-table.js';
+import { layoutOf } from '../result/layout.js';
+import { expectResult, restoreResult } from '../result/restore.js';
+import type { Result } from '../result/result.js';
+import { checkLimits, failureSentence, type Sentence } from './check-limits.js';
+import type { Check } from './finding-table.js';
+import { findingsOf, type Finding } from './findings.js';
+import { optionsOf, parseLimits, type Limit } from './limits.js';
+import { reasonSuffix } from './words.js';
+
+/** Whether a result passes, and why. */
+export interface Verdict {
+  /** Whether every case meets every limit, and no finding fails the command or the limits. */
+  readonly passed: boolean;
+  /** One line for each reason to fail or, if there is none, for each limit that is met. */
+  readonly message: string;
+  /** All findings, including those that fail nothing. An exceeded limit is not a finding. */
+  readonly findings: readonly Finding[];
+}
+
+/**
+ * Checks that a result is sound and within limits. With limits, `passed` matches the exit code of `electorate report
+ * --fail-above`. Without, it is false if a finding would fail every limit, such as a load that was skipped.
+ *
+ * @param result The result of an experiment, or of `readResult`.
+ * @param limits The text of `--fail-above`, such as `p50=250ms,false-elections=0`.
+ * @throws {ElectorateError} `invalidOption` if a limit is malformed or the result does not measure its figure, or
+ * `resultUnreadable` if a saved result lacks data that the verdict needs.
+ * @example
+ * ```js
+ * import { checkResult, runExperiment } from 'electorate/lab';
+ *
+ * const result = await runExperiment('bench', [{ engine: 'simulation', elections: 20 }]);
+ * const { passed, message } = checkResult(result, 'p50=250ms');
+ * if (!passed) throw new Error(message);
+ * ```
+ */
+export function checkResult(result: Result, limits?: string): Verdict {
+  expectResult(result);
+  if (limits !== undefined && typeof limits !== 'string')
+    refuseOption('limits', limits, 'to be a string such as "p50=250ms,max=1s"');
+  const restored = restoreResult(result, 'The result', findingsOf);
+  const cases = restored.cells.map(({ cell }) => optionsOf(cell));
+  const parsed = parseLimits(limits === undefined ? [] : [limits], layoutOf(restored), cases, 'limits');
+  const { passed, sentences } = judgeResult(restored, parsed.limits, ['command', 'limits']);
+  const message =
+    sentences.map(({ text, reason }) => (reason ? `${text} Reason${reasonSuffix(reason)}.` : text)).join('\n') || '✓ No finding fails the result. No limit was checked.';
+  return { passed, message, findings: findingsOf(restored) };
+}
+
+/**
+ * Returns whether a result meets the limits and passes `checks`, and the sentences that say so.
+ * @param checks A command without limits leaves out `limits`, so that a skipped load alone does not fail it.
+ */
+export function judgeResult(
+  result: Result,
+  limits: readonly Limit[],
+  checks: readonly Check[] = ['command'],
+): { passed: boolean; sentences: Sentence[] } {
+  const ofLimits = checkLimits(result, limits);
+  if (!ofLimits.passed) return ofLimits;
+  const failing = findingsOf(result, ...checks);
+  return failing.length === 0
+    ? ofLimits
+    : { passed: false, sentences: failing.map(({ message }) => failureSentence(message)) };
+}
