@@ -164,7 +164,7 @@ const comparison: CommandSpec = {
     for (const file of files) all.push(await readResult(file));
     const [ofA, ofB] = [all.slice(0, all.length / 2), all.slice(all.length / 2)];
     const found = compareCases(ofA, ofB, maxRegression / 100);
-    const { cells, problems } = found;
+    const { unlabelled: cells, problems } = found;
     const differing = setupDifferences(ofA, ofB);
     const compared = comparisonReport(found, maxRegression / 100, differing);
     const report = {

@@ -5,8 +5,8 @@ import { counted } from './words.js';
 
 /** Returns a section with the exits of each case, or nothing if no member exited. */
 export function memberExits({ cells }: Result): Block[] {
-  const blocks = cells.flatMap((each, at) =>
-    exitsOfCase(each, cells.length === 1 ? '' : ` in the case "${each.cell.name || at + 1}"`),
+  const blocks = cells.flatMap((each) =>
+    exitsOfCase(each, cells.length === 1 ? '' : ` in the case "${each.cell.name}"`),
   );
   return blocks.length === 0 ? [] : [{ type: 'heading', text: 'Exits of members' }, ...blocks];
 }

@@ -25,12 +25,7 @@ export interface CaseProblem {
 }
 
 /** @param what The predicate of the sentence, such as `is missing from the first result`. */
-export function problemOf(cell: Cell, type: CaseProblem['type'], what: string): CaseProblem {
-  const name =
-    cell.name ||
-    Object.entries(cell.varied ?? {})
-      .map((option) => option.join(' '))
-      .join(', ');
+export function problemOf({ name }: Cell, type: CaseProblem['type'], what: string): CaseProblem {
   return { type, name, text: `${name === '' ? 'The benchmark' : `The case "${name}"`} ${what}.` };
 }
 

@@ -1,7 +1,7 @@
 /** Labels the cases of a result for reports, comparisons and verdicts. No side effects. */
 import { effectiveOptions } from '../run/varied.js';
 import { isLoadedBench, type Cell } from './cell.js';
-import type { Result } from './result.js';
+import type { CellResult, Result } from './result.js';
 
 /**
  * Returns a copy of the result in which `cell.name` tells each case from the others. A case without a name is labelled
@@ -27,6 +27,19 @@ export function withLabels(result: Result): Result {
     return labelled.name === cell.name ? measured : { ...measured, cell: labelled };
   });
   return { ...result, cells };
+}
+
+/**
+ * Returns a function that labels any case of these results as {@link withLabels} does. A comparison labels its cases
+ * only after it has paired them, because two cases with the label `case 2` need have nothing in common.
+ */
+export function labellerOf(results: readonly Result[]): (measured: CellResult) => CellResult {
+  const labelled = new Map(
+    results.flatMap((result) =>
+      withLabels(result).cells.map((each, at) => [result.cells[at], each] as const),
+    ),
+  );
+  return (measured) => labelled.get(measured) ?? measured;
 }
 
 /**

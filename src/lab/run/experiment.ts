@@ -78,7 +78,7 @@ interface ExperimentProgress {
  * cells run in alternating turns, so that noise on the machine affects them alike. A long simulation uses up
  * to eight cores, and a seed gives the same result on any number of them. If one of several cells fails, its result
  * has a `failure`, and the others go on. Each failed cell and each failed or skipped run also causes an
- * `ElectorateWarning` with the reason.
+ * `ElectorateWarning` with the reason. Use `checkResult` to find out whether a result is sound.
  *
  * With `contention` and `elections`, a cell measures its elections under that load.
  *

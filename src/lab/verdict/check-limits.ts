@@ -32,7 +32,11 @@ export function checkLimits(
     // A load may have had no time to take effect in a run that ended early, which is the reason to name then.
     const finding = caseFindings(measured, ...checks).find(({ type }) => complete || type !== 'noEffect');
     if (finding === undefined) sound.push(measured);
-    else sentences.push({ ...failureSentence(`The limits are not met, because the ${caseNoun(measured)} ${finding.what}.`), reason: finding.reason });
+    else
+      sentences.push({
+        ...failureSentence(`The limits are not met, because the ${caseNoun(measured)} ${finding.what}.`),
+        reason: finding.reason,
+      });
   }
   const [ofResult] = resultFindings(result, ...checks);
   const canPass = ofResult === undefined && sound.length === cells.length;

@@ -45,7 +45,9 @@ export function checkResult(result: Result, limits?: string): Verdict {
   const parsed = parseLimits(limits === undefined ? [] : [limits], layoutOf(restored), cases, 'limits');
   const { passed, sentences } = judgeResult(restored, parsed.limits, ['command', 'limits']);
   const message =
-    sentences.map(({ text, reason }) => (reason ? `${text} Reason${reasonSuffix(reason)}.` : text)).join('\n') || '✓ No finding fails the result. No limit was checked.';
+    sentences
+      .map(({ text, reason }) => (reason ? `${text} Reason${reasonSuffix(reason)}.` : text))
+      .join('\n') || '✓ No finding fails the result. No limit was checked.';
   return { passed, message, findings: findingsOf(restored) };
 }
 

@@ -6,6 +6,7 @@ import { pairCases } from '../../lab/comparison/pair-cases.js';
 import { isFaultInduced, isStalled } from '../../lab/result/election.js';
 import type { Cell } from '../../lab/result/cell.js';
 import { unforcedElections } from '../../lab/result/false-elections.js';
+import { labellerOf } from '../../lab/result/labels.js';
 import { stressRunsOf } from '../../lab/result/loads.js';
 import { layoutOf } from '../../lab/result/layout.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
@@ -39,6 +40,7 @@ export function setupDifferences(a: readonly Result[], b: readonly Result[]): Se
 }
 
 function differencesOfPair(a: Result, b: Result): SetupDifference[] {
+  const label = labellerOf([a]);
   const isReal = [a, b].every(({ cells }) => cells.some(({ cell }) => cell.engine !== 'simulation'));
   return [
     ...differing(originOf(a), originOf(b)),
@@ -50,7 +52,7 @@ function differencesOfPair(a: Result, b: Result): SetupDifference[] {
             ...differing(conditionsOf(first.cell), conditionsOf(second.cell)),
             ...differing(methodOf(a, first), methodOf(b, second)),
             ...(isReal ? speedDifferences(first, second) : []),
-            ...incidents(first, second),
+            ...incidents(label(first), second),
           ],
     ),
   ];

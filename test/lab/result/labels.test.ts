@@ -1,8 +1,11 @@
 import test from 'ava';
+import { compare, compareCases } from '../../../src/lab/comparison/compare.js';
 import { withLabels } from '../../../src/lab/result/labels.js';
 import type { Result } from '../../../src/lab/result/result.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { resolveCells } from '../../../src/lab/run/experiment.js';
+import { checkResult } from '../../../src/lab/verdict/check-result.js';
+import { comparisonReport } from '../../../src/report/compare.js';
 import { csvOf } from '../../../src/report/render/csv.js';
 import { renderText } from '../../../src/report/render/text.js';
 import { reportOf } from '../../../src/report/report.js';
@@ -52,6 +55,17 @@ test('regression: the report labels unnamed cases, and the CSV keeps their numbe
   const result = sweepOf([three, five]);
   t.regex(renderText(reportOf(result), { columns: 200 }), /best p50 \d+ ms \(nodes 3\)/u);
   t.regex([...csvOf(result)].join(''), /^case 2,5,/mu);
+});
+
+test('regression: a verdict and a comparison name an unnamed case, and `compare` returns it unnamed', (t) => {
+  const [before, after] = [sweepOf([three, five]), sweepOf([three, five], 400)];
+  t.regex(checkResult(after, 'p50=250ms').message, /exceeds the limit of 250 ms \(nodes 5\)/u);
+  const text = renderText(comparisonReport(compareCases([before], [after], 0), 0));
+  t.regex(text, /\(nodes\s5\)[^]*^nodes 3$/mu);
+  t.deepEqual(
+    compare(before, after).flatMap(({ a, b }) => [a.cell.name, b.cell.name]),
+    ['', '', '', ''],
+  );
 });
 
 test('regression: two adapters of one name have their own labels, lines and CSV rows', (t) => {
