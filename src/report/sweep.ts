@@ -60,8 +60,8 @@ export function sweepReport(result: Result): Report {
       ...incidentsTable(cells),
       ...latencyRanges(cells),
       ...onPage(...cellCurves(cells), { type: 'heading', text: 'Each case' }),
-      ...rows.map(({ of, latency }, at): Block => {
-        const name = of.cell.name || `case ${at + 1}`;
+      ...rows.map(({ of, latency }): Block => {
+        const { name } = of.cell;
         return {
           type: 'fold',
           label: `${name}: ${latency === null ? 'no fault injected' : formatLatency(latency)}`,

@@ -73,12 +73,12 @@ function shortenedRun({ cell, runs, throughput }: CellResult): string {
 
 /** Names each case that failed, with the reason and how far it got. */
 export function failedCases({ cells }: Result): Block[] {
-  return cells.flatMap(({ cell, failure, elections, runs, throughput }, at) => {
+  return cells.flatMap(({ cell, failure, elections, runs, throughput }) => {
     if (failure === undefined) return [];
     const done =
       cell.runs === null ? elections.filter(isFaultInduced).length : runs.length + throughput.length;
     const after = done === 0 ? '' : ` after ${counted(done, cell.runs === null ? 'election' : 'run')}`;
-    const subject = cells.length === 1 ? 'The benchmark' : `The case "${cell.name || at + 1}"`;
+    const subject = cells.length === 1 ? 'The benchmark' : `The case "${cell.name}"`;
     return [say(`${subject} failed${after}. ${failure.message}`, 'bad')];
   });
 }
