@@ -65,8 +65,8 @@ async function measureCrashes({ Cluster }: Library, exitNotice: boolean, applyMs
     await cluster.node(id).read(applyMs, { consistency: 'local' });
     const written = cluster.propose(null);
     await cluster.sleep(50);
-    // A round of heartbeats just before the crash removes their phase from the latency.
-    await cluster.readIndex();
+    // A follower's read starts a round of heartbeats, which removes their phase from the latency.
+    await cluster.node(id === 'n1' ? 'n2' : 'n1').read(0);
     const [elected, crashed] = await Promise.all([cluster.waitFor('elected'), cluster.crash(id)]);
     latenciesMs.push(elected.atMs - crashed.atMs);
     await Promise.allSettled([written]);
