@@ -10,7 +10,8 @@ import { collectWarnings } from '../cluster/warnings.js';
 const { Cluster, Replica } = electorate;
 
 /** No release has had these, so they refuse. All others only warn. */
-const refusing = /^(?:cluster\.(?:now|waitFor|settle|sleep|campaign)|record|recording\.\w+)$/u;
+const refusing =
+  /^(?:cluster\.(?:now|waitFor|settle|sleep|campaign)|checkResult|writeReport|record|recording\.\w+)$/u;
 
 /** These parameters are data, or options that an option table has always validated. */
 const validatedElsewhere =
