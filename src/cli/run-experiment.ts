@@ -109,6 +109,8 @@ export async function runAndReport(
         await present(failed).catch((later: unknown) => {
           if (!(later instanceof Interrupted)) process.stderr.write(stderrLine(exitStatusOf(later).line));
         });
+      // The error decides the exit code, and is printed only if none has been set.
+      process.exitCode = 0;
       throw error;
     });
   if (!result.cells.some(isMeasured)) signal.throwIfAborted();

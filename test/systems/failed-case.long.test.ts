@@ -27,6 +27,7 @@ for (const [command, options, service, rows] of [
       { CALIBRATION_SWITCHES: JSON.stringify(service), CALIBRATION_LOGS: folder },
     );
     t.is(code, 1, output);
+    t.regex(output, /error: calibration: n\d exited unexpectedly/u);
     t.is(read('a.json'), baseline);
     t.regex(read('a.html'), /the database is locked/u);
     t.is(read('a.csv').trim().split('\n').length, 1 + rows);

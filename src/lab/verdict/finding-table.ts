@@ -211,7 +211,11 @@ export const resultRules: Readonly<Record<ResultFindingType, FindingRule<Result>
     find: (result) =>
       layoutOf(result) === 'bench' &&
       result.cells.some(
-        (each) => each.cell.writes === null && each.summary.electedMs === null && !isSkipped(each),
+        (each) =>
+          each.cell.fault !== null &&
+          each.cell.writes === null &&
+          each.summary.electedMs === null &&
+          !isSkipped(each),
       ),
     fails: ['command'],
   },

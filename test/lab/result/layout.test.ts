@@ -2,6 +2,7 @@
 import test from 'ava';
 import { layoutOf } from '../../../src/lab/result/layout.js';
 import type { CellResult, Result } from '../../../src/lab/result/result.js';
+import { checkResult } from '../../../src/lab/verdict/check-result.js';
 import { csvOf } from '../../../src/report/render/csv.js';
 import { renderText } from '../../../src/report/render/text.js';
 import { reportOf } from '../../../src/report/report.js';
@@ -46,6 +47,7 @@ for (const [kind, layout, measured] of [
 test('a mix of elections and stress runs keeps both under every label', (t) => {
   for (const label of labels) {
     const { text, csv } = outputsOf(label, elections, stressed);
+    t.deepEqual(checkResult(resultOf(label, [elections, stressed])).findings, [], label);
     t.regex(text, /Election latency with idle: 140 ms/u, label);
     t.regex(text, /No false elections under burners:4x/u, label);
     t.regex(csv, /\nidle,.*,140,.*\nburners:4x,.*,measured,/u, label);
