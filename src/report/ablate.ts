@@ -5,10 +5,12 @@
 import { isFaultInduced } from '../lab/result/election.js';
 import type { CellResult, JudgedSituation, Result } from '../lab/result/result.js';
 import { differenceOf, type Difference } from '../lab/result/difference.js';
-import { hasFinding } from '../lab/verdict/findings.js';
+import { caseFindings } from '../lab/verdict/findings.js';
 import { inMs, listed } from '../text/format.js';
 import { say, type Block, type Report } from './blocks.js';
+import { noteOmittedFaults } from './omitted-faults.js';
 import { describeFault, conditions, warnings } from './setup/conditions.js';
+import { missingQuality } from './ranking.js';
 import { byTime, unstableCases } from './shared.js';
 import { counted, formatDifference, digits } from './words.js';
 import { inTwoLines } from '../text/two-lines.js';
@@ -41,15 +43,20 @@ export function ablationReport(result: Result): Report {
       say(headline(sides, complete), 'answer'),
       ...unstableCases(cells),
       say(describeFault(cells)),
-      {
-        type: 'table',
-        head: ['Election latency, ms', 'p50', 'max', 'mean', 'difference'],
-        rows: [
-          rowOf(full, ''),
-          ...shown.map(({ side, difference }) => rowOf(side, formatDifference(difference))),
+      ...noteOmittedFaults(
+        [
+          {
+            type: 'table',
+            head: ['Election latency, ms', 'p50', 'max', 'mean', 'difference'],
+            rows: [
+              rowOf(full, ''),
+              ...shown.map(({ side, difference }) => rowOf(side, formatDifference(difference))),
+            ],
+            note: notesOf(sides),
+          },
         ],
-        note: notesOf(sides),
-      },
+        cells,
+      ),
       ...situationsTable(full, others),
       ...conditions(result),
     ],
@@ -95,13 +102,18 @@ function headline(sides: readonly Variant[], complete: boolean): string {
     .slice(0, 3)
     .map(
       ({ side, difference: { difference: ms } }) =>
-        `${inMs(Math.abs(ms))} ${ms < 0 ? 'lower' : 'higher'} ${side.cell.name}${hasFinding(side, 'unstable') ? ' (unstable)' : ''}`,
+        `${inMs(Math.abs(ms))} ${ms < 0 ? 'lower' : 'higher'} ${side.cell.name}${rankingMark(side)}`,
     );
   if (largest.length === 0)
     return `No feature${complete ? '' : ' that was fully measured'} changed election latency significantly.`;
   return inTwoLines(
     ...[3, 2, 1].map((count) => `Mean election latency is ${listed(largest.slice(0, count))}.`),
   );
+}
+
+function rankingMark(side: CellResult): string {
+  const findings = caseFindings(side, 'ranking');
+  return findings.length === 0 ? '' : ` (un${missingQuality(findings)})`;
 }
 
 /**

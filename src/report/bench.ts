@@ -17,6 +17,7 @@ import { idealInput } from '../lab/result/summary.js';
 import { hasFinding } from '../lab/verdict/findings.js';
 import { inMs } from '../text/format.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';
+import { noteOmittedFaults } from './omitted-faults.js';
 import { describeFault, conditions, expectsIdleMachine, titleOf, warnings } from './setup/conditions.js';
 import { loadWarnings } from './load-warnings.js';
 import { loadEvidence } from './stress-runs.js';
@@ -75,8 +76,8 @@ export function caseDetails(
   const { phases, ideal } = summary;
   if (won.length === 0) return [];
   const slowest = won.slice(-10).toReversed();
-  return [
-    ...(system === undefined
+  const times =
+    system === undefined
       ? timesTable(
           'Phase, ms',
           [
@@ -96,33 +97,36 @@ export function caseDetails(
       : timesTable(`${system.name}, ms`, [
           ['election latency', summary.electedMs],
           ['client write outage', summary.outageMs],
-        ])),
+        ]);
+  const singleElections = onPage(
+    {
+      type: 'marks',
+      title: 'Every election',
+      note: 'In chronological order. A burst of slow elections suggests a busy machine.',
+      x: 'election',
+      y: 'election latency, ms',
+      marks: marksOf(elections),
+    },
+    ...(system === undefined ? [phasesChart(won.filter(isWon))] : []),
+    {
+      type: 'table',
+      head: ['Slowest elections', 'ms', system === undefined ? 'explanation' : 'winner'],
+      rows: slowest.map((election) => [
+        `Election ${elections.indexOf(election) + 1}`,
+        digits(election.electedMs),
+        system === undefined ? explain(election, measured).sentence : String(election.winner),
+      ]),
+      opens: slowest,
+    },
+  );
+  return [
+    ...noteOmittedFaults(noteOmittedFaults(times, [measured]), [measured], 'outageMs'),
     // The curve sorts the elections, which takes little time if they are in order already.
     ...cellCurves(
       [{ ...measured, elections: [...won, ...elections.filter(({ electedMs }) => electedMs === null)] }],
       expectedCurve(measured),
     ),
-    ...onPage(
-      {
-        type: 'marks',
-        title: 'Every election',
-        note: 'In chronological order. A burst of slow elections suggests a busy machine.',
-        x: 'election',
-        y: 'election latency, ms',
-        marks: marksOf(elections),
-      },
-      ...(system === undefined ? [phasesChart(won.filter(isWon))] : []),
-      {
-        type: 'table',
-        head: ['Slowest elections', 'ms', system === undefined ? 'explanation' : 'winner'],
-        rows: slowest.map((election) => [
-          `Election ${elections.indexOf(election) + 1}`,
-          digits(election.electedMs),
-          system === undefined ? explain(election, measured).sentence : String(election.winner),
-        ]),
-        opens: slowest,
-      },
-    ),
+    ...noteOmittedFaults(singleElections, [measured]),
   ];
 }
 
@@ -171,7 +175,6 @@ function notesOf({ elections, summary }: CellResult): string {
       : [
           'Expected: the theoretical mean without failed rounds, given the message and write latencies of this run.',
         ]),
-    ...(summary.unelected === 0 ? [] : ['The table covers only the faults that a leader followed.']),
     `${again} of ${counted(injected.length, 'election')} needed more than one term; ${counted(splitVotes, 'split vote')}.`,
     ...anomalies,
   ].join(' ');

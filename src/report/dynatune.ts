@@ -6,6 +6,7 @@ import { dynatuneChange } from '../lab/result/published.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { summarize } from '../lab/result/statistics.js';
 import { onPage, say, type Report } from './blocks.js';
+import { noteOmittedFaults } from './omitted-faults.js';
 import { conditions, lostHeartbeats, warnings } from './setup/conditions.js';
 import { byTime, cellCurves, minSamplesToCompare } from './shared.js';
 import { digits, percent } from './words.js';
@@ -41,24 +42,29 @@ export function dynatuneReport(result: Result): Report {
         'Source: Shiozaki and Nakamura, Dynatune: Dynamic Tuning of Raft Election Parameters Using Network Measurement ' +
           '(2025), arXiv:2507.15154. The authors modified etcd. This experiment runs neither etcd nor Dynatune.',
       ),
-      {
-        type: 'table',
-        head: ['Mean, ms', 'detection', 'change', 'outage', 'change'],
-        rows: [
-          ...rows.map((row) => [
-            row.name,
-            digits(row.detection),
-            change(row, 'detection'),
-            digits(row.outage),
-            change(row, 'outage'),
-          ]),
-          ['Dynatune', '', detection, '', outage],
+      ...noteOmittedFaults(
+        [
+          {
+            type: 'table',
+            head: ['Mean, ms', 'detection', 'change', 'outage', 'change'],
+            rows: [
+              ...rows.map((row) => [
+                row.name,
+                digits(row.detection),
+                change(row, 'detection'),
+                digits(row.outage),
+                change(row, 'outage'),
+              ]),
+              ['Dynatune', '', detection, '', outage],
+            ],
+            note:
+              'Like etcd: plain Raft with pre-vote, leases and quorum checks, timeouts of 1000 to 2000 ms, a heartbeat every ' +
+              '100 ms. Fixed: all electorate rules, 1000 ms, the same heartbeat. Adaptive: all rules, at least 150 ms, a ' +
+              'heartbeat every 30 ms.',
+          },
         ],
-        note:
-          'Like etcd: plain Raft with pre-vote, leases and quorum checks, timeouts of 1000 to 2000 ms, a heartbeat every ' +
-          '100 ms. Fixed: all electorate rules, 1000 ms, the same heartbeat. Adaptive: all rules, at least 150 ms, a ' +
-          'heartbeat every 30 ms.',
-      },
+        result.cells,
+      ),
       say(
         "The published changes are taken from the abstract. Assumed, and not checked against the full paper: five nodes, 50 ms one way without jitter or loss, etcd's " +
           'default timeouts, instant writes, and that the figures are means. Detection ends when the first follower times out, and ' +

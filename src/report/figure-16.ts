@@ -8,6 +8,7 @@ import { differenceOf } from '../lab/result/difference.js';
 import { kolmogorovSmirnov, summarize } from '../lab/result/statistics.js';
 import { figure16 } from '../core-simulator/figure-16.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';
+import { noteOmittedFaults } from './omitted-faults.js';
 import { conditions, warnings } from './setup/conditions.js';
 import { byTime, curveOf, curvesChart } from './shared.js';
 import { counted, digits } from './words.js';
@@ -42,7 +43,7 @@ export function figure16Report(result: Result): Report {
       say(
         'Five servers, one of which has crashed. Two of the four survivors have a complete log and can win. Writes take 1 to 9 ms.',
       ),
-      paperTable(own, others),
+      ...noteOmittedFaults([paperTable(own, others)], result.cells),
       ...onPage(...chartsOf(own, 'Plain Raft'), ...chartsOf(others, 'All electorate rules')),
       ...conditions(result),
     ],
@@ -143,6 +144,9 @@ function chartsOf(rows: readonly Row[], title: string): Block[] {
     ]);
     return lines.length === 0
       ? []
-      : [curvesChart(lines, `${title}, ${which}`, 'Dotted lines show the samples from the paper.')];
+      : noteOmittedFaults(
+          [curvesChart(lines, `${title}, ${which}`, 'Dotted lines show the samples from the paper.')],
+          shown.map(({ measured }) => measured),
+        );
   });
 }

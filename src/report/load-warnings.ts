@@ -18,6 +18,8 @@ export function loadWarnings({ cells, complete }: Result): Block[] {
   const cases = cells.filter(({ runs }) => runs.length > 0).map(judge);
   return [
     ...safetyWarning(cases),
+    // The failure of a benchmark says the same.
+    ...stoppedWarnings(cases.filter(({ of }) => of.failure === undefined)),
     ...untestedWarnings(cases, complete),
     ...leftLeaderNote(cases),
     ...interruptionWarning(cells),
@@ -27,9 +29,12 @@ export function loadWarnings({ cells, complete }: Result): Block[] {
 /** Names the systems that lost their leader, or a member, between the injected faults. */
 function interruptionWarning(cells: readonly CellResult[]): Block[] {
   const counts = cells.map(
-    ({ runs, elections }) =>
-      runs.reduce((sum, { system }) => sum + (system?.interruptions?.count ?? 0), 0) +
-      elections.reduce((sum, { exits = 0 }) => sum + exits, 0),
+    ({ runs, elections, lostLeaders }) =>
+      // A case with a count of its own is called unstable instead.
+      (lostLeaders === undefined ? runs : []).reduce(
+        (sum, { system }) => sum + (system?.interruptions?.count ?? 0),
+        0,
+      ) + elections.reduce((sum, { exits = 0 }) => sum + exits, 0),
   );
   const total = counts.reduce((sum, count) => sum + count, 0);
   const names = cells.flatMap(({ cell }, at) => (counts[at] === 0 || cell.name === '' ? [] : cell.name));
@@ -137,4 +142,11 @@ function shortRunRemedy(cases: readonly Contended[]): string {
   )
     ? ` The run is too short for the load's period: use \`--duration ${Math.ceil(neededMs / 1000)}s\` or more.`
     : '';
+}
+
+/** Says why each system stopped serving. */
+export function stoppedWarnings(cells: readonly Contended[]): Block[] {
+  return cells.flatMap(({ name, stoppedServing }) =>
+    stoppedServing === null ? [] : say(`Stopped serving (${name}): ${stoppedServing}.`, 'bad'),
+  );
 }

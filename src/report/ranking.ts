@@ -2,6 +2,7 @@
 import { comparisonLevel } from '../lab/comparison/compare.js';
 import { differenceOf } from '../lab/result/difference.js';
 import { median } from '../lab/result/statistics.js';
+import type { MatchedRule } from '../lab/verdict/findings.js';
 import { counted, listed } from '../text/format.js';
 import { say, type Block } from './blocks.js';
 import { headlineBlocks } from './shared.js';
@@ -10,7 +11,8 @@ import { headlineBlocks } from './shared.js';
 interface Entry {
   readonly name: string;
   readonly samples: readonly number[];
-  readonly isUnstable: boolean;
+  /** The findings that keep the case out of the ranking. */
+  readonly findings: readonly MatchedRule[];
 }
 
 /** The figure by which cases are ranked. */
@@ -29,27 +31,37 @@ const maxNames = 3;
 /** Medians that are further apart than this factor are no tie, even if their samples are too few to show it. */
 const maxTieRatio = 1.1;
 
-/** Returns the headline of a sweep with at least two cases. Only the stable cases are ranked. */
+/** Returns the headline of a sweep with at least two cases. Only those without findings are ranked. */
 export function rankingHeadline(entries: readonly Entry[], figure: Figure): Block[] {
   const { name, label, format } = figure;
-  const stable = entries.filter(({ isUnstable }) => !isUnstable);
-  const unstable = entries.length - stable.length;
+  const ranked = entries.filter(({ findings }) => findings.length === 0);
+  const excluded = entries.length - ranked.length;
+  const quality = missingQuality(entries.flatMap(({ findings }) => findings));
   const rest =
-    unstable === 0
+    excluded === 0
       ? ''
-      : `; ${counted(unstable, 'unstable case')} ${unstable === 1 ? 'is' : 'are'} not ranked`;
-  const [first, second] = stable;
+      : `; ${counted(excluded, `un${quality} case`)} ${excluded === 1 ? 'is' : 'are'} not ranked`;
+  const [first, second] = ranked;
   if (first === undefined)
-    return [say(`${name}: ${rangeOf(entries, figure)}, but every case is unstable.`, 'answer')];
-  const only = `${label} ${format(median(first.samples))} in the only stable case`;
+    return [say(`${name}: ${rangeOf(entries, figure)}, but every case is un${quality}.`, 'answer')];
+  const only = `${label} ${format(median(first.samples))} in the only ${quality} case`;
   const {
     full,
     brief = full,
     omitted = '',
   } = second === undefined
-    ? { full: `${only} (${first.name})`, brief: only, omitted: `Stable: ${first.name}.` }
-    : describeRanking(stable, figure);
+    ? {
+        full: `${only} (${first.name})`,
+        brief: only,
+        omitted: `${quality === 'stable' ? 'Stable' : 'Sound'}: ${first.name}.`,
+      }
+    : describeRanking(ranked, figure);
   return headlineBlocks(`${name}: ${full}${rest}.`, `${name}: ${brief}${rest}.`, omitted);
+}
+
+/** Names what the cases with these findings are not. */
+export function missingQuality(findings: readonly MatchedRule[]): 'stable' | 'sound' {
+  return findings.every(({ type }) => type === 'unstable') ? 'stable' : 'sound';
 }
 
 /** Formats the ratio of two medians, or returns an empty string if it is not finite. */

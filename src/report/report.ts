@@ -6,6 +6,7 @@ import { ablationReport } from './ablate.js';
 import { adviceReport } from './advise.js';
 import { benchReport } from './bench.js';
 import { isChart, say, type Block, type Report } from './blocks.js';
+import { otherFindings } from './findings.js';
 import { endedEarly, failedCases, isMeasured } from './setup/conditions.js';
 import { dynatuneReport } from './dynatune.js';
 import { figure16Report } from './figure-16.js';
@@ -19,15 +20,26 @@ import { wideAreaReport } from './wide-area.js';
 export function reportOf(given: Result): Report {
   const result = withLabels(given);
   const cells = result.cells.filter(isMeasured);
-  if (cells.length === 0 && !result.complete) {
-    const blocks = [...failedCases(result), say('Nothing was measured.', 'answer'), ...memberExits(result)];
-    return { title: 'Ended early', cells, blocks };
+  if (cells.length === 0 && !(result.complete && result.advice)) {
+    const blocks = [
+      ...failedCases(result),
+      ...otherFindings(result),
+      say('Nothing was measured.', 'answer'),
+      ...memberExits(result),
+    ];
+    return { title: result.complete ? 'No measurements' : 'Ended early', cells, blocks };
   }
   const { title, blocks } = measuredReport(result);
   return {
     title,
     cells,
-    blocks: [...endedEarly(result), ...failedCases(result), ...blocks, ...memberExits(result)],
+    blocks: [
+      ...endedEarly(result),
+      ...failedCases(result),
+      ...otherFindings(result),
+      ...blocks,
+      ...memberExits(result),
+    ],
   };
 }
 

@@ -12,6 +12,7 @@ import { medianInterval, minSamplesForP99, type Summary } from '../lab/result/st
 import { hasFinding } from '../lab/verdict/findings.js';
 import { latencyInMs } from '../text/format.js';
 import { say, type Block, type Chart, type Line } from './blocks.js';
+import { noteOmittedFaults } from './omitted-faults.js';
 import { counted, digits } from './words.js';
 import { latenciesOf } from '../lab/result/latency.js';
 import { inTwoLines } from '../text/two-lines.js';
@@ -76,8 +77,9 @@ export function formatMedianInterval(measured: CellResult): string {
   return interval === null || interval[0] === Infinity ? '' : interval.map(digits).join('–');
 }
 
-/** Counts the false elections of a case, with the virtual time in which a simulation saw them. */
-export function describeFalseElections({ summary, stability }: CellResult): string {
+/** Counts the false elections of a case, with the virtual time in which a simulation saw them, or the losses of a system. */
+export function describeFalseElections({ summary, stability, lostLeaders }: CellResult): string {
+  if (lostLeaders !== undefined) return `at least ${counted(lostLeaders, 'lost leader')}`;
   const time = stability === undefined ? '' : ` in ${Number((stability.durationMs / 1000).toPrecision(2))} s`;
   return `${counted(summary.falseElections, 'false election')}${time}`;
 }
@@ -166,7 +168,7 @@ export function cellCurves(cells: readonly CellResult[], others: readonly Line[]
   const lines = held.map(({ cell, elections }, series) =>
     curveOf(elections, cell.name || 'measured', series),
   );
-  return [curvesChart([...lines, ...others])];
+  return noteOmittedFaults([curvesChart([...lines, ...others])], cells);
 }
 
 /** Builds a range chart, or nothing if it has no rows. */

@@ -1,5 +1,5 @@
 /** Groups the cases of a `stress` sweep by the setting of the nodes, and finds what speaks against each setting. */
-import { hasFinding } from '../lab/verdict/findings.js';
+import { caseFindings } from '../lab/verdict/findings.js';
 import {
   closestCall,
   describeCount,
@@ -73,9 +73,10 @@ export function instabilityOf(setting: Setting): string | null {
 
 /** Says what rules a setting out whatever its clients got, or returns null. */
 export function failureOf({ cases, others, isComplete }: Setting): string | null {
-  const all = [...cases, ...others];
-  if (all.some(({ of }) => hasFinding(of, 'unsafe'))) return 'had two leaders in one term';
-  if (all.some(({ stoppedServing }) => stoppedServing !== null)) return 'stopped serving';
+  const finding = [...cases, ...others]
+    .flatMap(({ of }) => caseFindings(of, 'limits'))
+    .find(({ stress }) => stress === 'broke');
+  if (finding !== undefined) return finding.type === 'unsafe' ? 'had two leaders in one term' : finding.what;
   return isComplete ? null : 'was not fully tested';
 }
 

@@ -2,14 +2,16 @@
 import { latenciesOf, latencySummary } from '../lab/result/latency.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { minSamplesForP99 } from '../lab/result/statistics.js';
-import { hasFinding } from '../lab/verdict/findings.js';
+import { caseFindings, type MatchedRule } from '../lab/verdict/findings.js';
+import { lossNoun } from '../lab/verdict/words.js';
 import { latencyInMs, listed } from '../text/format.js';
 import { caseDetails } from './bench.js';
 import { isChart, onPage, say, type Block, type Report } from './blocks.js';
+import { noteOmittedFaults } from './omitted-faults.js';
 import { describeFault, conditions, describeExitNotice, titleOf, warnings } from './setup/conditions.js';
 import { loadWarnings } from './load-warnings.js';
 import { campaignDrift } from './setup/drift.js';
-import { formatRatio, rankingHeadline } from './ranking.js';
+import { formatRatio, missingQuality, rankingHeadline } from './ranking.js';
 import {
   cellCurves,
   formatLatency,
@@ -33,14 +35,16 @@ export function sweepReport(result: Result): Report {
   const [fault = null] = faults.size === 1 ? faults : [];
   // An unstable setting must not win. A load is no choice, though, and the heaviest would be missing from the headline.
   const variesOnlyLoad = cells.every(({ cell }) => Object.keys(cell.varied ?? {}).join() === 'contention');
-  const isLeftOut: StabilityTest = (measured) => !variesOnlyLoad && hasFinding(measured, 'unstable');
+  const exclusionsOf: Exclusions = variesOnlyLoad
+    ? exceptInstability
+    : (each) => caseFindings(each, 'ranking');
   const rows = cells.map((of) => ({ of, latency: latencySummary(of) }));
   return {
     title: `${titleOf(fault)} (${counted(cells.length, 'benchmark case')})`,
     cells,
     blocks: [
       ...warnings(result),
-      ...latencyHeadline(cells, isLeftOut),
+      ...latencyHeadline(cells, exclusionsOf),
       ...loadWarnings(result),
       ...unstableCases(cells),
       ...casesWithoutLeader(cells),
@@ -52,10 +56,14 @@ export function sweepReport(result: Result): Report {
           : describeFault(cells),
       ),
       ...latencyTrends(cells),
-      ...latencyTable(cells, isLeftOut),
-      ...timesTable(
-        'Client write outage, ms',
-        cells.map(({ cell, summary }) => [cell.name, summary.outageMs]),
+      ...latencyTable(cells, exclusionsOf),
+      ...noteOmittedFaults(
+        timesTable(
+          'Client write outage, ms',
+          cells.map(({ cell, summary }) => [cell.name, summary.outageMs]),
+        ),
+        cells,
+        'outageMs',
       ),
       ...incidentsTable(cells),
       ...latencyRanges(cells),
@@ -78,20 +86,25 @@ export function sweepReport(result: Result): Report {
   };
 }
 
-/** Whether a case lost leaders that no fault had hit, which keeps it out of the ranking. */
-type StabilityTest = (measured: CellResult) => boolean;
+/** Returns the findings that keep a case out of the ranking. */
+type Exclusions = (measured: CellResult) => MatchedRule[];
+
+function exceptInstability(measured: CellResult): MatchedRule[] {
+  return caseFindings(measured, 'ranking').filter(({ type }) => type !== 'unstable');
+}
 
 /** Returns the headline for the election latency of one or more cases. */
 export function latencyHeadline(
   cells: readonly CellResult[],
-  isLeftOut: StabilityTest = () => false,
+  exclusionsOf: Exclusions = exceptInstability,
 ): Block[] {
   const elected = cells.filter(({ summary }) => summary.electedMs !== null);
   const [first] = elected;
   if (first === undefined) return [say(withoutLatency(cells), 'answer')];
   const only = elected.length === 1 ? latencySummary(first) : null;
   if (only !== null) {
-    const figures = `${formatLatency(only)}${isLeftOut(first) ? ', but unstable' : ''}.`;
+    const findings = exclusionsOf(first);
+    const figures = `${formatLatency(only)}${findings.length > 0 ? `, but un${missingQuality(findings)}` : ''}.`;
     return headlineBlocks(
       `Election latency with ${first.cell.name}: ${figures}`,
       `Election latency in one case: ${figures}`,
@@ -101,7 +114,7 @@ export function latencyHeadline(
   const entries = elected.map((each) => ({
     name: each.cell.name,
     samples: latenciesOf(each),
-    isUnstable: isLeftOut(each),
+    findings: exclusionsOf(each),
   }));
   return rankingHeadline(entries, {
     name: 'Election latency',
@@ -121,17 +134,22 @@ function casesWithoutLeader(cells: readonly CellResult[]): Block[] {
 }
 
 /** Builds the main table, with the uncertainty of each p50 and its ratio to that of the best case. */
-export function latencyTable(cells: readonly CellResult[], isLeftOut: StabilityTest = () => false): Block[] {
+export function latencyTable(
+  cells: readonly CellResult[],
+  exclusionsOf: Exclusions = exceptInstability,
+): Block[] {
   const shown = cells.flatMap((of) => {
     const latency = latencySummary(of);
     return latency === null || latency.max === 0 ? [] : [{ of, latency }];
   });
-  const stable = shown.filter(({ of, latency }) => !isLeftOut(of) && latency.p50 < Infinity);
+  const stable = shown.filter(({ of, latency }) => exclusionsOf(of).length === 0 && latency.p50 < Infinity);
   const baseMs = Math.min(...(stable.length > 0 ? stable : shown).map(({ latency }) => latency.p50));
+  const findings = cells.flatMap(exclusionsOf);
+  const base = missingQuality(findings) === 'stable' ? ` without ${lossNoun(cells)}s` : ' of a sound case';
   const [table] = timesTable(
     'Election latency, ms',
     shown.map(({ of, latency }) => [of.cell.name, latency, of.summary.ideal?.meanMs]),
-    `CI: the 95 % confidence interval of the p50${shown.some(({ of }) => formatMedianInterval(of) === '') ? ', from six elections on' : ''}. Ratio: to the lowest p50${stable.length > 0 && cells.some(isLeftOut) ? ' without false elections' : ''}.`,
+    `CI: the 95 % confidence interval of the p50${shown.some(({ of }) => formatMedianInterval(of) === '') ? ', from six elections on' : ''}. Ratio: to the lowest p50${stable.length > 0 && findings.length > 0 ? base : ''}.`,
   );
   if (table?.type !== 'table') return [];
   // The runs of a stress test hold as many elections as fit in their time.
@@ -165,36 +183,44 @@ export function latencyCharts(cells: readonly CellResult[]): Block[] {
 }
 
 function latencyRanges(cells: readonly CellResult[]): Block[] {
-  return rangesChart({
-    title: 'Election latency range',
-    note: 'One row per benchmark case, over the faults that a leader followed.',
-    x: 'ms',
-    rows: cells.flatMap(({ cell, summary: { electedMs, ideal } }) =>
-      electedMs === null ? [] : [{ label: cell.name, summary: electedMs, expected: ideal?.meanMs }],
-    ),
-  });
+  return noteOmittedFaults(
+    rangesChart({
+      title: 'Election latency range',
+      note: 'One row per benchmark case, over the faults that a leader followed.',
+      x: 'ms',
+      rows: cells.flatMap(({ cell, summary: { electedMs, ideal } }) =>
+        electedMs === null ? [] : [{ label: cell.name, summary: electedMs, expected: ideal?.meanMs }],
+      ),
+    }),
+    cells,
+  );
 }
 
 /** Charts the election latency and, with clients, the write outage against each swept number. */
 function latencyTrends(cells: readonly CellResult[]): Block[] {
   const counts = cells.flatMap((each) => latencySummary(each)?.count ?? []);
   const tail = Math.min(...counts) >= minSamplesForP99 ? 'p99' : 'max';
-  const figures = [
-    ['Election latency', latencySummary],
-    ['Client write outage', ({ summary }: CellResult) => summary.outageMs],
-  ] as const;
-  const lost = cells.some(({ summary }) => summary.unelected > 0) ? ' ∞ marks faults without a leader.' : '';
-  return figures.flatMap(([name, summaryOf]) =>
+  const unelected = cells.reduce((sum, { summary }) => sum + summary.unelected, 0);
+  const note = `The line is the p50, and its band reaches up to the ${tail === 'max' ? 'maximum' : tail}.`;
+  const lost =
+    unelected === 0
+      ? ''
+      : ` ∞ marks faults without a leader. The cases had ${counted(unelected, 'such fault')}.`;
+  const chartsOf = (name: string, summaryOf: typeof latencySummary, remark = ''): Block[] =>
     trendCharts(cells, {
       name,
       unit: 'ms',
-      note: `The line is the p50, and its band reaches up to the ${tail === 'max' ? 'maximum' : tail}.${lost}`,
+      note: note + remark,
       pointOf: (measured) => {
         const summary = summaryOf(measured);
         return summary && { y: summary.p50, high: summary[tail], text: formatLatency(summary) };
       },
-    }),
-  );
+    });
+  const outages = chartsOf('Client write outage', ({ summary }) => summary.outageMs);
+  return [
+    ...chartsOf('Election latency', latencySummary, lost),
+    ...noteOmittedFaults(outages, cells, 'outageMs'),
+  ];
 }
 
 /** Says in which cases a fault got no leader. */

@@ -2,7 +2,7 @@
 import { faults } from '../lab/faults/faults.js';
 import type { Calls, CellResult, CellSummary, Result, Throughput } from '../lab/result/result.js';
 import { median, summarize, type Summary } from '../lab/result/statistics.js';
-import { hasFinding } from '../lab/verdict/findings.js';
+import { caseFindings } from '../lab/verdict/findings.js';
 import { unplannedTerms } from '../lab/verdict/stability.js';
 import { inMs, listed } from '../text/format.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
@@ -81,7 +81,7 @@ function headline(cells: readonly CellResult[]): Block[] {
   const entries = cells.map((each) => ({
     name: nameOf(each),
     samples: each.throughput.map(({ writes }) => writes.perSecond),
-    isUnstable: hasFinding(each, 'unstable'),
+    findings: caseFindings(each, 'ranking'),
   }));
   return rankingHeadline(entries, {
     name: 'Throughput',

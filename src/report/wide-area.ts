@@ -5,6 +5,7 @@ import { wideAreaPercentiles, wideAreaSettings } from '../lab/result/published.j
 import type { CellResult, Result } from '../lab/result/result.js';
 import { minSamplesForP99, summarize } from '../lab/result/statistics.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';
+import { noteOmittedFaults } from './omitted-faults.js';
 import { conditions, lostHeartbeats, warnings } from './setup/conditions.js';
 import { byTime, curveOf, curvesChart, minSamplesToCompare } from './shared.js';
 import { digits } from './words.js';
@@ -36,14 +37,19 @@ export function wideAreaReport(result: Result): Report {
         'Source: Ongaro, Consensus: Bridging Theory and Practice (2014), §9.4 and §9.5. Five simulated servers, 30 to 40 ms ' +
           'one way, timeouts of 300 to 600 ms.',
       ),
-      {
-        type: 'table',
-        head: ['Election latency, ms', 'source', 'p50', 'p90', 'p99', 'mean'],
-        rows: settings.flatMap(rowsOf),
-        note:
-          'Plain Raft and all rules are the vanilla and standard profiles, measured here. The percentiles of the dissertation are read from ' +
-          'its plots, and its means are the rounded values in its text.',
-      },
+      ...noteOmittedFaults(
+        [
+          {
+            type: 'table',
+            head: ['Election latency, ms', 'source', 'p50', 'p90', 'p99', 'mean'],
+            rows: settings.flatMap(rowsOf),
+            note:
+              'Plain Raft and all rules are the vanilla and standard profiles, measured here. The percentiles of the dissertation are read from ' +
+              'its plots, and its means are the rounded values in its text.',
+          },
+        ],
+        result.cells,
+      ),
       say(
         'Differences in method: the dissertation starts all timers at 0. Here a leader crashes, and with a heartbeat every 70 ms ' +
           'the timers start at 0 on average, give or take 35 ms. Two failures among five servers are run as one among four: either ' +
@@ -51,7 +57,7 @@ export function wideAreaReport(result: Result): Report {
           'which may make the slow elections slower.',
       ),
       ...lostHeartbeats(result),
-      ...onPage(...settings.map(chartOf)),
+      ...onPage(...settings.flatMap((each) => noteOmittedFaults([chartOf(each)], each.cells))),
       ...conditions(result),
     ],
   };

@@ -20,6 +20,7 @@ import {
   type ComparedRunFigure,
   type RunFigure,
 } from '../result/run-figures.js';
+import { awaitsWrites, unansweredFailovers } from '../verdict/unanswered.js';
 import { clientShiftOf } from './client-shift.js';
 
 /** The figures of elections after a fault. */
@@ -79,10 +80,9 @@ export function electionSamples(measured: CellResult): Map<Figure, Samples> {
   const { cell, elections, stability } = measured;
   const runs = stressRunsOf(measured);
   const isInRecovery = recoveryTest({ runs });
-  // The end of a contention run can cut off the wait for a write.
-  const awaitsWrites = cell.clients !== null && runs.length === 0;
+  const unanswered = new Set(unansweredFailovers(measured));
   const columns = electionFigures
-    .filter((figure) => figure !== 'unanswered' || awaitsWrites)
+    .filter((figure) => figure !== 'unanswered' || awaitsWrites(measured))
     .map((figure) => ({ figure, values: [] as number[] }));
   const falseElections: number[] = [];
   let sinceFault = 0;
@@ -100,7 +100,7 @@ export function electionSamples(measured: CellResult): Map<Figure, Samples> {
     const isRecovery = isInRecovery(election);
     for (const { figure, values } of columns) {
       const applies = figure === 'unelected' || isRecovery === (figure === 'recovered');
-      const value = applies ? valueOf(election, figure) : null;
+      const value = applies ? valueOf(election, figure, unanswered) : null;
       if (value !== null) values.push(value);
     }
   }
@@ -124,9 +124,13 @@ export function electionSamples(measured: CellResult): Map<Figure, Samples> {
 }
 
 /** Returns one figure of an election, or null if no leader was elected or the figure was not observed. */
-function valueOf(election: Election, figure: ElectionFigure): number | null {
+function valueOf(
+  election: Election,
+  figure: ElectionFigure,
+  unanswered: ReadonlySet<Election>,
+): number | null {
   if (figure === 'unelected') return election.electedMs === null ? 1 : 0;
-  if (figure === 'unanswered') return election.electedMs !== null && election.outageMs === null ? 1 : 0;
+  if (figure === 'unanswered') return unanswered.has(election) ? 1 : 0;
   if (figure === 'elected' || figure === 'recovered') return election.electedMs;
   if (figure === 'outage') return election.outageMs;
   if (!isWon(election)) return null;

@@ -6,7 +6,7 @@ import type { CaseFindingType, Check } from './finding-table.js';
 import { caseFindings, hasFinding, resultFindings } from './findings.js';
 import { limitedValue } from './limited-values.js';
 import type { Limit } from './limits.js';
-import { reservationOf } from './reservations.js';
+import { reservationOf, sampleShortage } from './reservations.js';
 import { caseNoun, describeLimitation, lossNoun } from './words.js';
 
 /** One sentence of a verdict. */
@@ -61,12 +61,15 @@ export function failureSentence(text: string): Sentence {
 /** Words a limit that a case exceeds, or returns null if the case meets it. */
 function aboveLimit(limit: Limit, measured: CellResult): Sentence | null {
   const value = limitedValue(measured, limit);
-  if (!(value > limit.max)) return null;
+  if (value <= limit.max) return null;
+  const subject = nameOf(limit, [measured]);
+  const where = measured.cell.name === '' ? '' : ` (${measured.cell.name})`;
+  if (Number.isNaN(value)) return failureSentence(`${subject} was not measured${where}.`);
   const [shown, max] = formatApart(limit, value);
-  const { name } = measured.cell;
-  return failureSentence(
-    `${nameOf(limit, [measured])} of ${shown} exceeds the limit of ${max}${name === '' ? '' : ` (${name})`}.`,
-  );
+  // More samples can outweigh one slow outlier, but they do not excuse a fault or a write that never ended.
+  const shortage = value === Infinity ? null : sampleShortage(measured, limit);
+  const caveat = shortage === null ? '' : ` ${shortage.text.replace(/^it/u, 'It')}.`;
+  return failureSentence(`${subject} of ${shown} exceeds the limit of ${max}${where}.${caveat}`);
 }
 
 /** Words a limit that all cases meet, with what their samples leave open. */

@@ -3,8 +3,10 @@
  * limits, comparisons, rankings, reports and warnings all derive from it. CONTRIBUTING.md has the recipe for a new
  * finding. No side effects.
  */
+import { counted } from '../../text/format.js';
 import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from '../analysis/system-figures.js';
 import { isFaultInduced } from '../result/election.js';
+import { latenciesOf } from '../result/latency.js';
 import { layoutOf } from '../result/layout.js';
 import {
   completedRuns,
@@ -17,6 +19,7 @@ import {
 } from '../result/loads.js';
 import type { CellResult, Result } from '../result/result.js';
 import { lostLeadersOf, unplannedTerms } from './stability.js';
+import { unansweredFailovers } from './unanswered.js';
 
 /** The defects that one benchmark case can have. */
 export type CaseFindingType =
@@ -27,7 +30,9 @@ export type CaseFindingType =
   | 'runFailed'
   | 'stoppedServing'
   | 'notTested'
+  | 'noLeader'
   | 'unelected'
+  | 'noWrite'
   | 'unstable'
   | 'missedFault'
   | 'notMeasured'
@@ -41,7 +46,7 @@ export type CaseFindingType =
   | 'followersOnly';
 
 /** The defects of a result as a whole. */
-export type ResultFindingType = 'endedEarly' | 'noLatency' | 'adviceRefuted';
+export type ResultFindingType = 'endedEarly' | 'noCases' | 'noLatency' | 'adviceRefuted';
 
 /**
  * What a finding can fail.
@@ -76,20 +81,22 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   unsafe: {
     what: 'had a safety violation',
     find: ({ runs }) => runs.some(({ violations }) => violations > 0),
-    fails: ['command', 'limits', 'comparison'],
+    fails: ['command', 'limits', 'comparison', 'ranking'],
     stress: 'broke',
+    warns: true,
   },
   severalLeaders: {
     what: 'had several leaders',
     find: ({ runs }) => whySeveralLeaders(runs),
-    fails: ['command', 'limits', 'comparison'],
+    fails: ['command', 'limits', 'comparison', 'ranking'],
     stress: 'broke',
+    warns: true,
   },
   // The next three leave the outcome of `stress` to `partial`, because the other runs may show that the case broke.
   failed: {
     what: 'failed',
     find: ({ failure }) => failure?.message ?? null,
-    fails: ['command', 'limits', 'comparison'],
+    fails: ['command', 'limits', 'comparison', 'ranking'],
     warns: true,
   },
   skipped: {
@@ -101,26 +108,46 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   runFailed: {
     what: 'had a run that failed',
     find: ({ runs }) => runs.flatMap(({ missing }) => (missing?.type === 'failed' ? missing.reason : [])),
-    fails: ['command', 'limits', 'comparison'],
+    fails: ['command', 'limits', 'comparison', 'ranking'],
     warns: true,
   },
   stoppedServing: {
     what: 'stopped serving',
     find: ({ runs }) => whyStoppedServing(runs),
-    fails: ['limits', 'comparison'],
+    fails: ['limits', 'comparison', 'ranking'],
     stress: 'broke',
+    warns: true,
   },
   // This precedes `unstable`, because pauses that were too long can cause interruptions of their own.
   notTested: {
     what: 'was not tested',
     find: ({ runs }) => runs.flatMap(({ system }) => system?.notTested ?? []),
-    fails: ['limits', 'comparison'],
+    fails: ['limits', 'comparison', 'ranking'],
     stress: 'ineffective',
+    warns: true,
   },
-  // Limits count such a fault as infinitely slow, and a comparison has a figure for their share.
+  // A comparison has figures for the next three, so that a result can improve on a baseline that has them.
+  noLeader: {
+    what: 'elected no leader after any fault',
+    find: ({ summary }) => summary.unelected > 0 && summary.electedMs === null,
+    fails: ['limits'],
+    stress: 'broke',
+  },
   unelected: {
     what: 'had a fault without a new leader',
     find: ({ summary }) => summary.unelected > 0,
+    fails: [],
+    stress: 'broke',
+  },
+  noWrite: {
+    what: 'had a new leader that served no client',
+    find: (measured) => {
+      const { length } = unansweredFailovers(measured);
+      return (
+        length > 0 &&
+        `no write was acknowledged after ${length} of ${counted(latenciesOf(measured).length, 'fault')}`
+      );
+    },
     fails: [],
     stress: 'broke',
   },
@@ -133,7 +160,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   missedFault: {
     what: 'ended before its first fault',
     find: ({ cell, runs, elections }) =>
-      cell.fault !== null && elections.length === 0 && runs.some(({ system }) => system !== undefined),
+      cell.fault !== null && completedRuns(runs).length > 0 && !elections.some(isFaultInduced),
     fails: ['limits', 'comparison'],
     stress: 'unmeasured',
   },
@@ -203,6 +230,11 @@ export const resultRules: Readonly<Record<ResultFindingType, FindingRule<Result>
   endedEarly: {
     what: 'ended early',
     find: ({ complete }) => complete === false,
+    fails: ['command', 'limits', 'comparison'],
+  },
+  noCases: {
+    what: 'has no cases',
+    find: ({ cells }) => cells.length === 0,
     fails: ['command', 'limits', 'comparison'],
   },
   // Other experiments look for the settings and loads under which no leader is elected.

@@ -20,11 +20,12 @@ export function reservationOf(measured: CellResult, limit: Limit): Reservation |
   const isOverTime = stressRunsOf(measured).length > 0;
   switch (limit.figure) {
     case 'latency':
-      return latencyReservation(latenciesOf(measured), limit);
+      return sampleShortage(measured, limit) ?? latencyReservation(latenciesOf(measured), limit);
     case 'ofRuns':
       if (!isOverTime) return maximumReservation(latenciesOf(measured, 'outageMs').length);
+      // One stall delays many writes, so they are not independent samples, and give no confidence bound.
       return limit.writeShare !== undefined && limit.writeShare < 1
-        ? writeReservation(measured, limit.writeShare)
+        ? sampleShortage(measured, limit)
         : waitReservation(measured);
     case 'falseElections': {
       if (measured.cell.fault !== null && measured.cell.contention !== null)
@@ -49,22 +50,28 @@ function waitReservation(measured: CellResult): Reservation {
   return { doubt: 1 / minutes, text };
 }
 
-/** One stall delays many writes, so they are not independent samples, and give no confidence bound. */
-function writeReservation({ runs }: CellResult, share: number): Reservation | null {
-  const sent = runs.reduce((sum, { clients }) => sum + (clients?.sent ?? 0), 0);
-  const needed = samplesNeeded(share);
-  const text = `it rests on ${counted(sent, 'write')}, and a reliable p${100 * share} needs ${needed}`;
-  return sent < needed ? { doubt: needed / sent, text } : null;
-}
-
-/** The tail above a percentile should hold at least three samples. */
-function samplesNeeded(share: number): number {
-  return Math.round(3 / (1 - share));
+/** Says that a case has too few samples for the percentile that a limit names, or returns null. */
+export function sampleShortage(measured: CellResult, limit: Limit): Reservation | null {
+  if (limit.figure === 'falseElections') return null;
+  const share = (limit.figure === 'latency' ? limit.share : limit.writeShare) ?? 1;
+  if (share === 1) return null;
+  const [count, noun, name] =
+    limit.figure === 'latency'
+      ? [latenciesOf(measured).length, 'election', limit.name]
+      : [
+          measured.runs.reduce((sum, { clients }) => sum + (clients?.sent ?? 0), 0),
+          'write',
+          `p${100 * share}`,
+        ];
+  // The tail above a percentile should hold at least three samples.
+  const needed = Math.round(3 / (1 - share));
+  const text = `it rests on ${counted(count, noun)}, and a reliable ${name} needs ${needed.toLocaleString('en')}`;
+  return count < needed ? { doubt: needed / count, text } : null;
 }
 
 function latencyReservation(
   latencies: readonly number[],
-  { name, share, max }: Extract<Limit, { figure: 'latency' }>,
+  { share, max }: Extract<Limit, { figure: 'latency' }>,
 ): Reservation | null {
   const { length } = latencies;
   if (share === 1) return maximumReservation(length);
@@ -77,12 +84,6 @@ function latencyReservation(
         : `its 95 % confidence interval reaches ${inMs(high)}`;
     return high <= max ? null : { doubt: high, text: `${basis}, and ${why}` };
   }
-  const needed = samplesNeeded(share);
-  if (length < needed)
-    return {
-      doubt: needed / length,
-      text: `${basis}, and a reliable ${name} needs ${needed.toLocaleString('en')}`,
-    };
   const bound = shareBound(latencies.filter((ms) => ms > max).length, length);
   return bound <= 1 - share ? null : { doubt: bound, text: `${basis}, ${describeShare(bound)}` };
 }

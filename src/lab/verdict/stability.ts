@@ -2,10 +2,13 @@
 import { stressRunsOf } from '../result/loads.js';
 import type { CellResult } from '../result/result.js';
 
-/** Counts the false elections or, of an external system, the interruptions that were seen. A recovery is left out. */
+/** Counts the false elections or, of an external system, the losses that were seen. A recovery is left out. */
 export function lostLeadersOf(measured: CellResult): number {
   if (measured.cell.system === undefined) return measured.summary.falseElections;
-  return stressRunsOf(measured).reduce((sum, { system }) => sum + (system?.interruptions?.count ?? 0), 0);
+  return (
+    measured.lostLeaders ??
+    stressRunsOf(measured).reduce((sum, { system }) => sum + (system?.interruptions?.count ?? 0), 0)
+  );
 }
 
 /** Counts the terms that neither the fault nor a handover explains, for each throughput run that has any. */

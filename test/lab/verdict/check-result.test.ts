@@ -1,0 +1,106 @@
+/** Tests the verdict that a script gets, and the wrong passes that it must not repeat. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import test from 'ava';
+import { checkResult, readResult } from '../../../src/lab.js';
+import { compareCases } from '../../../src/lab/comparison/compare.js';
+import type { CellResult } from '../../../src/lab/result/result.js';
+import { judgeResult } from '../../../src/lab/verdict/check-result.js';
+import { comparisonReport } from '../../../src/report/compare.js';
+import { renderText } from '../../../src/report/render/text.js';
+import { reportOf } from '../../../src/report/report.js';
+import { kinds, leaderless, resultWith, withElections, withRuns } from './kinds.js';
+
+const typesOf = (of: CellResult): string[] => checkResult(resultWith(of)).findings.map(({ type }) => type);
+const called = (name: string, of: CellResult): CellResult => ({ ...of, cell: { ...of.cell, name } });
+
+test('a skipped load fails with its reason, with and without limits', (t) => {
+  const result = resultWith(
+    kinds.stress,
+    called('quota', withRuns(kinds.stress, { missing: { type: 'skipped', reason: 'it needs root' } })),
+  );
+  for (const limits of [undefined, 'false-elections=0']) {
+    const { passed, message, findings } = checkResult(result, limits);
+    t.false(passed);
+    t.regex(message, /"quota" was skipped.*it needs root/u);
+    t.like(findings[0], { type: 'skipped', cellIndex: 1, fails: ['limits', 'comparison'] });
+  }
+});
+
+test('a wrong limit or result is refused by its name', (t) => {
+  const result = resultWith(kinds.bench);
+  for (const limits of ['', 'fast', 'p50=0', 'write-p99=1s', 250, null, { p50: 250 }])
+    t.throws(() => checkResult(result, limits as string), { code: 'invalidOption', message: /`limits`/u });
+  for (const given of [undefined, 'result.json', Promise.resolve(result), kinds.bench])
+    t.throws(() => checkResult(given as never), { code: 'invalidOption', message: /`result`/u });
+});
+
+test('an exceeded limit says if it rests on too few samples', (t) => {
+  for (const [of, limit, ending] of [
+    [kinds.bench, 'p99=50ms', '50 ms. It rests on 6 elections, and a reliable p99 needs 300.'],
+    [kinds.stress, 'write-p99=1ms', 'It rests on 4 writes, and a reliable p99 needs 300.'],
+    [kinds.bench, 'p50=50ms', 'limit of 50 ms.'],
+    [kinds.bench, 'max=50ms', 'limit of 50 ms.'],
+  ] as const) {
+    const { message } = checkResult(resultWith(of), limit);
+    t.true(message.endsWith(ending), message);
+  }
+});
+
+test('regression: a limit without evidence is not met', (t) => {
+  for (const [result, limit, why] of [
+    [resultWith(), '1s', /has no cases/u],
+    [resultWith(withElections(kinds.systemFaultStress, leaderless)), 'interruptions=0', /elected no leader/u],
+    [resultWith({ ...kinds.loadedBench, elections: [] }), 'client-wait=1s', /before its first fault/u],
+    [resultWith(withRuns(kinds.stress, { durationMs: 0 })), 'false-elections=1/min', /was not measured/u],
+  ] as const) {
+    const { passed, message } = checkResult(result, limit);
+    t.false(passed);
+    t.regex(message, why);
+  }
+});
+
+test('regression: a failover of a system without a write counts, unless none was sent or the run ended first', (t) => {
+  const silent = withElections(kinds.systemBench, { outageMs: null });
+  const system = { name: 'lock', about: '', askEveryMs: 5, writes: 'none' } as const;
+  const atEnd = withElections(kinds.systemFaultStress, { outageMs: null }, 5);
+  t.deepEqual(typesOf(silent), ['noWrite']);
+  t.deepEqual(typesOf({ ...silent, cell: { ...silent.cell, system } }), []);
+  t.deepEqual(typesOf(atEnd), []);
+  t.deepEqual(typesOf(withRuns(atEnd, { durationMs: 66_200 })), ['noWrite']);
+});
+
+test('regression: the fastest system is not ranked if it loses its leader or fails', (t) => {
+  for (const slow of [kinds.systemBench, kinds.systemLoadedBench]) {
+    const fast = called('fast', withElections(slow, { electedMs: 10 }));
+    for (const [defect, headline] of [
+      [{}, /best p50 10.0 ms \(fast\)/u],
+      [{ lostLeaders: 3 }, /only stable case \(slow\); 1 unstable case.*at least 3 lost leaders/su],
+      [
+        { failure: { code: 'trialTimedOut', message: 'Stuck.' } },
+        /only sound case \(slow\); 1 unsound case/u,
+      ],
+    ] as const)
+      t.regex(
+        renderText(reportOf(resultWith(called('slow', slow), { ...fast, ...defect })), { columns: 1000 }),
+        headline,
+      );
+    const comparison = compareCases([resultWith(slow)], [resultWith({ ...slow, lostLeaders: 3 })], 0);
+    t.regex(renderText(comparisonReport(comparison, 0)), /second result is unstable/u);
+  }
+});
+
+test('the sound results of every release pass, if `report` reads them', async (t) => {
+  const folder = fileURLToPath(new URL('../../../../test/released/results', import.meta.url));
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) =>
+    /bench|stress/u.test(file),
+  );
+  for (const file of files) {
+    const result = await readResult(join(folder, file));
+    t.true(judgeResult(result, []).passed, file);
+    if (file.includes('stress') && /^0\.[0-5]\./u.test(result.version))
+      t.throws(() => checkResult(result), { code: 'resultUnreadable' });
+    else t.true(checkResult(result).passed, file);
+  }
+});

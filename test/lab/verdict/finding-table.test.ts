@@ -1,0 +1,188 @@
+/** Crosses every finding with every kind of run, and checks what each output makes of it. */
+import { readFileSync } from 'node:fs';
+import test from 'ava';
+import { compareCases, hasPassed } from '../../../src/lab/comparison/compare.js';
+import { stressRunsOf } from '../../../src/lab/result/loads.js';
+import type { CellResult, Result } from '../../../src/lab/result/result.js';
+import type { RunLoad } from '../../../src/lab/result/run.js';
+import { warningOfFailures } from '../../../src/lab/run/failure-warnings.js';
+import { checkResult, judgeResult } from '../../../src/lab/verdict/check-result.js';
+import { caseRules, resultRules } from '../../../src/lab/verdict/finding-table.js';
+import { caseFindings, stressOutcomeOf } from '../../../src/lab/verdict/findings.js';
+import { awaitsWrites } from '../../../src/lab/verdict/unanswered.js';
+import { reportOf } from '../../../src/report/report.js';
+import { needlessOf, throughputOf } from '../../report/fixture.js';
+import { watchWarnings } from '../warnings.js';
+import { kinds, leaderless, resultWith, withElections, withRuns, withSystemRuns } from './kinds.js';
+
+/**
+ * One column per kind, in the order of `kinds`. An outcome has a letter for each effect: the Exit code is 1, no Limit
+ * is met, a Comparison with the sound case fails, a script gets a Warning, the case is not Ranked, and the Stress test
+ * confirms no timeout. `ok` is none of these. Any other word is a key of `impossible`.
+ */
+const outcomes = `
+                bench   simul.  writes  loaded  stress  fault   system: loaded  stress  fault
+unsafe          runs    runs    runs    ELCWR   ELCWRS  ELCWRS  runs    inside  inside  inside
+severalLeaders  runs    runs    runs    system  system  system  runs    ELCWR   ELCWRS  ELCWRS
+failed          ELCWR   ELCWR   ELCWR   ELCWR   ELCWRS  ELCWRS  ELCWR   ELCWR   ELCWRS  ELCWRS
+skipped         runs    runs    runs    LCW     LCWS    LCWS    runs    LCW     LCWS    LCWS
+runFailed       runs    runs    runs    ELCWR   ELCWRS  ELCWRS  runs    ELCWR   ELCWRS  ELCWRS
+stoppedServing  runs    runs    runs    system  system  system  runs    LCWR    LCWRS   LCWRS
+notTested       runs    runs    runs    system  system  system  runs    LCWR    LCWRS   LCWRS
+noLeader        ELC     ELC     faults  ELC     faults  LCS     ELC     ELC     faults  LCS
+unelected       ok      ok      faults  ok      faults  S       ok      ok      faults  S
+noWrite         C       C       faults  C       faults  wait    C       C       faults  CS
+unstable        R       R       R       R       RS      RS      R       R       RS      RS
+missedFault     runs    runs    runs    ELC     faults  LCS     runs    ELC     faults  LCS
+notMeasured     ELC     ELC     LC      ELC     LCS     LCS     ELC     ELC     LCS     LCS
+partial         runs    runs    runs    ELCWR   S       S       runs    ELCWR   S       S
+noEffect        runs    runs    runs    LC      LCS     LCS     runs    LC      LCS     LCS
+uncounted       runs    runs    runs    system  system  system  runs    count   LCS     LCS
+idleRun         runs    runs    runs    ok      S       S       runs    ok      S       S
+sharedPause     runs    runs    runs    ok      S       S       runs    ok      S       S
+commandQuota    runs    runs    runs    ok      S       S       runs    ok      S       S
+leftLeader      runs    runs    runs    ok      S       S       runs    ok      S       S
+followersOnly   runs    runs    runs    ok      S       S       runs    ok      S       S
+endedEarly      ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC
+noCases         ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC
+noLatency       ELC     ELC     faults  ELC     faults  search  ELC     ELC     faults  search
+adviceRefuted   EL      EL      advise  EL      EL      EL      advise  advise  advise  advise
+`;
+
+/** Why a finding cannot occur, and the test that the reason holds for a kind. */
+const impossible: Record<string, readonly [reason: string, holds: (of: CellResult) => boolean]> = {
+  runs: ['only a case with a contention has runs', ({ runs }) => runs.length === 0],
+  faults: ['the case times no faults', ({ elections }) => elections.length === 0],
+  system: ['only a system is observed from outside', ({ cell }) => cell.system === undefined],
+  inside: ['the terms of a system are not visible', ({ cell }) => cell.system !== undefined],
+  wait: ['the run does not wait for a write', (of) => !awaitsWrites(of)],
+  count: ['a benchmark has no limit on interruptions', ({ cell }) => cell.runs === null],
+  search: ['a stress test looks for loads that break a cluster', ({ cell }) => cell.runs !== null],
+  advise: ['advice has no such case', ({ cell }) => cell.system !== undefined || cell.writes !== null],
+};
+
+const reason = 'a planted reason';
+const failed = (of: CellResult): CellResult => ({
+  ...of,
+  failure: { code: 'trialTimedOut', message: reason },
+});
+const withLoad = (of: CellResult, changes: Partial<RunLoad>): CellResult =>
+  withRuns(of, { loads: of.runs[0]?.loads?.map((load) => ({ ...load, ...changes })) });
+
+/** How to plant each finding and, if it must be in every report, the words that show it. */
+const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | Result, words?: RegExp]> = {
+  unsafe: [(of) => withRuns(of, { violations: 1 }, 1), /SAFETY VIOLATION/u],
+  severalLeaders: [
+    (of) => withSystemRuns(of, { severalLeaders: { members: ['n1', 'n2'], forMs: 10_000 } }),
+    /both claimed to lead/u,
+  ],
+  failed: [failed, /planted/u],
+  skipped: [(of) => withRuns({ ...of, elections: [] }, { missing: { type: 'skipped', reason } }), /planted/u],
+  runFailed: [(of) => withRuns(of, { missing: { type: 'failed', reason } }, 1), /planted/u],
+  stoppedServing: [(of) => withSystemRuns(of, { stoppedServing: reason }), /planted/u],
+  notTested: [(of) => withSystemRuns(of, { notTested: reason }), /planted/u],
+  noLeader: [(of) => withElections(of, leaderless), /No leader was elected/u],
+  unelected: [(of) => withElections(of, leaderless, 5), /After 1 of 6 injected faults/u],
+  noWrite: [(of) => withElections(of, { outageMs: null }), /no write was acknowledged after [56] of 6/u],
+  unstable: [withLostLeader, /unstable|false election|interruption|further|new term/u],
+  missedFault: [(of) => ({ ...of, elections: [] }), /No fault was injected|No election latency/u],
+  notMeasured: [(of) => ({ ...of, elections: [], runs: [], throughput: [] }), /was not measured/u],
+  partial: [(of) => (of.cell.runs === null ? failed(of) : { ...of, runs: of.runs.slice(0, 1) })],
+  noEffect: [(of) => withRuns(of, { exerted: false }), /below its target level in 2 of 2/u],
+  uncounted: [(of) => withSystemRuns(of, { interruptions: null })],
+  idleRun: [(of) => withRuns(of, { exerted: false }, 1), /below its target level in 1 of 2/u],
+  sharedPause: [(of) => withLoad(of, { pauses: 'together' })],
+  commandQuota: [(of) => withRuns(of, { commandQuota: { cpus: 1, throttled: 0.5 } })],
+  leftLeader: [(of) => withLoad(of, { othersLedMs: 500 }), /left the leader/u],
+  followersOnly: [(of) => withLoad(of, { selector: 'follower' })],
+  endedEarly: [(of) => ({ ...resultWith(of), complete: false }), /Ended early/u],
+  noCases: [() => resultWith(), /Nothing was measured/u],
+  noLatency: [(of) => withElections(of, leaderless), /No leader was elected/u],
+  adviceRefuted: [(of) => ({ ...resultWith(of), advice: { holds: false } as Result['advice'] })],
+};
+
+const rules = { ...caseRules, ...resultRules };
+const rows = outcomes.split('\n').map((line) => line.split(/ +/u));
+
+for (const type of Object.keys(rules))
+  test.serial(`the finding ${type} has its outcome in every kind of run`, async (t) => {
+    const warnings = watchWarnings(t);
+    const expected = rows.find(([name]) => name === type)?.slice(1) ?? [];
+    const [plant, words] = defects[type] ?? t.fail(`Add ${type} to \`defects\` and \`outcomes\`.`);
+    const found: string[] = [];
+    for (const [at, [kind, sound]] of Object.entries(kinds).entries()) {
+      const entry = expected[at] ?? t.fail(`Add the outcome for ${kind}.`);
+      const [why, holds] = impossible[entry] ?? [];
+      if (holds !== undefined) {
+        t.true(holds(sound), `${kind}: ${why}`);
+        found.push(entry);
+        continue;
+      }
+      const planted = plant(sound);
+      const result = 'cells' in planted ? planted : resultWith(planted);
+      t.true(
+        checkResult(result).findings.some((finding) => finding.type === type),
+        kind,
+      );
+      if (words !== undefined) t.regex(sentencesOf(result), words, kind);
+      found.push(await outcomeOf(result, sound, warnings));
+    }
+    t.is(found.join(' '), expected.join(' '));
+  });
+
+test.serial('a sound case of every kind has no finding, and fails nothing', async (t) => {
+  const warnings = watchWarnings(t);
+  for (const [kind, sound] of Object.entries(kinds)) {
+    t.deepEqual(checkResult(resultWith(sound)).findings, [], kind);
+    t.is(await outcomeOf(resultWith(sound), sound, warnings), 'ok', kind);
+  }
+});
+
+test('the manual lists every finding with what it fails', (t) => {
+  const page = readFileSync(new URL('../../../../docs/reference/findings.md', import.meta.url), 'utf8');
+  const listedRows = [...page.matchAll(/^\| `(\w+)` *\|[^|\n]*\|([^|\n]*)\|([^|\n]*)\|/gmu)];
+  t.deepEqual(
+    listedRows.map((row) => row.slice(1).map((text) => text.trim())),
+    Object.entries(rules).map(([type, { fails, warns }]) => [type, fails.join(', '), warns ? 'yes' : '']),
+  );
+});
+
+async function outcomeOf(result: Result, sound: CellResult, warnings: string[]): Promise<string> {
+  const isStress = stressRunsOf(sound).length > 0;
+  const limit = isStress ? 'false-elections=9' : sound.cell.writes === null ? 'p50=9s' : undefined;
+  await warningOfFailures(() => Promise.resolve(result))();
+  const effects = {
+    E: !judgeResult(result, []).passed,
+    L: !checkResult(result, limit).passed,
+    C: !hasPassed(compareCases([resultWith(sound)], [result], 0)),
+    W: warnings.splice(0).length > 0,
+    R: result.cells.some((each) => caseFindings(each, 'ranking').length > 0),
+    S:
+      isStress &&
+      result.cells.some(
+        (each) => stressOutcomeOf(each) !== 'held' || caseFindings(each, 'timeout').length > 0,
+      ),
+  };
+  return (
+    Object.entries(effects)
+      .flatMap(([letter, applies]) => (applies ? letter : []))
+      .join('') || 'ok'
+  );
+}
+
+function sentencesOf(result: Result): string {
+  return reportOf(result)
+    .blocks.flatMap((block) => (block.type === 'sentence' ? block.text : []))
+    .join(' ');
+}
+
+function withLostLeader(of: CellResult): CellResult {
+  const { system, runs, writes, engine } = of.cell;
+  if (system !== undefined)
+    return runs === null
+      ? { ...of, lostLeaders: 1 }
+      : withSystemRuns(of, { interruptions: { count: 1, exact: true } });
+  if (writes !== null) return { ...of, throughput: [{ ...throughputOf(1000), newTerms: 1 }] };
+  if (engine === 'simulation') return { ...of, stability: { durationMs: 60_000, falseElections: 1 } };
+  return { ...of, elections: [...of.elections, needlessOf('runQueue')] };
+}

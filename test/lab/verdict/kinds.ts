@@ -1,0 +1,80 @@
+/** A sound case of each kind of run, and the means to plant a defect in it. */
+import type { Election } from '../../../src/lab/result/election.js';
+import type { CellResult, Result } from '../../../src/lab/result/result.js';
+import type { Run, SystemRun } from '../../../src/lab/result/run.js';
+import type { CellOptions } from '../../../src/lab/run/cell-options.js';
+import {
+  cellOf,
+  clientsOf,
+  electionOf,
+  measuredOf,
+  resultOf,
+  runOf,
+  throughputOf,
+  unwon,
+} from '../../report/fixture.js';
+
+const contention = 'disk:5';
+const faults = [1, 2, 3, 4, 5, 6].map((n) => electionOf(100 + n, { atMs: 1000 * n, outageMs: 120 + n }));
+const twoRuns = [1, 2].map((run) => runOf({ run, clients: clientsOf(5, 6) }));
+const stressOptions: CellOptions = { contention, runs: 2, clients: 1 };
+
+const bench = cellOf({ clients: 1 }, faults);
+const loadedBench = cellOf({ contention, elections: 6, clients: 1 }, faults, twoRuns);
+const stress = cellOf(stressOptions, [], twoRuns);
+const faultStress = cellOf({ ...stressOptions, fault: 'crash' }, faults, twoRuns);
+
+type Kind =
+  | 'bench'
+  | 'simulation'
+  | 'throughput'
+  | 'loadedBench'
+  | 'stress'
+  | 'faultStress'
+  | 'systemBench'
+  | 'systemLoadedBench'
+  | 'systemStress'
+  | 'systemFaultStress';
+
+export const kinds: Readonly<Record<Kind, CellResult>> = {
+  bench,
+  simulation: cellOf({ engine: 'simulation', clients: 1 }, faults),
+  throughput: cellOf({ writes: true }, [], [], [throughputOf(1000)]),
+  loadedBench,
+  stress,
+  faultStress,
+  systemBench: ofSystem(bench),
+  systemLoadedBench: ofSystem(loadedBench),
+  systemStress: ofSystem(stress),
+  systemFaultStress: ofSystem(faultStress),
+};
+
+/** The fields of a fault that no leader followed. */
+export const leaderless: Partial<Election> = { ...unwon, outcome: 'nobody', outageMs: null };
+
+/** Builds a result, with new summaries. Its kind follows from its cases. */
+export function resultWith(...cells: readonly CellResult[]): Result {
+  return resultOf('bench', cells.map(measuredOf));
+}
+
+/** Changes the elections from the position `from` on. */
+export function withElections(of: CellResult, changes: Partial<Election>, from = 0): CellResult {
+  return { ...of, elections: of.elections.map((each, at) => (at < from ? each : { ...each, ...changes })) };
+}
+
+/** Changes the runs from the position `from` on. */
+export function withRuns(of: CellResult, changes: Partial<Run>, from = 0): CellResult {
+  return { ...of, runs: of.runs.map((each, at) => (at < from ? each : { ...each, ...changes })) };
+}
+
+/** Sets what each run saw of a system. */
+export function withSystemRuns(of: CellResult, changes: Partial<SystemRun>): CellResult {
+  const quiet = { startMs: 900, stoppedServing: null, interruptions: { count: 0, exact: true }, members: [] };
+  return withRuns(of, { system: { ...quiet, ...changes } });
+}
+
+function ofSystem(of: CellResult): CellResult {
+  const system = { name: 'service', about: 'version 1', askEveryMs: 5 };
+  const clients = of.cell.runs === null ? null : of.cell.clients;
+  return measuredOf({ ...withSystemRuns(of, {}), cell: { ...of.cell, clients, system } });
+}
