@@ -3,7 +3,7 @@ import { realImmediate } from '../../base/time/real-timers.js';
 import { warn } from '../../base/warn.js';
 import type { CellResult, Result } from '../result/result.js';
 import type { CaseFindingType } from '../verdict/finding-table.js';
-import { caseFindings } from '../verdict/findings.js';
+import { warnedFindings } from '../verdict/findings.js';
 
 /** Makes an experiment emit a process warning for each finding that the table marks with `warns`. */
 export function warningOfFailures<Arguments extends unknown[]>(
@@ -26,10 +26,8 @@ function warningsOf(measured: CellResult, at: number): string[] {
     skipped: `A run of benchmark ${name} was skipped`,
     runFailed: `A run of benchmark ${name} failed`,
   };
-  return caseFindings(measured)
-    .filter(({ warns }) => warns)
-    .map(
-      ({ type, what, reason }) =>
-        `${wordings[type] ?? `Benchmark ${name} ${what}`}${reason === null ? '' : `: ${reason}`}`,
-    );
+  return warnedFindings(measured).map(
+    ({ type, what, reason }) =>
+      `${wordings[type] ?? `Benchmark ${name} ${what}`}${reason === null ? '' : `: ${reason}`}`,
+  );
 }

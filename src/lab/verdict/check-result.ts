@@ -20,7 +20,7 @@ export interface Verdict {
 }
 
 /**
- * Checks that a result is sound and within limits. With limits, `passed` matches the exit code of `electorate report
+ * Checks that a result is sound and within limits. With limits, `passed` matches the exit code of `report
  * --fail-above`. Without, it is false if a finding would fail every limit, such as a load that was skipped.
  *
  * @param result The result of an experiment, or of `readResult`.

@@ -42,7 +42,7 @@ export function findingsOf(result: Result, ...checks: readonly Check[]): Finding
 
 /** Returns the findings of a case in the order of the table: all, or those that fail one of `checks`. */
 export function caseFindings(measured: CellResult, ...checks: readonly Check[]): MatchedRule[] {
-  return matchRules(caseRules, measured, checks);
+  return matchRules(caseRules, measured, failingAnyOf(checks));
 }
 
 /** Like {@link caseFindings}, for the findings of a result as a whole. */
@@ -50,7 +50,12 @@ export function resultFindings(
   result: Result,
   ...checks: readonly Check[]
 ): MatchedRule<ResultFindingType>[] {
-  return matchRules(resultRules, result, checks);
+  return matchRules(resultRules, result, failingAnyOf(checks));
+}
+
+/** Returns the findings of a case of which a script is warned. */
+export function warnedFindings(measured: CellResult): MatchedRule[] {
+  return matchRules(caseRules, measured, ({ warns }) => warns === true);
 }
 
 /** Whether a case has one particular finding. */
@@ -72,13 +77,20 @@ function findingOf(
   return { type, cellIndex, message: `${subject} ${what}${reasonSuffix(reason)}.`, fails: [...fails] };
 }
 
+/** Selects rules before they run, because some read every election. */
+type RuleFilter = (rule: FindingRule<never>) => boolean;
+
+function failingAnyOf(checks: readonly Check[]): RuleFilter {
+  return ({ fails }) => checks.length === 0 || checks.some((check) => fails.includes(check));
+}
+
 function matchRules<Type extends string, Subject>(
   rules: Readonly<Record<Type, FindingRule<Subject>>>,
   subject: Subject,
-  checks: readonly Check[],
+  isWanted: RuleFilter,
 ): MatchedRule<Type>[] {
   return (Object.entries(rules) as [Type, FindingRule<Subject>][])
-    .filter(([, { fails }]) => checks.length === 0 || checks.some((check) => fails.includes(check)))
+    .filter(([, rule]) => isWanted(rule))
     .flatMap(([type, rule]) => reasonsOf(rule, subject).map((reason) => ({ ...rule, type, reason })));
 }
 
