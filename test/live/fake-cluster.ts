@@ -11,6 +11,7 @@ export function fakeCluster(
   return Object.setPrototypeOf(members, {
     [Symbol.for('electorate.clusterClient')]: {
       engine: { platform: { nowMs: sharedNowMs, after, ...clock } },
+      nodes: { awaitsExit: false },
     },
     options: { electionTimeoutMs: 150, heartbeatMs: 30, learners: [] },
     nodeIds: [],
