@@ -94,8 +94,8 @@ const explain: CommandSpec = {
  * look like a number, and may be part of another name.
  */
 function cellNamed(cells: readonly CellResult[], which: string): CellResult {
-  const [named, namesake] = cells.filter(({ cell }) => cell.name === which);
-  if (named !== undefined && namesake === undefined) return named;
+  const named = cells.find(({ cell }) => cell.name === which);
+  if (named !== undefined) return named;
   const numbered = cells.find((_, at) => String(at + 1) === which);
   if (numbered !== undefined) return numbered;
   const found = cells.filter(({ cell }) => cell.name.includes(which));

@@ -40,7 +40,7 @@ for (const [line, message] of [
   ['$electorate stress --duration 3600 --runs 0', /^error: Expected `--runs/u],
   ['$electorate stress --duration 3600ms --runs 0', /^error: Expected `--runs/u],
   ['$electorate stress --duration 10000 --runs 0', /^error: Expected `--runs/u],
-  ['$electorate explain names.json --cell twin', /to name one of .*5 \(twin\), 6 \(twin\)/u],
+  ['$electorate explain names.json --cell twi', /to name one of .*5 \(twin\), 6 \(twin #2\)/u],
   [
     '$electorate compare a.json ./a.json b.json c.json',
     /^warning: \.\/a\.json counts as more than one round/u,
@@ -71,6 +71,8 @@ for (const [which, elections] of [
   ['3', 4],
   ['6', 6],
   ['30', 1],
+  ['twin', 5],
+  ['twin #2', 6],
 ] as const) {
   test.serial(
     `--cell "${which}" prefers an exact name to a number, and that to a part of a name`,
