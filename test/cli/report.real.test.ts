@@ -35,20 +35,17 @@ for (const line of [
     t.regex(await readFile(path('report-report'), 'utf8'), /^<!doctype html>/u);
   });
 
-test.serial(
-  'report reads every released benchmark, and refuses a stress result from before 0.6.0',
-  async (t) => {
-    for (const folder of ['', ...releasesSince('0.4.0').map((release) => `${commits[release]}/`)])
-      for (const name of ['bench-simulation', 'bench-threads', 'bench-writes', 'stress']) {
-        const file = releasedFile(`${folder}${name}.json`);
-        const { code, stdout, stderr } = await inProcess(['report', file]);
-        const isRefused = name === 'stress' && /"version":\s*"0\.[1-5]\./u.test(await readFile(file, 'utf8'));
-        t.is(code === 0, !isRefused, `${file}: ${stderr}`);
-        if (isRefused) t.regex(stderr, /electorate\scompare/u);
-        else t.notRegex(stdout, /undefined|NaN/u, file);
-      }
-  },
-);
+test.serial('report reads every released benchmark and stress result', async (t) => {
+  await using outputs = await temporaryFolder();
+  const charts = join(outputs.path, 'charts.svg');
+  for (const folder of ['', ...releasesSince('0.4.0').map((release) => `${commits[release]}/`)])
+    for (const name of ['bench-simulation', 'bench-threads', 'bench-writes', 'stress']) {
+      const file = releasedFile(`${folder}${name}.json`);
+      const { code, stdout, stderr } = await inProcess(['report', file, '--svg', charts]);
+      t.is(code, 0, `${file}: ${stderr}`);
+      t.notRegex(stdout + (await readFile(charts, 'utf8')), /undefined|NaN/u, file);
+    }
+});
 
 test.serial(
   'report refuses a limit that the result lacks, its own input as an output, and half a result',

@@ -13,11 +13,6 @@ import { summarizeCell } from './summary.js';
  */
 export function restoreResult(read: Result, file: string, tryOut: (result: Result) => unknown): Result {
   const name = file === '-' ? 'stdin' : file;
-  if (read.cells.some(({ runs }) => runs.length > 0) && /^0\.[0-5]\./u.test(read.version))
-    throw unreadable(
-      file,
-      `${name} has stress runs of electorate ${read.version}, which lack figures that the report needs (0.6.0 or later has them). \`electorate compare\` and \`electorate explain\` still read it`,
-    );
   try {
     const cells = read.cells.map((each) => ({
       ...each,

@@ -101,8 +101,8 @@ function loadCaveats(cells: readonly CellResult[], limitsCount: boolean): Senten
         ];
   // A shared pause hides false elections, but clients feel it in full.
   const types: CaseFindingType[] = limitsCount
-    ? ['leftLeader', 'sharedPause', 'commandQuota']
-    : ['leftLeader'];
+    ? ['unrecordedLoad', 'leftLeader', 'sharedPause', 'commandQuota']
+    : ['unrecordedLoad', 'leftLeader'];
   for (const type of types) {
     const affected = (loaded.length > 0 ? loaded : cells).filter((each) => hasFinding(each, type));
     const loads = [...new Set(affected.map(({ cell }) => cell.contention ?? 'none'))];

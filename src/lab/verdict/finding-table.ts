@@ -43,7 +43,8 @@ export type CaseFindingType =
   | 'sharedPause'
   | 'commandQuota'
   | 'leftLeader'
-  | 'followersOnly';
+  | 'followersOnly'
+  | 'unrecordedLoad';
 
 /** The defects of a result as a whole. */
 export type ResultFindingType = 'endedEarly' | 'noCases' | 'noLatency' | 'adviceRefuted';
@@ -221,6 +222,15 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   followersOnly: {
     what: 'had its load only on followers',
     find: ({ runs }) => loadsByRun(runs).some((loads) => loads.length > 0 && loads.every(isOnFollowers)),
+    fails: ['timeout'],
+  },
+  // A result from before 0.6.0 cannot show any of the four findings above.
+  unrecordedLoad: {
+    what: 'has no record of which nodes its load hit',
+    find: ({ cell, runs }) =>
+      cell.system === undefined &&
+      cell.contention !== 'none' &&
+      completedRuns(runs).some(({ loads }) => loads === undefined),
     fails: ['timeout'],
   },
 };

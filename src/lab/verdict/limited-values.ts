@@ -8,7 +8,7 @@ import { samplesOf, valueInRun } from '../result/run-figures.js';
 import { inOrder, nearestRank, rankOf } from '../result/statistics.js';
 import type { Limit } from './limits.js';
 
-/** Returns the value that must not exceed `limit.max`. What never ended counts as infinitely slow. */
+/** Returns the value to compare with `limit.max`: NaN if it was not measured, and Infinity if it never ended. */
 export function limitedValue(measured: CellResult, limit: Limit): number {
   const runs = stressRunsOf(measured);
   switch (limit.figure) {
@@ -22,6 +22,8 @@ export function limitedValue(measured: CellResult, limit: Limit): number {
     }
     case 'ofRuns': {
       const { of, writeShare } = limit;
+      // A script may put a benchmark among stress cases. Of these figures, it has only the client wait.
+      if (runs.length === 0 && limit.word !== 'client-wait') return Number.NaN;
       // A failed write is recorded at its deadline, but must not meet a limit above that.
       const isFailedWrite =
         writeShare !== undefined &&
@@ -30,9 +32,9 @@ export function limitedValue(measured: CellResult, limit: Limit): number {
         );
       const values =
         runs.length > 0
-          ? samplesOf(measured).map((sample) => valueInRun(of, sample) ?? Infinity)
+          ? samplesOf(measured).map((sample) => valueInRun(of, sample) ?? Number.NaN)
           : latenciesOf(measured, 'outageMs');
-      return isFailedWrite ? Infinity : values.reduce((worst, ms) => Math.max(worst, ms), 0);
+      return values.reduce((worst, ms) => Math.max(worst, ms), isFailedWrite ? Infinity : 0);
     }
     case 'falseElections':
       return lossCount(measured, limit.per) / (limit.per === null ? 1 : minutesOf(measured));

@@ -12,6 +12,8 @@ import { renderText } from '../../../src/report/render/text.js';
 import { reportOf } from '../../../src/report/report.js';
 import { kinds, leaderless, resultWith, withElections, withRuns } from './kinds.js';
 
+const folder = fileURLToPath(new URL('../../../../test/released/results', import.meta.url));
+
 const typesOf = (of: CellResult): string[] => checkResult(resultWith(of)).findings.map(({ type }) => type);
 const called = (name: string, of: CellResult): CellResult => ({ ...of, cell: { ...of.cell, name } });
 
@@ -91,16 +93,35 @@ test('regression: the fastest system is not ranked if it loses its leader or fai
   }
 });
 
-test('the sound results of every release pass, if `report` reads them', async (t) => {
-  const folder = fileURLToPath(new URL('../../../../test/released/results', import.meta.url));
+test('the sound results of every release pass', async (t) => {
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) =>
     /bench|stress/u.test(file),
   );
   for (const file of files) {
     const result = await readResult(join(folder, file));
     t.true(judgeResult(result, []).passed, file);
-    if (file.includes('stress') && /^0\.[0-5]\./u.test(result.version))
-      t.throws(() => checkResult(result), { code: 'resultUnreadable' });
-    else t.true(checkResult(result).passed, file);
+    t.true(checkResult(result).passed, file);
   }
+});
+
+test('regression: a stress result of 0.5.0 is judged by what it has, and says what it lacks', async (t) => {
+  const result = await readResult(join(folder, '45807b49/stress.json'));
+  for (const [limit, passes, why] of [
+    ['false-elections=0', true, /limits prove less, because .*no record/u],
+    ['client-wait=1s', true, /844 ms/u],
+    ['client-wait=500ms', false, /844 ms exceeds/u],
+    ['write-p99=9s', false, /^(?:✗ Write latency p99 was not measured .*\n?){4}$/u],
+  ] as const) {
+    const { passed, message } = checkResult(result, limit);
+    t.is(passed, passes, limit);
+    t.regex(message, why);
+  }
+});
+
+test('regression: the outages of a benchmark among stress cases meet no limit on the write latency', (t) => {
+  const mixed = resultWith(kinds.stress, called('failover', kinds.bench));
+  t.like(checkResult({ ...mixed, experiment: 'stress' }, 'write-p99=9s'), {
+    passed: false,
+    message: '✗ Write latency p99 was not measured (failover).',
+  });
 });

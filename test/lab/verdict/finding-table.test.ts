@@ -43,6 +43,7 @@ sharedPause     runs    runs    runs    ok      S       S       runs    ok      
 commandQuota    runs    runs    runs    ok      S       S       runs    ok      S       S
 leftLeader      runs    runs    runs    ok      S       S       runs    ok      S       S
 followersOnly   runs    runs    runs    ok      S       S       runs    ok      S       S
+unrecordedLoad  runs    runs    runs    ok      S       S       runs    newer   newer   newer
 endedEarly      ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC
 noCases         ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC
 noLatency       ELC     ELC     faults  ELC     faults  search  ELC     ELC     faults  search
@@ -55,6 +56,7 @@ const impossible: Record<string, readonly [reason: string, holds: (of: CellResul
   faults: ['the case times no faults', ({ elections }) => elections.length === 0],
   system: ['only a system is observed from outside', ({ cell }) => cell.system === undefined],
   inside: ['the terms of a system are not visible', ({ cell }) => cell.system !== undefined],
+  newer: ['every release that loads a system records its loads', ({ cell }) => cell.system !== undefined],
   wait: ['the run does not wait for a write', (of) => !awaitsWrites(of)],
   count: ['a benchmark has no limit on interruptions', ({ cell }) => cell.runs === null],
   search: ['a stress test looks for loads that break a cluster', ({ cell }) => cell.runs !== null],
@@ -95,6 +97,7 @@ const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | 
   commandQuota: [(of) => withRuns(of, { commandQuota: { cpus: 1, throttled: 0.5 } })],
   leftLeader: [(of) => withLoad(of, { othersLedMs: 500 }), /left the leader/u],
   followersOnly: [(of) => withLoad(of, { selector: 'follower' })],
+  unrecordedLoad: [(of) => withRuns(of, { loads: undefined }), /no record of which nodes/u],
   endedEarly: [(of) => ({ ...resultWith(of), complete: false }), /Ended early/u],
   noCases: [() => resultWith(), /Nothing was measured/u],
   noLatency: [(of) => withElections(of, leaderless), /No leader was elected/u],
