@@ -11,12 +11,12 @@ import type { CellResult, Result } from './result.js';
  */
 export function withLabels(result: Result): Result {
   if (result.cells.length < 2) return result;
-  const given = result.cells.map(({ cell }) => cell);
+  const given = result.cells.map(({ cell }) => withVariedSystem(cell));
   const inferred = given.some(({ name, varied }) => !name && varied === undefined) ? inferVaried(given) : [];
   const names = new Set(given.map(({ name }) => name));
   const taken = new Set<string>();
   const cells = result.cells.map((measured, at) => {
-    const { cell } = measured;
+    const cell = given[at] as Cell;
     const name = cell.name || describeOptions(cell, cell.varied ?? inferred[at]) || `case ${at + 1}`;
     // A label never takes the name that the caller gave to a later case.
     const isFree = (label: string): boolean =>
@@ -24,7 +24,7 @@ export function withLabels(result: Result): Result {
     let labelled = { ...cell, name };
     for (let count = 2; !isFree(labelled.name); count += 1) labelled = numbered({ ...cell, name }, count);
     taken.add(labelled.name);
-    return labelled.name === cell.name ? measured : { ...measured, cell: labelled };
+    return cell === measured.cell && labelled.name === cell.name ? measured : { ...measured, cell: labelled };
   });
   return { ...result, cells };
 }
@@ -40,6 +40,23 @@ export function labellerOf(results: readonly Result[]): (measured: CellResult) =
     ),
   );
   return (measured) => labelled.get(measured) ?? measured;
+}
+
+/** Numbers each repeated name, as in `redis #2`. */
+export function distinctLabels(names: readonly string[]): string[] {
+  const labels: string[] = [];
+  for (const name of names) {
+    let label = name;
+    for (let count = 2; labels.includes(label); count += 1) label = `${name} #${count}`;
+    labels.push(label);
+  }
+  return labels;
+}
+
+/** `stress` tells two adapters of one name apart in `varied.system`. */
+function withVariedSystem(cell: Cell): Cell {
+  const label = cell.varied?.['system'];
+  return typeof label === 'string' ? withSystemLabel(cell, label) : cell;
 }
 
 /**
@@ -74,13 +91,18 @@ function describeOptions(cell: Cell, varied: Cell['varied'] = {}): string {
 
 /** If two adapters share a name, the system gets the number, so that it also has its own line in a chart. */
 function numbered(cell: Cell, count: number): Cell {
+  const isKnownSystem = cell.varied?.['system'] !== undefined;
+  const renamed = isKnownSystem ? cell : withSystemLabel(cell, `${cell.system?.name} #${count}`);
+  return renamed.name === cell.name ? { ...cell, name: `${cell.name} #${count}` } : renamed;
+}
+
+/** Renames the system of a case, also where the name of the case mentions it. */
+function withSystemLabel(cell: Cell, label: string): Cell {
   const { name, system } = cell;
-  const at = system === undefined ? -1 : `, ${name}, `.indexOf(`, ${system.name}, `);
-  if (system === undefined || at === -1) return { ...cell, name: `${name} #${count}` };
-  const label = `${system.name} #${count}`;
+  if (system === undefined || system.name === label) return cell;
   return {
     ...cell,
-    name: name.slice(0, at) + label + name.slice(at + system.name.length),
+    name: `, ${name}, `.replace(`, ${system.name}, `, () => `, ${label}, `).slice(2, -2),
     system: { ...system, name: label },
   };
 }

@@ -1,6 +1,7 @@
 /** Implements `stress --system`, which runs the systems in turns under each contention. */
 import { stressCells } from '../../lab/experiments/stress.js';
 import type { Cell } from '../../lab/result/cell.js';
+import { distinctLabels } from '../../lab/result/labels.js';
 import type { Result } from '../../lab/result/result.js';
 import { runCells, type ExperimentRun } from '../../lab/run/experiment.js';
 import { checkValue, refuseOption } from '../../options/option-table.js';
@@ -46,13 +47,13 @@ export async function stressSystems(
       if (system?.writes === 'none' && (own?.[option] ?? 0) !== 0)
         refuseOption(option, own?.[option], `to be left out for ${system.name}, which takes no writes`);
   }
-  const words = new Set(cases.map(({ system }) => system));
-  if (new Set([...resolved.values()].map(({ name }) => name)).size < words.size)
-    refuseOption('system', [...words].join(','), 'to list systems that each have another `name`');
+  const names = new Map([...resolved.values()].map(({ name }, at) => [cases[at]?.system, name]));
+  const labels = distinctLabels([...names.values()]);
+  const labelOf = (at: number): string => labels[[...names.keys()].indexOf(cases[at]?.system)] as string;
   // The varied options pair each case with the control of its own system.
   const systems = new Map(
-    [...resolved].map(([cell, system]): [Cell, Adapter] => [
-      words.size === 1 ? cell : { ...cell, varied: { system: system.name, ...cell.varied } },
+    [...resolved].map(([cell, system], at): [Cell, Adapter] => [
+      names.size === 1 ? cell : { ...cell, varied: { system: labelOf(at), ...cell.varied } },
       system,
     ]),
   );
