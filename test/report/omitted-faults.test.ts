@@ -5,6 +5,7 @@ import { isChart, unfolded, type Block } from '../../src/report/blocks.js';
 import { comparisonReport } from '../../src/report/compare.js';
 import { reportOf } from '../../src/report/report.js';
 import { kinds, leaderless, resultWith, withElections, withRuns } from '../lab/verdict/kinds.js';
+import { cellOf, resultOf } from './fixture.js';
 
 /** Returns the note of each table and chart by its title. */
 function notesOf(blocks: readonly Block[]): [title: string, note: string][] {
@@ -44,3 +45,26 @@ test('a comparison counts the faults that its times leave out', (t) => {
   const { blocks } = comparisonReport(compareCases([resultWith(kinds.bench)], [resultWith(worse)], 0), 0);
   t.regex(notesOf(blocks).join(), /0 vs\. 2 faults without a leader.*0 vs\. 1 fault without a later write/u);
 });
+
+for (const [experiment, options, table] of [
+  ['figure-16', { logs: 'different', cluster: { profile: 'vanilla', electionJitterMs: 150 } }, 'Range, ms'],
+  [
+    'wide-area',
+    { linkDelay: { type: 'uniform', minMs: 30, maxMs: 40 }, cluster: { electionTimeoutMs: 300 } },
+    'Election latency, ms',
+  ],
+  ['dynatune', { name: 'fixed' }, 'Mean, ms'],
+] as const)
+  test(`every table and chart of ${experiment} counts the faults without a leader`, (t) => {
+    const { elections } = withElections(kinds.simulation, leaderless, 4);
+    const measured = cellOf(
+      { engine: 'simulation', ...options },
+      [1, 2, 3, 4, 5].flatMap(() => elections),
+    );
+    const { title, blocks } = reportOf(resultOf(experiment, [measured]));
+    const notes = notesOf(blocks);
+    t.regex(title, /Reproduction|Dynatune/u);
+    t.is(notes[0]?.[0], table);
+    t.true(notes.length > 1);
+    for (const [name, note] of notes) t.regex(note, /Left out: 10 of 30 faults, without a leader/u, name);
+  });
