@@ -26,6 +26,9 @@ const suites: Readonly<Record<string, readonly string[]>> = {
   replica: ['replica/request-multiplexer.', 'replica/joining/replacement.'],
   client: ['client/batch-pace.', 'cluster/random-calls/'],
   storage: ['storage/'],
+  lab: ['lab/', 'report/'],
+  systems: ['systems/'],
+  contention: ['contention/'],
 };
 
 const tests = readdirSync(new URL('..', import.meta.url), { recursive: true, encoding: 'utf8' })
