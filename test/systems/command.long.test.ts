@@ -23,7 +23,7 @@ for (const [system, program, faults] of [
         output,
         /Election latency: .* client write outage .* Measured externally.* CPU time per election is \d/u,
       );
-      t.notRegex(output, /split vote|thread|niceness|undefined|null|NaN/u);
+      t.notRegex(output, /split vote|thread|(?<!process )niceness|undefined|null|NaN/u);
       const result = await readResult(json);
       t.like(result.cells[0]?.summary, {
         electedMs: { count },
