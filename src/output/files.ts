@@ -88,7 +88,7 @@ export function checkOutput(option: string, path: string, force: boolean, kind =
     refuseOption(
       option,
       file,
-      'to be a new file or an earlier output of this command (use `force` to overwrite it)',
+      'to be a new file or an earlier output of the same kind (use `force` to overwrite it)',
     );
   }
 }
@@ -214,8 +214,15 @@ function checkWritable(option: string, path: string): void {
     if (!isWritableDescriptor(destination.fd))
       refuseOption(option, path, 'to be a descriptor that is open for writing');
   } else if (destination.type === 'descriptor' || !canWrite(destination.path, isFolder)) {
-    refuseOption(option, path, `to be ${isFolder ? 'a' : 'a file in a'} writable folder`);
+    const parent = dirname(destination.type === 'descriptor' ? path : destination.path);
+    const why = isMissing(parent) ? ` (the folder ${parent} does not exist)` : '';
+    refuseOption(option, path, `to be ${isFolder ? 'a' : 'a file in a'} writable folder${why}`);
   }
+}
+
+/** A path that may not be inspected does not count as missing. */
+function isMissing(path: string): boolean {
+  return attempt(() => statSync(path, { throwIfNoEntry: false }) === undefined) === true;
 }
 
 function canWrite(path: string, isFolder: boolean): boolean {

@@ -4,7 +4,7 @@ import type { Result } from '../lab/result/result.js';
 import type { Block, Report } from '../report/blocks.js';
 import { csvOf } from '../report/render/csv.js';
 import { renderPage } from '../report/render/page.js';
-import { renderPictures, renderSheet } from '../report/render/pictures.js';
+import { hasPictures, renderPictures, renderSheet } from '../report/render/pictures.js';
 import {
   besideEarlierOutput,
   isPictureFile,
@@ -50,10 +50,14 @@ export class ResultOutputs {
    * @param verdict The sentences about limits, with which the page begins.
    */
   async writePages(report: Report, verdict: readonly Block[] = []): Promise<void> {
-    await this.#write('SVG charts', 'svg', async (path) =>
-      isPictureFile(path)
-        ? writePage(path, await renderSheet(report), this.#signal)
-        : writePictures(path, await renderPictures(report)),
+    await this.#write(
+      'SVG charts',
+      'svg',
+      async (path) =>
+        isPictureFile(path)
+          ? writePage(path, await renderSheet(report), this.#signal)
+          : writePictures(path, await renderPictures(report)),
+      hasPictures(report) ? undefined : 'none, because the report has no chart',
     );
     await this.#write('HTML report', 'html', async (path) =>
       writePage(path, await renderPage({ ...report, blocks: [...verdict, ...report.blocks] }), this.#signal),
@@ -65,11 +69,17 @@ export class ResultOutputs {
     if (this.#failures.length > 0) throw new ElectorateError('resultUnwritable', this.#failures.join('. '));
   }
 
-  async #write(what: string, format: Format, write: (path: string) => Promise<void>): Promise<void> {
+  /** @param note Replaces the path in the line about this output. */
+  async #write(
+    what: string,
+    format: Format,
+    write: (path: string) => Promise<void>,
+    note?: string,
+  ): Promise<void> {
     const given = this.#paths[format];
     if (given === null) return;
     const path = this.#result.complete ? given : besideEarlierOutput(given);
-    await this.#attempt(what, () => write(path).then(() => path));
+    await this.#attempt(what, () => write(path).then(() => note ?? path));
   }
 
   async #attempt(what: string, write: () => Promise<string>): Promise<void> {

@@ -1,9 +1,11 @@
 /** The body of `writeReport`, which imports the renderers. */
+import { fileURLToPath } from 'node:url';
 import { expectResult, restoreResult } from '../lab/result/restore.js';
 import type { Result } from '../lab/result/result.js';
-import { checkValue } from '../options/option-table.js';
+import { checkValue, refuseOption } from '../options/option-table.js';
 import { renderText } from '../report/render/text.js';
 import { reportOf } from '../report/report.js';
+import { attempt } from './destination.js';
 import { resolvePaths } from './files.js';
 import { ResultFile } from './result-file.js';
 import { ResultOutputs } from './result-outputs.js';
@@ -20,7 +22,12 @@ export async function writeScriptReport(
   expectResult(given);
   checkValue('force', { type: 'switch' }, force);
   const paths = resolvePaths(
-    { json, html, svg, csv },
+    {
+      json: pathOf('json', json),
+      html: pathOf('html', html),
+      svg: pathOf('svg', svg),
+      csv: pathOf('csv', csv),
+    },
     force,
     `"experiment":${JSON.stringify(given.experiment)}`,
   );
@@ -33,6 +40,16 @@ export async function writeScriptReport(
   await outputs.writePages(report);
   outputs.throwIfFailed();
   return renderText(report);
+}
+
+/** Converts a `file:` URL, which `import.meta.resolve` returns as a string. */
+function pathOf(option: string, given: string | URL | undefined): string | undefined {
+  if (given instanceof URL || (typeof given === 'string' && given.startsWith('file://')))
+    return (
+      attempt(() => fileURLToPath(given)) ??
+      refuseOption(option, String(given), 'to be a path or a valid `file:` URL')
+    );
+  return given;
 }
 
 /** A later write recognizes a result by the start of its file, and `readResult` returns the fields in another order. */

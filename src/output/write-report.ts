@@ -1,16 +1,16 @@
 /** `writeReport` of `electorate/lab`. It loads the renderers on its first call, because most scripts need none. */
 import type { Result } from '../lab/result/result.js';
 
-/** The files that {@link writeReport} writes. Each path is optional, and its parent folder must exist. */
+/** The files that {@link writeReport} writes. Each is an optional path or `file:` URL, whose parent folder must exist. */
 export interface ReportOptions {
   /** The path of a self-contained HTML report, as `--report` writes it. */
-  readonly html?: string | undefined;
+  readonly html?: string | URL | undefined;
   /** A folder for one SVG file per chart, or a path that ends in `.svg` for one file with all charts. */
-  readonly svg?: string | undefined;
+  readonly svg?: string | URL | undefined;
   /** The path of a CSV file with one row per election or run. */
-  readonly csv?: string | undefined;
+  readonly csv?: string | URL | undefined;
   /** The path of the result itself, which `readResult` and the commands read. */
-  readonly json?: string | undefined;
+  readonly json?: string | URL | undefined;
   /**
    * Whether to overwrite files that are not earlier outputs of the same kind.
    * @default false
@@ -19,7 +19,8 @@ export interface ReportOptions {
 }
 
 /**
- * Writes the files that the commands write for a result, and resolves with its text report. It prints nothing.
+ * Writes the files that the commands write for a result, and resolves with its text report. It prints only an
+ * output that you send to stdout or stderr, as with `csv: '-'`.
  *
  * A result with `complete: false` replaces no earlier output. If a path is taken, the output goes to
  * `NAME.unfinished.EXTENSION` instead.

@@ -1,10 +1,11 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import test from 'ava';
 import { readResult, writeReport, type ReportOptions, type Result } from '../../src/lab.js';
 import { inProcess } from '../cli/in-process.js';
 import { folderOf } from '../cli/support.js';
-import { cellOf, electionOf, resultOf, runOf, simulatedBench, unwon } from '../report/fixture.js';
+import { cellOf, electionOf, resultOf, simulatedBench, unwon } from '../report/fixture.js';
 import { testRequiring } from '../support/requirements.js';
 
 const result = await simulatedBench(3, { seed: 1 });
@@ -81,8 +82,8 @@ test('a wrong argument is refused before anything is written', async (t) => {
     await t.throwsAsync(writeReport(result, options as ReportOptions), { code: 'invalidOption', message });
   for (const wrong of [undefined, null, 'a.json', result.cells, Promise.resolve(result)] as unknown[])
     await t.throwsAsync(writeReport(wrong as Result, paths), { code: 'invalidOption', message: /`result`/u });
-  const early = resultOf('stress', [cellOf({ contention: 'none' }, [], [runOf()])], { version: '0.5.0' });
-  await t.throwsAsync(writeReport(early, paths), { code: 'resultUnreadable' });
+  const cut = { ...result, cells: [{}] } as unknown as Result;
+  await t.throwsAsync(writeReport(cut, paths), { code: 'resultUnreadable' });
   t.deepEqual(await readdir(folder), ['notes.csv']);
   await writeReport(result, { csv: foreign, force: true });
   t.regex(await readFile(foreign, 'utf8'), /^case,/u);
@@ -95,4 +96,13 @@ testRequiring('/dev/full')('a failed write rejects after the other files have be
     message: /ENOSPC/u,
   });
   t.deepEqual(await readdir(folder), ['a.csv']);
+});
+
+test('a file: URL is a path, and any other URL is refused', async (t) => {
+  const folder = await folderOf(t);
+  const [csv, json] = [join(folder, 'a b.csv'), join(folder, 'a b.json')];
+  await writeReport(result, { csv: pathToFileURL(csv), json: pathToFileURL(json).href });
+  t.deepEqual((await readdir(folder)).toSorted(), ['a b.csv', 'a b.json']);
+  for (const html of [new URL('data:,a'), 'file:///a%2Fb'])
+    await t.throwsAsync(writeReport(result, { html }), { code: 'invalidOption', message: /`html`/u });
 });

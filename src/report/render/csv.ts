@@ -15,6 +15,16 @@ const firstColumn = 'case';
 /** A missing value is an empty field. */
 type Row = Readonly<Record<string, string | number | boolean | null | undefined>>;
 
+/** The part of a case that becomes rows. */
+interface Piece {
+  /** Selects the elections or runs. Undefined gives a row that serves only for the names of its columns. */
+  readonly select: <Item>(items: readonly Item[]) => (Item | undefined)[];
+  /** The index of the first selected item. */
+  readonly from: number;
+  /** All cases of the result, which share their columns. */
+  readonly cells: readonly CellResult[];
+}
+
 const rowsPerPiece = 5000;
 
 /** Yields the text in pieces, because a million elections do not fit in one string. */
@@ -24,20 +34,28 @@ export function* csvOf(given: Result): Generator<string> {
   const { cells } = result;
   const others = casesOutsideLayout(result);
   const [usualRows, otherRows] = [rowsFor(result), rowsFor({ ...result, cells: others })];
-  const rowsOf = (measured: CellResult, from: number): Row[] => {
+  const rowsOf = (
+    measured: CellResult,
+    from: number,
+    select: Piece['select'] = (items) => items.slice(from, from + rowsPerPiece),
+  ): Row[] => {
     const { name, varied } = measured.cell;
     const labels = { [firstColumn]: name || `case ${cells.indexOf(measured) + 1}`, ...varied };
-    return (others.includes(measured) ? otherRows : usualRows)(measured, from, cells).map((row) => ({
-      ...labels,
-      ...row,
-    }));
+    return (others.includes(measured) ? otherRows : usualRows)(measured, { select, from, cells }).map(
+      (row) => ({
+        ...labels,
+        ...row,
+      }),
+    );
   };
   const columnsFor = (some: readonly CellResult[]): string[] => {
     for (const measured of some) {
       const [row] = rowsOf(measured, 0);
       if (row !== undefined) return Object.keys(row);
     }
-    return [];
+    return some
+      .slice(0, 1)
+      .flatMap((measured) => rowsOf(measured, 0, () => [undefined]).flatMap(Object.keys));
   };
   const columns = [...new Set([cells.filter((each) => !others.includes(each)), others].flatMap(columnsFor))];
   // Excel reads a file without a byte order mark in the system's code page, and other readers trip over the mark.
@@ -53,7 +71,7 @@ export function* csvOf(given: Result): Generator<string> {
       header = false;
     }
   }
-  if (header) yield `${firstColumn}\n`;
+  if (header) yield stringify([], { columns: cells.length === 0 ? [firstColumn] : columns, header });
 }
 
 function rowsFor(result: Result): typeof contentionRows {
@@ -75,47 +93,45 @@ const cast = {
   string: (text: string): string => (/^\s*[=+\-@＝＋－＠]/u.test(text) ? `'${text}` : text),
 };
 
-function electionRows({ cell, elections }: CellResult, from: number): Row[] {
-  return elections.slice(from, from + rowsPerPiece).map((election, at) => {
-    const { phases } = election;
+function electionRows({ cell, elections }: CellResult, { select, from }: Piece): Row[] {
+  return select(elections).map((election, at) => {
+    const phases = election?.phases;
     return {
       fault: cell.fault,
-      run: election.run,
+      run: election?.run,
       election: from + at + 1,
-      falseElection: isFalseElection(election),
-      outcome: election.outcome,
-      leader: election.leader,
-      winner: election.winner,
-      electedMs: election.electedMs,
-      readyMs: election.readyMs,
-      knownMs: election.knownMs,
-      outageMs: election.outageMs,
+      falseElection: election && isFalseElection(election),
+      outcome: election?.outcome,
+      leader: election?.leader,
+      winner: election?.winner,
+      electedMs: election?.electedMs,
+      readyMs: election?.readyMs,
+      knownMs: election?.knownMs,
+      outageMs: election?.outageMs,
       detectMs: phases?.detect,
       lostRoundsMs: phases?.lostRounds,
       preVoteMs: phases?.preVote,
       voteMs: phases?.vote,
       establishMs: phases?.establish,
       commitMs: phases?.ready,
-      rounds: election.rounds,
-      splitVotes: election.splitVotes,
-      termSteps: election.termSteps,
-      messages: election.messages,
-      stalled: isStalled(election),
+      rounds: election?.rounds,
+      splitVotes: election?.splitVotes,
+      termSteps: election?.termSteps,
+      messages: election?.messages,
+      stalled: election && isStalled(election),
     };
   });
 }
 
-function throughputRows({ throughput }: CellResult, from: number): Row[] {
-  return throughput
-    .slice(from, from + rowsPerPiece)
-    .map(({ run, writes, reads, newTerms, handovers, outageMs }) => ({
-      run,
-      ...columnsOf('write', writes),
-      ...columnsOf('read', reads),
-      newTerms,
-      handovers,
-      outageMs,
-    }));
+function throughputRows({ throughput }: CellResult, { select }: Piece): Row[] {
+  return select(throughput).map((each) => ({
+    run: each?.run,
+    ...columnsOf('write', each?.writes),
+    ...columnsOf('read', each?.reads),
+    newTerms: each?.newTerms,
+    handovers: each?.handovers,
+    outageMs: each?.outageMs,
+  }));
 }
 
 /** The columns of a contention run that 0.6.0 had, in its order. The figures that it lacked follow them. */
@@ -128,46 +144,43 @@ const releasedSystemColumns =
     ' ',
   );
 
-/** @param cells All cases of the result, which share their columns. */
-function contentionRows(measured: CellResult, from: number, cells: readonly CellResult[]): Row[] {
+function contentionRows(measured: CellResult, { select, cells }: Piece): Row[] {
   const { cell } = measured;
   const isSystem = cell.system !== undefined;
   const columns = [...releasedColumns, ...(isSystem ? releasedSystemColumns : [])];
   const figures = runFigures.filter((figure) => cells.some((each) => appliesTo(figure, each)));
-  return samplesOf(measured)
-    .slice(from, from + rowsPerPiece)
-    .map((sample) => {
-      const [{ run, missing, exerted, system }] = sample.runs;
-      const values = figures.map((figure) => [
-        figure.column,
-        appliesTo(figure, measured) ? valueInRun(figure, sample) : null,
-      ]);
-      return {
-        contention: cell.contention,
-        run,
-        status: missing?.type ?? 'measured',
-        ...Object.fromEntries(columns.map((column) => [column, null])),
-        ...Object.fromEntries(values),
-        exerted: missing === null ? exerted : null,
-        reason: missing?.reason,
-        ...(isSystem && {
-          interruptionsExact: system?.interruptions?.exact,
-          stoppedServing: system?.stoppedServing,
-          severalLeaders: system?.severalLeaders?.members.join(' '),
-          notTested: system?.notTested,
-        }),
-      };
-    });
+  return select(samplesOf(measured)).map((sample) => {
+    const { run, missing, exerted, system } = sample?.runs[0] ?? {};
+    const values = figures.map((figure) => [
+      figure.column,
+      sample !== undefined && appliesTo(figure, measured) ? valueInRun(figure, sample) : null,
+    ]);
+    return {
+      contention: cell.contention,
+      run,
+      status: missing?.type ?? 'measured',
+      ...Object.fromEntries(columns.map((column) => [column, null])),
+      ...Object.fromEntries(values),
+      exerted: missing === null ? exerted : null,
+      reason: missing?.reason,
+      ...(isSystem && {
+        interruptionsExact: system?.interruptions?.exact,
+        stoppedServing: system?.stoppedServing,
+        severalLeaders: system?.severalLeaders?.members.join(' '),
+        notTested: system?.notTested,
+      }),
+    };
+  });
 }
 
-function columnsOf(kind: 'write' | 'read', calls: Calls): Row {
+function columnsOf(kind: 'write' | 'read', calls: Calls | undefined): Row {
   return {
-    [`${kind}sPerSecond`]: calls.perSecond,
-    [`${kind}P50Ms`]: calls.ms.p50,
-    [`${kind}P99Ms`]: calls.ms.p99,
-    [`${kind}MaxMs`]: calls.ms.max,
-    [`${kind}LongestGapMs`]: calls.longestGapMs,
-    [`${kind}sOfferedPerSecond`]: calls.offeredPerSecond,
-    [`${kind}sRefused`]: calls.refusedMs?.count ?? 0,
+    [`${kind}sPerSecond`]: calls?.perSecond,
+    [`${kind}P50Ms`]: calls?.ms.p50,
+    [`${kind}P99Ms`]: calls?.ms.p99,
+    [`${kind}MaxMs`]: calls?.ms.max,
+    [`${kind}LongestGapMs`]: calls?.longestGapMs,
+    [`${kind}sOfferedPerSecond`]: calls?.offeredPerSecond,
+    [`${kind}sRefused`]: calls?.refusedMs?.count ?? 0,
   };
 }

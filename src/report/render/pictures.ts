@@ -23,6 +23,11 @@ type Part = Pick<Drawn, 'legend'> & {
   readonly note?: string;
 };
 
+/** Whether a report has anything to export. */
+export function hasPictures({ blocks }: Report): boolean {
+  return unfolded(blocks).some((block) => isChart(block) || block.type === 'course');
+}
+
 async function drawCharts({ title, blocks }: Report): Promise<(readonly [string, readonly Part[]])[]> {
   const { draw } = await import('../draw/draw.js');
   return unfolded(blocks).flatMap((block): (readonly [string, readonly Part[]])[] => {
