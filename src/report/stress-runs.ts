@@ -1,6 +1,7 @@
 /** The part of the `stress` report that shows the course of each run over time. */
 import type { CellResult } from '../lab/result/result.js';
 import type { Run } from '../lab/result/run.js';
+import { caseFindings } from '../lab/verdict/findings.js';
 import { inMs } from '../text/format.js';
 import { onPage, say, type Block } from './blocks.js';
 import { describeCount, isTested, judge, type Contended } from './stress-cases.js';
@@ -32,7 +33,7 @@ export function runBlocks(cells: readonly Contended[]): {
     worst: worstChart,
     others: cells.map((each) => ({
       type: 'fold',
-      label: `${each.name}: ${describeCount([each])}${each.stoppedServing === null ? '' : ', stopped serving'}${each.severalLeaders === null ? '' : ', several leaders'}${isTested(each) ? '' : ', not fully tested'}`,
+      label: headingOf(each),
       blocks: [
         ...(each === worst && worstChart.length > 0
           ? [say('The chart of this case is shown above.', 'quiet')]
@@ -41,6 +42,16 @@ export function runBlocks(cells: readonly Contended[]): {
       ],
     })),
   };
+}
+
+/** Names a case with its count, and with any other reason why it broke. */
+function headingOf(each: Contended): string {
+  const why =
+    caseFindings(each.of).find(({ type, stress }) => stress === 'broke' && type !== 'unstable')?.what ?? null;
+  // A count of zero would make a broken case look quiet.
+  const count = why === null || each.falseElections > 0 ? describeCount([each]) : null;
+  const parts = [count, why, isTested(each) ? null : 'not fully tested'];
+  return `${each.name}: ${parts.filter((part) => part !== null).join(', ')}`;
 }
 
 /** Tabulates what the load of a benchmark did in each turn. Returns nothing for a case without a load. */

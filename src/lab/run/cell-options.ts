@@ -300,12 +300,14 @@ export function readCellOptions(options: CellOptions): GivenOptions {
   return resolveOptions(table, options);
 }
 
-/** Refuses a cluster option outside `cluster` and a case option inside it, and says where it belongs. */
+/** Refuses a cluster option outside `cluster`, a case option inside it and `system`, and says where it belongs. */
 function checkNesting(options: unknown): void {
   if (!isRecord(options)) return;
   const { cluster = {} } = options;
   if (!isRecord(cluster)) refuseOption('cluster', cluster, 'to be an object');
   for (const [name, value] of Object.entries(options)) {
+    if (name === 'system')
+      refuseOption(name, value, 'to be omitted (use `stress({ system })` to measure an external system)');
     if (Object.hasOwn(clusterOptionTable, name))
       refuseOption(name, value, `to be inside \`cluster\`, as in { cluster: { ${name}: … } }`);
   }

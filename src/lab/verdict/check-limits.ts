@@ -15,6 +15,8 @@ export interface Sentence {
   readonly tone: 'good' | 'warning' | 'bad';
   /** The reason of the finding that `text` names. A command leaves it to its report. */
   readonly reason?: string | null;
+  /** The finding that a caveat describes for all cases. */
+  readonly covers?: CaseFindingType;
 }
 
 /** Returns whether all cases are within all limits, and the sentences that say so. No limits give no sentences. */
@@ -93,12 +95,12 @@ function withinLimit(limit: Limit, cells: readonly CellResult[]): Sentence {
 function loadCaveats(cells: readonly CellResult[], limitsCount: boolean): Sentence[] {
   const loaded = cells.filter(({ cell }) => (cell.contention ?? 'none') !== 'none');
   const idle = loaded.filter(({ runs }) => runs.some(({ exerted }) => !exerted)).map(({ cell }) => cell.name);
-  const texts =
-    idle.length === 0
-      ? []
-      : [
-          `The contention did not take effect in every run of ${listed(idle)}, so the limits prove less there.`,
-        ];
+  const caveats: Omit<Sentence, 'tone'>[] = [];
+  if (idle.length > 0)
+    caveats.push({
+      text: `The contention did not take effect in every run of ${listed(idle)}, so the limits prove less there.`,
+      covers: 'idleRun',
+    });
   // A shared pause hides false elections, but clients feel it in full.
   const types: CaseFindingType[] = limitsCount
     ? ['unrecordedLoad', 'leftLeader', 'sharedPause', 'commandQuota']
@@ -107,9 +109,12 @@ function loadCaveats(cells: readonly CellResult[], limitsCount: boolean): Senten
     const affected = (loaded.length > 0 ? loaded : cells).filter((each) => hasFinding(each, type));
     const loads = [...new Set(affected.map(({ cell }) => cell.contention ?? 'none'))];
     if (loads.length > 0)
-      texts.push(`The limits prove less, because ${describeLimitation(type, listed(loads))}.`);
+      caveats.push({
+        text: `The limits prove less, because ${describeLimitation(type, listed(loads))}.`,
+        covers: type,
+      });
   }
-  return texts.map((text) => ({ text, tone: 'warning' }));
+  return caveats.map((caveat) => ({ ...caveat, tone: 'warning' }));
 }
 
 function nameOf(limit: Limit, cells: readonly CellResult[]): string {

@@ -7,13 +7,13 @@ import { checkLimits, failureSentence, type Sentence } from './check-limits.js';
 import type { Check } from './finding-table.js';
 import { findingsOf, type Finding } from './findings.js';
 import { optionsOf, parseLimits, type Limit } from './limits.js';
-import { reasonSuffix } from './words.js';
+import { withReason } from './words.js';
 
 /** Whether a result passes, and why. */
 export interface Verdict {
   /** Whether every case meets every limit, and no finding fails the command or the limits. */
   readonly passed: boolean;
-  /** One line for each reason to fail or, if there is none, for each limit that is met. */
+  /** The reasons to fail or, if there is none, one line for each limit that is met and a warning for each finding. */
   readonly message: string;
   /** All findings, including those that fail nothing. An exceeded limit is not a finding. */
   readonly findings: readonly Finding[];
@@ -44,11 +44,14 @@ export function checkResult(result: Result, limits?: string): Verdict {
   const cases = restored.cells.map(({ cell }) => optionsOf(cell));
   const parsed = parseLimits(limits === undefined ? [] : [limits], layoutOf(restored), cases, 'limits');
   const { passed, sentences } = judgeResult(restored, parsed.limits, ['command', 'limits']);
-  const message =
-    sentences
-      .map(({ text, reason }) => (reason ? `${text} Reason${reasonSuffix(reason)}.` : text))
-      .join('\n') || '✓ No finding fails the result. No limit was checked.';
-  return { passed, message, findings: findingsOf(restored) };
+  const findings = findingsOf(restored);
+  const lines = sentences.map(({ text, reason }) => (reason ? withReason(`${text} Reason`, reason) : text));
+  if (lines.length === 0) lines.push('✓ No finding fails the result. No limit was checked.');
+  if (passed) {
+    const unnamed = findings.filter(({ type }) => !sentences.some(({ covers }) => covers === type));
+    lines.push(...unnamed.map(({ message }) => `Warning: ${message}`));
+  }
+  return { passed, message: lines.join('\n'), findings };
 }
 
 /**
@@ -62,8 +65,18 @@ export function judgeResult(
 ): { passed: boolean; sentences: Sentence[] } {
   const ofLimits = checkLimits(result, limits);
   if (!ofLimits.passed) return ofLimits;
-  const failing = findingsOf(result, ...checks);
+  const failing = withoutConsequences(findingsOf(result, ...checks));
   return failing.length === 0
     ? ofLimits
     : { passed: false, sentences: failing.map(({ message }) => failureSentence(message)) };
+}
+
+/** Keeps the first kind of finding of each case. A failed case also explains what the whole result lacks. */
+function withoutConsequences(findings: readonly Finding[]): Finding[] {
+  const hasFailedCase = findings.some(({ type }) => type === 'failed');
+  return findings.filter(({ type, cellIndex }) =>
+    cellIndex === null
+      ? !hasFailedCase
+      : type === findings.find((each) => each.cellIndex === cellIndex)?.type,
+  );
 }

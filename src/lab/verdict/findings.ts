@@ -10,7 +10,7 @@ import {
   type ResultFindingType,
   type StressOutcome,
 } from './finding-table.js';
-import { caseNoun, reasonSuffix } from './words.js';
+import { caseNoun, withReason } from './words.js';
 
 /** A defect of a benchmark case, or of a whole result. */
 export interface Finding {
@@ -74,7 +74,7 @@ function findingOf(
   subject: string,
   cellIndex: number | null,
 ): Finding {
-  return { type, cellIndex, message: `${subject} ${what}${reasonSuffix(reason)}.`, fails: [...fails] };
+  return { type, cellIndex, message: withReason(`${subject} ${what}`, reason), fails: [...fails] };
 }
 
 /** Selects rules before they run, because some read every election. */

@@ -138,8 +138,9 @@ function brokenRule(limit: Limit, command: string, options: Options): string | n
         : null;
     }
     case 'falseElections':
-      if (engine === 'simulation' || (system !== undefined && !isStress))
-        return 'to limit false elections only on threads and without `system`';
+      if (system !== undefined && !isStress)
+        return 'to be a limit such as p50=500ms (only `electorate stress --system` counts interruptions)';
+      if (engine === 'simulation') return 'to limit false elections only on threads';
       return limit.per !== null && !isStress
         ? 'to be a count such as false-elections=0 (only `electorate stress` has a rate)'
         : null;

@@ -12,6 +12,11 @@ export function reasonSuffix(reason: string | null): string {
   return reason === null ? '' : `: ${reason.replace(/\.$/u, '')}`;
 }
 
+/** Ends a sentence with its reason. A reason of several lines gets no period, because it ends in a path or a trace. */
+export function withReason(clause: string, reason: string | null): string {
+  return reason?.includes('\n') === true ? `${clause}: ${reason}` : `${clause}${reasonSuffix(reason)}.`;
+}
+
 /** Names what these cases count. From outside, a false election looks like any other loss of leadership. */
 export function lossNoun(cells: readonly CellResult[]): string {
   return cells.some(({ cell }) => cell.system !== undefined) ? 'interruption' : 'false election';

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import { checkResult, readResult } from '../../../src/lab.js';
+import { checkResult, readResult, runExperiment } from '../../../src/lab.js';
 import { compareCases } from '../../../src/lab/comparison/compare.js';
 import type { CellResult } from '../../../src/lab/result/result.js';
 import { judgeResult } from '../../../src/lab/verdict/check-result.js';
@@ -124,4 +124,51 @@ test('regression: the outages of a benchmark among stress cases meet no limit on
     passed: false,
     message: '✗ Write latency p99 was not measured (failover).',
   });
+});
+
+test('regression: a failed case is named once, and the path of its log gets no period', (t) => {
+  const failure = { code: 'systemFailed', message: 'n1 exited.\nThe logs:\n  logs/n1.log' } as const;
+  const result = { ...resultWith({ ...kinds.systemBench, elections: [], failure }), complete: false };
+  for (const limits of [undefined, '1s']) {
+    const { message, findings } = checkResult(result, limits);
+    t.regex(message, /^✗ [^✗]*n1\.log$/u);
+    t.is(findings[0]?.message, `The benchmark failed: ${failure.message}`);
+    t.is(findings.length, 4);
+  }
+});
+
+test('regression: a passing message names each finding once', (t) => {
+  for (const [of, limit, words] of [
+    [withElections(kinds.bench, leaderless, 5), 'p50=1s', /^Warning: .* fault without a new leader\.$/u],
+    [{ ...kinds.systemBench, lostLeaders: 3 }, 'p50=1s', /^Warning: .* lost a leader/u],
+    [withRuns(kinds.stress, { exerted: false }, 1), 'false-elections=0', /effect/u],
+    [withRuns(kinds.stress, { loads: undefined }), 'false-elections=0', /no record/u],
+  ] as const)
+    for (const limits of [undefined, limit]) {
+      const { passed, message } = checkResult(resultWith(of), limits);
+      t.true(passed);
+      t.regex(message, /^✓ .*\n.*$/u);
+      t.regex(message.split('\n')[1] ?? '', words);
+    }
+});
+
+test('a benchmark points to stress for what only stress does with a system', async (t) => {
+  t.throws(() => checkResult(resultWith(kinds.systemBench), 'interruptions=0'), {
+    code: 'invalidOption',
+    message: /stress --system/u,
+  });
+  await t.throwsAsync(runExperiment('bench', [{ system: './adapter.mjs' } as never]), {
+    code: 'invalidOption',
+    message: /stress\(\{ system \}\)/u,
+  });
+});
+
+test('regression: the heading of a stress case says why the case broke', (t) => {
+  for (const of of [kinds.faultStress, kinds.systemFaultStress])
+    for (const [broken, words] of [
+      [withElections(of, leaderless), 'elected no leader after any fault'],
+      [withElections(of, leaderless, 5), 'had a fault without a new leader'],
+      [withRuns(of, { violations: 1 }), 'had a safety violation'],
+    ] as const)
+      t.regex(JSON.stringify(reportOf(resultWith(broken))), new RegExp(`"label":"disk:5: ${words}"`, 'u'));
 });
