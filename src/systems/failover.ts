@@ -1,6 +1,7 @@
 /** Injects one fault into the leader of a group, and measures the election that follows from outside. */
 import { sharedNowMs } from '../base/time/clock.js';
 import { noCosts } from '../lab/analysis/analyse.js';
+import { faultTimingOf, loadPeriodsOf, type FaultMoments } from '../lab/faults/fault-moments.js';
 import { nextHeartbeatPhase } from '../lab/faults/heartbeat-phase.js';
 import { pause } from '../lab/faults/waiting.js';
 import type { Cell } from '../lab/result/cell.js';
@@ -8,7 +9,7 @@ import { toMicrosecond, type Election } from '../lab/result/election.js';
 import type { Found } from '../lab/run/cell-log.js';
 import { asNodeId } from '../raft/brands.js';
 import { leaderLimitMs, settingsOf } from './adapter.js';
-import type { GroupObserver, Successor } from './group-observer.js';
+import { askEveryMs, type GroupObserver, type Successor } from './group-observer.js';
 import { inTime } from './scoped.js';
 import type { Started } from './settling.js';
 
@@ -16,6 +17,8 @@ import type { Started } from './settling.js';
 export interface FailoverContext extends Started {
   readonly observer: GroupObserver;
   readonly beganMs: number;
+  /** Whether a load is pausing the member. Absent without a load. */
+  readonly isSuspended?: (id: string) => boolean;
 }
 
 interface Failover {
@@ -52,6 +55,26 @@ export function* restsOf({ cluster }: Cell, seed: number): Generator<number, nev
     yield cluster.electionTimeoutMs + reconnectMs + share * cluster.heartbeatMs;
 }
 
+/**
+ * Waits for the moment of the next fault, which the caller must then inject at once.
+ * @returns `dropped` if the leader changed meanwhile, and `over` if the moment is after `endMs`.
+ * @throws The abort reason of the processes' signal.
+ */
+export async function waitForMoment(
+  { cell, task, processes, observer }: FailoverContext,
+  moments: FaultMoments,
+  leader: string,
+  endMs: number = Infinity,
+): Promise<'due' | 'dropped' | 'over'> {
+  const momentMs = moments.choose(sharedNowMs(), endMs);
+  if (momentMs !== null && momentMs > endMs) return 'over';
+  const isSample =
+    momentMs === null || (await observer.leadsUntil(leader, cell.cluster.voters, momentMs, processes.signal));
+  moments.record(isSample);
+  if (!isSample) task.dropped?.();
+  return isSample ? 'due' : 'dropped';
+}
+
 /** Leaves the fault in place. Rejects only with the abort reason of the processes' signal. */
 export async function measureFailover(context: FailoverContext, leader: string): Promise<Found> {
   const { cell, task, group, processes, beganMs } = context;
@@ -76,11 +99,16 @@ export async function measureFailover(context: FailoverContext, leader: string):
 
 /** Resumes or restarts the former leader. */
 export async function undoFault(
-  { cell: { fault }, processes }: FailoverContext,
+  { cell, processes, isSuspended }: FailoverContext,
   leader: string,
 ): Promise<void> {
-  if (fault === 'hang') await processes.send(leader, 'SIGCONT');
-  else if (fault !== 'transfer') await processes.restart(leader);
+  if (cell.fault === 'hang') {
+    // SIGCONT would also end a pause of the load, into which the next fault may be meant to fall.
+    const limitMs = sharedNowMs() + loadPeriodsOf(cell).fixedMs;
+    const isPaused = (): boolean => isSuspended?.(leader) === true;
+    while (isPaused() && sharedNowMs() < limitMs) await pause(askEveryMs, processes.signal);
+    await processes.send(leader, 'SIGCONT');
+  } else if (cell.fault !== 'transfer') await processes.restart(leader);
 }
 
 async function signalLeader(
@@ -94,7 +122,9 @@ async function signalLeader(
   // The last heartbeat precedes the fault by up to one interval, and a timeout that counts ticks, like etcd's,
   // is rounded down to whole intervals and can be one more interval short.
   const intervals = Math.floor(electionTimeoutMs / heartbeatMs) - 2;
-  const idleMs = system.waitsForTimeout === true ? intervals * heartbeatMs : 0;
+  // If a fault can fall into a pause of the leader, the timeouts may have been running for any time.
+  const idleMs =
+    system.waitsForTimeout === true && faultTimingOf(cell) !== 'spread' ? intervals * heartbeatMs : 0;
   const lostMs = await processes.send(leader, cell.fault === 'hang' ? 'SIGSTOP' : 'SIGKILL');
   if (idleMs > 0) await pause(lostMs + idleMs - sharedNowMs(), signal);
   if (group.writes !== 'all') {

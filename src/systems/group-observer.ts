@@ -33,6 +33,9 @@ const retryMs = 25;
 /** The interval at which a resting leader is polled, because it may lose its leadership and win it back meanwhile. */
 const restPollMs = 100;
 
+/** The last poll before a fault is sent one to two times this long ahead, so that its reply can arrive. */
+const lastPollMs = 5;
+
 type Observed = Pick<SystemGroup, 'leads' | 'write' | 'transfer'> & Partial<Pick<Group, 'writes'>>;
 
 export interface Successor {
@@ -81,6 +84,27 @@ export class GroupObserver {
       await pause(endMs - sharedNowMs(), signal);
       if (leader === (await this.#onlyLeader(ids, signal))) return leader;
     }
+  }
+
+  /**
+   * Resolves with true at `momentMs`, or with false once a reply has shown that `leader` no longer leads. It waits for
+   * no reply. The polls get denser towards the end, because a change that they miss would pass for a quick election.
+   */
+  leadsUntil(leader: string, ids: readonly string[], momentMs: number, outer: AbortSignal): Promise<boolean> {
+    return scoped(outer, async (signal) => {
+      const [pending, dissenters] = [new Set<string>(), new Set<string>()];
+      const poll = async (id: string): Promise<void> => {
+        pending.add(id);
+        if ((await this.#leads(id, signal)) === (id !== leader)) dissenters.add(id);
+        pending.delete(id);
+      };
+      while (dissenters.size === 0 && sharedNowMs() < momentMs) {
+        for (const id of ids) if (!pending.has(id)) void poll(id);
+        const leftMs = momentMs - sharedNowMs();
+        await pause(leftMs < 2 * lastPollMs ? leftMs : Math.min(restPollMs, leftMs / 2), signal);
+      }
+      return dissenters.size === 0;
+    });
   }
 
   /** Resolves with the only leader once a write has succeeded through every member that takes writes. */

@@ -5,12 +5,12 @@
 import { ElectorateError } from '../base/errors.js';
 import { timesOfTree } from '../base/process/process-tree.js';
 import { sharedNowMs } from '../base/time/clock.js';
-import { loadPhaseWaits } from '../lab/faults/load-phase.js';
+import { FaultMoments, waitsBeforeSettling } from '../lab/faults/fault-moments.js';
 import { pause } from '../lab/faults/waiting.js';
 import type { Found } from '../lab/run/cell-log.js';
 import { plainText } from '../text/plain-text.js';
 import { leaderLimitMs, restartsOf, startGroup, stopGroup, type SystemTurn } from './adapter.js';
-import { measureFailover, restsOf, undoFault, type FailoverContext } from './failover.js';
+import { measureFailover, restsOf, undoFault, waitForMoment, type FailoverContext } from './failover.js';
 import { withLogs } from './failures.js';
 import { GroupObserver } from './group-observer.js';
 import type { Group } from './group.js';
@@ -96,17 +96,20 @@ export async function runFailovers(
   measure: (leader: string) => Promise<Found>,
 ): Promise<string> {
   const { system, cell, task, group, processes, observer } = context;
-  const [rests, waits] = [restsOf(cell, task.seed), loadPhaseWaits(cell, task.seed)];
-  for (let held = 1; ; held += 1) {
+  const [rests, waits] = [restsOf(cell, task.seed), waitsBeforeSettling(cell, task.seed)];
+  const moments = new FaultMoments(cell, task.seed);
+  for (let held = 0; ;) {
     const [restMs, waitMs] = [rests.next().value, waits.next().value];
     if (waitMs > 0) await pause(waitMs, processes.signal);
     const leader = await awaitLeader(context, observer, (limit) =>
       observer.settle(cell.cluster.voters, restMs, limit),
     ).finally(() => task.lostLeaders?.(group.lostLeaders.take()));
+    if ((await waitForMoment(context, moments, leader)) === 'dropped') continue;
     const found = await measure(leader);
     if (cell.fault === 'transfer' && found.election.winner === null)
       throw timedOut(system.name, 'transfer leadership', leaderLimitMs(cell), observer);
     task.found(found);
+    held += 1;
     if (held >= task.elections || task.isOver()) return leader;
     await undoFault(context, leader);
   }

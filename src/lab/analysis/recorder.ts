@@ -87,6 +87,11 @@ export class Recorder implements Disposable {
     return this.#events;
   }
 
+  /** Returns a copy of the events from this time on. */
+  since(fromMs: number): KeptEvent[] {
+    return this.events.filter(({ atMs }) => atMs >= fromMs);
+  }
+
   see(event: ClusterEvent): void {
     if (event.type === 'clusterFailed') this.#failure.abort(new ElectorateError(event.type, event.reason));
     if (!isKept(event)) return;

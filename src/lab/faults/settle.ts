@@ -4,6 +4,7 @@ import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import { ElectorateError, fromWire } from '../../base/errors.js';
 import type { NodeId, Term } from '../../raft/brands.js';
 import { settlingOf } from '../../raft/settled.js';
+import type { Leader } from '../../supervision/leader-view.js';
 import { timedOut } from '../analysis/no-leader.js';
 import type { Cell } from '../result/cell.js';
 import { forgetFailures } from './forget-failures.js';
@@ -133,6 +134,12 @@ function describeVoters(voters: readonly NodeId[], statuses: readonly NodeStatus
       return `${id} is ${role} in term ${term}, leader ${leaderId ?? 'unknown'}, ${commitIndex}/${lastLogIndex} committed${wait}`;
     })
     .join('; ');
+}
+
+/** Whether this leader still leads in the same term, by the events so far. It asks no node. */
+export function isLeading(cluster: Cluster, { id, term }: Leader): boolean {
+  const { current } = clientOf(cluster).nodes;
+  return current?.id === id && current.term === term;
 }
 
 /**

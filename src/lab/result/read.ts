@@ -392,6 +392,8 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   stability: maybe(object({ durationMs: number, falseElections: number })),
   reusedThreads: maybe(boolean),
   lostLeaders: maybe(number),
+  faultTiming: maybe(oneOf(['spread', 'afterFirstPause'] as const)),
+  droppedTrials: maybe(number),
   exits: maybe(object({ count: number, last: listOf(memberExit) })),
 });
 

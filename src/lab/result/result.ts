@@ -86,6 +86,17 @@ export interface CellResult {
    * can miss a short loss, so it is a lower bound. Absent if unknown: for other cases, and in results of earlier releases.
    */
   readonly lostLeaders?: number | undefined;
+  /**
+   * How the faults were timed under a periodic load. With `spread`, they were spread evenly over its period. With
+   * `afterFirstPause`, the load followed the leader, and each turn of the benchmark first waited for one period. Absent for
+   * other cases, and in results of earlier releases, whose faults could avoid the pauses.
+   */
+  readonly faultTiming?: 'spread' | 'afterFirstPause' | undefined;
+  /**
+   * The number of trials that are no samples, because the leader changed before their fault. Absent if there was none,
+   * and in results of earlier releases.
+   */
+  readonly droppedTrials?: number | undefined;
   /** The exits after which `restartOnExit` restarted a member. Absent if there was none, and in results of earlier releases. */
   readonly exits?:
     | {

@@ -5,6 +5,7 @@
 import { sharedNowMs } from '../../base/time/clock.js';
 import type { ElectorateError } from '../../base/errors.js';
 import type { Cluster } from '../../cluster/cluster.js';
+import { faultTimingOf } from '../faults/fault-moments.js';
 import { isFaultInduced, type Election, type Timeline } from '../result/election.js';
 import type { Cell } from '../result/cell.js';
 import type { Run } from '../result/run.js';
@@ -43,6 +44,8 @@ export interface Task {
   readonly watched?: (stability: () => CellResult['stability']) => void;
   /** Called with the number of leaders that a system has lost without a fault since the last call, even if it is 0. */
   readonly lostLeaders?: (count: number) => void;
+  /** Called with each trial that is no sample, because the leader changed before its fault. */
+  readonly dropped?: () => void;
   /** Called when a member of a system has exited, and will be restarted. */
   readonly exited?: (exit: MemberExit) => void;
   readonly found: (found: Found) => void;
@@ -74,6 +77,7 @@ export class CellLog {
   reusedThreads: boolean | undefined;
   stability: (() => CellResult['stability']) | undefined;
   lostLeaders: number | undefined;
+  droppedTrials = 0;
   #exits: CellResult['exits'];
   readonly #sampled: Costs[] = [];
   readonly #timelines: number;
@@ -170,6 +174,7 @@ export class CellLog {
     const costs = { message, candidateWrite, voterWrite, logWrite: all('logWrite'), notice: all('notice') };
     const [runs, throughput] = [[...this.runs], [...this.throughput]];
     const stability = isFinal ? this.stability?.() : undefined;
+    const faultTiming = faultTimingOf(this.cell);
     const found = {
       cell: this.cell,
       elections,
@@ -178,6 +183,8 @@ export class CellLog {
       costs,
       ...(stability && { stability }),
       ...(this.lostLeaders !== undefined && { lostLeaders: this.lostLeaders }),
+      ...(faultTiming && { faultTiming }),
+      ...(this.droppedTrials > 0 && { droppedTrials: this.droppedTrials }),
       ...(this.#exits && { exits: this.#exits }),
     };
     const failure = this.#failure && {

@@ -77,6 +77,8 @@ export interface ParentProcess {
   began(): void;
   /** Called with each election of a benchmark, as soon as it has been measured. */
   found(found: SentElection): void;
+  /** Called with each trial that is no sample, because the leader changed before its fault. */
+  readonly dropped: () => void;
   /** Resolves when the external contention has ended, with the evidence of its effect. */
   relieve(): Promise<{
     readonly evidence: readonly (Evidence & { readonly text: string })[];
@@ -146,7 +148,15 @@ export async function runUnderContention(
     monitor &&
     (await runLoadedTrials(
       cell,
-      { run: number, elections, seed, signal, isOver: () => false, found: sendFound },
+      {
+        run: number,
+        elections,
+        seed,
+        signal,
+        isOver: () => false,
+        found: sendFound,
+        dropped: parent.dropped,
+      },
       {
         cluster,
         monitor,
@@ -155,8 +165,9 @@ export async function runUnderContention(
         load: { interrupted, beforeTrial: () => watch.pollNow() },
       },
     ));
+  const underLoad = { ...schedule, contention: cell.contention, dropped: parent.dropped };
   const injected =
-    trials?.injected ?? (fault === null ? [] : await injectLeaderFaults(cluster, fault, schedule));
+    trials?.injected ?? (fault === null ? [] : await injectLeaderFaults(cluster, fault, underLoad));
   if (fault === null) await pauseUnless(interrupted, schedule.forMs, signal);
 
   const untilMs = sharedNowMs();

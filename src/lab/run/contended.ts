@@ -25,7 +25,7 @@ import type { Run } from '../result/run.js';
 import type { FromRun, ToRun } from './run-process.js';
 import { mayReuseThreads } from './threads.js';
 import { faults } from '../faults/faults.js';
-import { loadPeriodMs } from '../faults/load-phase.js';
+import { loadPeriodsOf } from '../faults/fault-moments.js';
 import { electionLimitMs } from '../faults/waiting.js';
 
 /**
@@ -72,7 +72,13 @@ export async function contend(cell: Cell, task: Task): Promise<void> {
   const held = await RunProcess.start(watchdog);
   let left: ElectorateError | null;
   try {
-    const report = await held.measure({ cell, run, seed, cores, elections }, contention, signal, found);
+    const report = await held.measure(
+      { cell, run, seed, cores, elections },
+      contention,
+      signal,
+      found,
+      task.dropped,
+    );
     report.found.forEach(found);
     task.ran(report.run);
     if (report.unsettled !== null) task.giveUp(new ElectorateError('trialTimedOut', report.unsettled));
@@ -165,14 +171,16 @@ class RunProcess {
     { generators }: Contention,
     signal: AbortSignal,
     onFound: (found: SentElection) => void,
+    onDropped: Task['dropped'],
   ): Promise<ContendedReport> {
     const loads = (this.#loads = new ExternalLoads(generators, this.#watchdog, task.seed));
     await loads.hold(this.#pid);
     const { durationMs, cluster } = task.cell;
     const ended = new AbortController();
     const analysisMs = analysisShare * (durationMs ?? 0);
+    const { fixedMs, followingMs } = loadPeriodsOf(task.cell);
     // A trial can wait for an election, a write and a steady state. Each one that ends renews the limit.
-    const workMs = durationMs ?? loadPeriodMs(task.cell) + 4 * electionLimitMs(cluster);
+    const workMs = durationMs ?? fixedMs + followingMs + 4 * electionLimitMs(cluster);
     const limitMs = workMs + electionLimitMs(cluster) + overheadMs + analysisMs;
     let leftMs = limitMs;
     // Count ticks instead of reading a clock, so that the time after Ctrl-Z does not count.
@@ -201,9 +209,10 @@ class RunProcess {
           return { ...message.report, run: { ...message.report.run, commandQuota } };
         if (message.type === 'failed') throw failed(message.reason);
         if (message.type === 'located') await loads.containers.update(message.processes);
-        else if (message.type === 'found') {
+        else if (message.type === 'found' || message.type === 'dropped') {
           if (!signal.aborted) leftMs = limitMs;
-          onFound(message.found);
+          if (message.type === 'found') onFound(message.found);
+          else onDropped?.();
         } else if (message.type === 'settled') {
           withheld = watchWithheldCpu();
           loads.begin();

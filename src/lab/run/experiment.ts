@@ -227,6 +227,7 @@ export async function runCells(
           restarts: (reusesThreads) => void (log.reusedThreads = reusesThreads),
           watched: (stability) => void (log.stability = stability),
           lostLeaders: (count) => void (log.lostLeaders = (log.lostLeaders ?? 0) + count),
+          dropped: () => void (log.droppedTrials += 1),
           exited: (exit) => log.exited(exit),
           ran: (run) => void log.runs.push(run),
           wrote: (throughput) => void log.throughput.push(throughput),

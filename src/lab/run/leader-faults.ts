@@ -1,19 +1,23 @@
-/** Injects the same fault into the current leader once a second, and undoes it each time. */
+/** Injects the same fault into the current leader once a second on average, and undoes it each time. */
 import { sharedNowMs } from '../../base/time/clock.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { Leader } from '../../supervision/leader-view.js';
 import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween } from '../../raft/random.js';
+import { FaultMoments } from '../faults/fault-moments.js';
 import { faults } from '../faults/faults.js';
 import { forgetFailures } from '../faults/forget-failures.js';
 import type { FaultName } from '../faults/names.js';
 import type { InjectedLeaderFault } from '../analysis/find-elections.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
+import { isLeading } from '../faults/settle.js';
 import { pause, pausePrecisely, pauseUnless, within } from '../faults/waiting.js';
 
 const everyMs = 1_000;
 /** The minimum duration of each fault. */
 const minFaultMs = 500;
+/** The time that the last target gets to rejoin, if the moments of two faults are close. */
+const minRestMs = 150;
 /** How long to wait for the next leader. */
 const electionTimeLimitMs = 10_000;
 
@@ -23,6 +27,10 @@ interface FaultSchedule {
   readonly signal: AbortSignal;
   /** Ends the faults early. The current one is completed, or its election would count as failed. */
   readonly interrupted: AbortSignal;
+  /** The load that is running, if any. */
+  readonly contention?: string | null;
+  /** Called if a fault is left out, because the leader changed during the wait for its moment. */
+  readonly dropped?: () => void;
 }
 
 /**
@@ -33,34 +41,48 @@ interface FaultSchedule {
 export async function injectLeaderFaults(
   cluster: Cluster,
   fault: FaultName,
-  { forMs, seed, signal, interrupted }: FaultSchedule,
+  { forMs, seed, signal, interrupted, contention = null, dropped }: FaultSchedule,
 ): Promise<InjectedLeaderFault[]> {
   const { inject } = faults[fault];
   invariant(inject !== null, 'the fault can be injected into a running cluster');
   const random = createRandom(seed);
+  const moments = new FaultMoments({ contention }, seed, everyMs);
   using settings = new InjectedSettings(cluster);
   const injected: InjectedLeaderFault[] = [];
   const leaderAfter = (afterTerm: number): Promise<Leader | null> =>
     within(electionTimeLimitMs, signal, (limit) => cluster.waitForLeader({ afterTerm, signal: limit }));
   const endMs = sharedNowMs() + forMs;
+  const pauseUntil = (atMs: number): Promise<void> =>
+    pauseUnless(interrupted, Math.min(atMs, endMs) - sharedNowMs(), signal);
   while (sharedNowMs() < endMs && !interrupted.aborted) {
-    const dueMs = sharedNowMs() + everyMs;
+    const beganMs = sharedNowMs();
     const leader = await leaderAfter(0);
-    if (leader !== null) {
-      // Only the last target and the next one forget, because records that the contention causes belong to the
-      // measurement. A starved node does so late, and must not delay the schedule.
-      const targets = [...injected.slice(-1).map((last) => last.leader), leader.id];
-      await within(cluster.options.heartbeatMs, signal, (limit) => forgetFailures(cluster, targets, limit));
-      await pausePrecisely(drawBetween(random, 0, cluster.options.heartbeatMs), signal);
-      const { atMs, end } = await inject({ cluster, leader: leader.id, settings });
-      injected.push({ fault, leader: leader.id, atMs });
-      await pause(minFaultMs, signal);
-      // Wait for a successor before undoing the fault. Otherwise the old leader would continue, and there
-      // would be no election.
-      await leaderAfter(leader.term);
-      await end();
+    if (leader === null) continue;
+    // Only the last target and the next one forget, because records that the contention causes belong to the
+    // measurement. A starved node does so late, and must not delay the schedule.
+    const targets = [...injected.slice(-1).map((last) => last.leader), leader.id];
+    await within(cluster.options.heartbeatMs, signal, (limit) => forgetFailures(cluster, targets, limit));
+    const restedMs = injected.length === 0 ? beganMs : beganMs + minRestMs;
+    const momentMs = moments.choose(Math.max(sharedNowMs(), restedMs), endMs);
+    if (momentMs !== null) {
+      await pauseUntil(momentMs);
+      if (momentMs >= endMs || interrupted.aborted) break;
     }
-    await pauseUnless(interrupted, Math.max(0, Math.min(dueMs, endMs) - sharedNowMs()), signal);
+    await pausePrecisely(drawBetween(random, 0, cluster.options.heartbeatMs), signal);
+    const isSample = momentMs === null || isLeading(cluster, leader);
+    moments.record(isSample);
+    if (!isSample) {
+      dropped?.();
+      continue;
+    }
+    const { atMs, end } = await inject({ cluster, leader: leader.id, settings });
+    injected.push({ fault, leader: leader.id, atMs });
+    await pause(minFaultMs, signal);
+    // Wait for a successor before undoing the fault. Otherwise the old leader would continue, and there
+    // would be no election.
+    await leaderAfter(leader.term);
+    await end();
+    if (momentMs === null) await pauseUntil(beganMs + everyMs);
   }
   // End the run with a leader, if the cluster can elect one.
   await leaderAfter(0);

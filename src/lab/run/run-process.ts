@@ -34,6 +34,8 @@ export type FromRun =
   | { readonly type: 'began' }
   /** A trial of a benchmark has ended, or a false election has been seen between two. */
   | { readonly type: 'found'; readonly found: SentElection }
+  /** The leader changed before the fault of a trial. */
+  | { readonly type: 'dropped' }
   /**
    * The duration has passed and the in-process contention has ended, so the parent can end the external one.
    */
@@ -69,6 +71,7 @@ export async function serveRun(): Promise<void> {
     },
     began: () => send({ type: 'began' }),
     found: (found) => send({ type: 'found', found }),
+    dropped: () => send({ type: 'dropped' }),
     relieve: async () => {
       send({ type: 'measured' });
       return (await receive('relieved')).outside;

@@ -117,5 +117,5 @@ async function measureStart({ cluster: options }: Cell, task: Task, monitor: Sta
     ...clocksOf(status),
   };
   const messages = messagesOf(status);
-  deliver(analysis, recorder, task, { run: task.run, atMs: 0, messages, outageMs: null, lateMs });
+  deliver(analysis, [...recorder.events], task, { run: task.run, atMs: 0, messages, outageMs: null, lateMs });
 }

@@ -3,32 +3,34 @@ import { cpus } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import type { NodeStatus } from '../../actor/node-ports.js';
 import { ElectorateError } from '../../base/errors.js';
+import { sharedNowMs } from '../../base/time/clock.js';
 import { timerSlackMs } from '../../base/time/timer-resolution.js';
-import type { Cluster } from '../../cluster/cluster.js';
+import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import type { ClusterStatus } from '../../cluster/supervisor-api.js';
 import type { StallMonitor } from '../../contention/stall-monitor.js';
+import type { NodeId } from '../../raft/brands.js';
 import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween, type RandomState } from '../../raft/random.js';
 import type { Leader } from '../../supervision/leader-view.js';
 import { analyse, type ElectionAnalysis, type LeaderLoss, type Measured } from '../analysis/analyse.js';
 import { findElections, withTimeline } from '../analysis/find-elections.js';
-import { Recorder } from '../analysis/recorder.js';
+import { Recorder, type KeptEvent } from '../analysis/recorder.js';
 import { timelineOf } from '../analysis/timeline.js';
 import type { WatchedRun } from '../analysis/watched-run.js';
 import { Clients } from '../faults/clients.js';
 import { divergeLogs } from '../faults/diverge-logs.js';
+import { FaultMoments, waitsBeforeSettling } from '../faults/fault-moments.js';
 import { faults, defaultFault } from '../faults/faults.js';
 import { nextHeartbeatPhase, waitForHeartbeatPhase } from '../faults/heartbeat-phase.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
-import { loadPhaseWaits } from '../faults/load-phase.js';
 import { heartbeatsToLearnLinks } from '../faults/network.js';
-import { settleCase, statusOf, type Settled } from '../faults/settle.js';
+import { isLeading, settleCase, statusOf, type Settled } from '../faults/settle.js';
 import { electionLimitMs, pause, within } from '../faults/waiting.js';
 import type { Cell } from '../result/cell.js';
 import { beyondSlack, toMicrosecond } from '../result/election.js';
 import type { Task } from './cell-log.js';
 
-export type TrialTask = Pick<Task, 'run' | 'elections' | 'isOver' | 'seed' | 'signal' | 'found'>;
+export type TrialTask = Pick<Task, 'run' | 'elections' | 'isOver' | 'seed' | 'signal' | 'found' | 'dropped'>;
 
 /** A running cluster, and the instruments that watch it. */
 export interface MeasuredCluster {
@@ -40,9 +42,9 @@ export interface MeasuredCluster {
   readonly recording: { recorder: Recorder };
   /** Set if the cluster is under contention. */
   readonly load?: {
-    /** Ends a wait for a steady state. A trial is always completed, so that no fault is left in place. */
+    /** Ends the waits before a fault. An injected fault is always measured and undone. */
     readonly interrupted: AbortSignal;
-    /** Called before each trial. */
+    /** Called before each trial, and again near the end of a wait for its moment. */
     readonly beforeTrial: () => Promise<void>;
   };
 }
@@ -52,10 +54,14 @@ interface Trial extends MeasuredCluster {
   readonly random: RandomState;
   readonly recorder: Recorder;
   readonly heartbeatPhase: number;
+  readonly moments: FaultMoments;
 }
 
 /** A load that deposes the leader just before this many faults in a row leaves nothing to measure. */
 const maxMissedFaults = 10;
+
+/** The counters of the nodes are requested this long before the moment of a fault. */
+const lastPollMs = 20;
 
 /**
  * Measures the task's elections, and reports the false elections between them.
@@ -71,7 +77,7 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
   if (cell.linkDelay !== null)
     await pause(heartbeatsToLearnLinks(cell) * cell.cluster.heartbeatMs, task.signal);
   const signal = load === undefined ? task.signal : AbortSignal.any([task.signal, load.interrupted]);
-  const waits = loadPhaseWaits(cell, task.seed);
+  const [waits, moments] = [waitsBeforeSettling(cell, task.seed), new FaultMoments(cell, task.seed)];
   const settleAfter = async (leader: Leader | null, isLast = false): Promise<Settled> => {
     const waitMs = waits.next().value;
     if (waitMs > 0 && !isLast) await pause(waitMs, signal);
@@ -88,11 +94,13 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
   for (let found = 0, missed = 0; found < task.elections && (found === 0 || !task.isOver());) {
     const recorder = (recording.recorder = new Recorder());
     await load?.beforeTrial();
-    const trial = { ...measured, settings, random, recorder, heartbeatPhase };
+    const trial = { ...measured, settings, random, recorder, heartbeatPhase, moments };
     const wasInjected = await loseLeader(cell, task, trial, settled);
     heartbeatPhase = nextHeartbeatPhase(heartbeatPhase);
     // If the leader had just been replaced, the fault caused no election and is repeated.
     if (wasInjected) found += 1;
+    else task.dropped?.();
+    moments.record(wasInjected);
     missed = wasInjected ? 0 : missed + 1;
     settled = await settleAfter(
       wasInjected ? null : { id: settled.leader, term: settled.term },
@@ -151,7 +159,7 @@ async function loseLeader(
   context: Trial,
   { leader, term, statuses }: Settled,
 ): Promise<boolean> {
-  const { cluster, settings, monitor, beganMs, random, recorder, heartbeatPhase } = context;
+  const { cluster, settings, monitor, beganMs, random, recorder, heartbeatPhase, moments } = context;
   const { signal } = task;
   const { voters, heartbeatMs } = cluster.options;
   const survivors = voters.filter((id) => id !== leader);
@@ -172,14 +180,23 @@ async function loseLeader(
     signal,
   });
 
-  const before = await cluster.status();
+  const momentMs = moments.choose(sharedNowMs());
+  const latest = momentMs === null ? [] : await waitForMoment(momentMs, context, survivors, signal);
+  if (momentMs !== null && !isLeading(cluster, { id: leader, term })) {
+    if (hasDivergentLogs) await restoreLinks();
+    return false;
+  }
+  // Unlike `cluster.status()`, this call waits for no node.
+  const before = await clientOf(cluster).call((supervisor) => supervisor.status());
   await monitor.longestMs();
   const ownLateness = watchThisThread();
   const { inject } = faults[cell.fault ?? defaultFault];
   invariant(inject !== null, 'the fault can be injected into a running cluster');
   const { atMs, end } = await inject({ cluster, leader, settings });
   const loss: LeaderLoss = { fault: cell.fault, leader, term, atMs, survivors };
-  const analysis = await follow(loss, recorder, cluster, signal);
+  // A timeout that the leader survived during the wait is no part of this election.
+  const sinceMs = (momentMs ?? -Infinity) - heartbeatMs;
+  const analysis = await follow(loss, recorder, cluster, signal, sinceMs);
   const host = await monitor.longestMs();
   const after = await cluster.status();
   const served = analysis.wasTooLate
@@ -188,12 +205,12 @@ async function loseLeader(
         clients?.first(atMs, term, limit),
       );
   clients?.[Symbol.dispose]();
-  const survivor = longestStallMs(statuses, await statusOf(cluster, survivors, signal));
+  const survivor = longestStallMs([...latest, ...statuses], await statusOf(cluster, survivors, signal));
   const observer = ownLateness();
   await end();
   if (hasDivergentLogs) await restoreLinks();
   if (analysis.wasTooLate) return false;
-  deliver(analysis, recorder, task, {
+  deliver(analysis, recorder.since(sinceMs), task, {
     run: task.run,
     atMs: atMs - beganMs,
     messages: messagesOf(after) - messagesOf(before),
@@ -210,30 +227,52 @@ async function loseLeader(
 }
 
 /**
+ * Waits for the moment of a fault, and for no node.
+ * @returns The statuses of the survivors that replied just before it. Their earlier stalls do not affect the election.
+ * @throws The reason of a signal.
+ */
+async function waitForMoment(
+  momentMs: number,
+  { cluster, load }: Trial,
+  survivors: readonly NodeId[],
+  signal: AbortSignal,
+): Promise<NodeStatus[]> {
+  invariant(load !== undefined, 'only a load makes a fault wait');
+  await pause(momentMs - lastPollMs - sharedNowMs(), AbortSignal.any([signal, load.interrupted]));
+  const statuses: NodeStatus[] = [];
+  const polls = survivors.map(async (id) => statuses.push(...(await statusOf(cluster, [id], signal))));
+  // The trial polls the nodes again after the election, and reports a failure then.
+  void Promise.allSettled([...polls, load.beforeTrial()]);
+  await pause(momentMs - sharedNowMs(), signal);
+  return [...statuses];
+}
+
+/**
  * Waits until all survivors know the new leader or the election time limit passes, and returns the analysis.
+ * @param sinceMs Earlier events are ignored.
  */
 export async function follow(
   loss: LeaderLoss,
   recorder: Recorder,
   { options }: Cluster,
   signal: AbortSignal,
+  sinceMs: number = -Infinity,
 ): Promise<ElectionAnalysis> {
   const look = (): ElectionAnalysis | null => {
-    const analysis = analyse(loss, recorder.events);
+    const analysis = analyse(loss, recorder.since(sinceMs));
     return analysis.isOver || analysis.wasTooLate ? analysis : null;
   };
   const found = await within(electionLimitMs(options), signal, (limit) => recorder.first(look, limit));
-  return found ?? analyse(loss, recorder.events);
+  return found ?? analyse(loss, recorder.since(sinceMs));
 }
 
 /** Hands an election to the task, with the means to build its timeline later. */
 export function deliver(
   analysis: ElectionAnalysis,
-  recorder: Recorder,
+  events: readonly KeptEvent[],
   { found }: TrialTask,
   measured: Measured,
 ): void {
-  const events = [...recorder.events];
   const election = analysis.election(measured);
   found({
     election: { ...election, lateMs: beyondSlack(election.lateMs, timerSlackMs()) },
@@ -274,6 +313,6 @@ export function clocksOf({ clockErrorMs }: ClusterStatus): { readonly clocks?: n
 }
 
 /** Counts the messages between nodes so far. */
-export function messagesOf({ router }: ClusterStatus): number {
+export function messagesOf({ router }: Pick<ClusterStatus, 'router'>): number {
   return router.routed + router.direct;
 }

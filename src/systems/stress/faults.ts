@@ -3,10 +3,11 @@ import { ElectorateError } from '../../base/errors.js';
 import { keepStopped } from '../../base/process/tree-suspender.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import type { Span } from '../../lab/analysis/spans.js';
+import { FaultMoments } from '../../lab/faults/fault-moments.js';
 import { pause } from '../../lab/faults/waiting.js';
 import type { Found } from '../../lab/run/cell-log.js';
 import { asNodeId } from '../../raft/brands.js';
-import { measureFailover, restsOf, undoFault, type FailoverContext } from '../failover.js';
+import { measureFailover, restsOf, undoFault, waitForMoment, type FailoverContext } from '../failover.js';
 import { GroupObserver } from '../group-observer.js';
 import { inTime } from '../scoped.js';
 import type { Started } from '../settling.js';
@@ -17,6 +18,7 @@ import type { MemberTimes } from './member-times.js';
 /** A group that has started, and the run that it belongs to. */
 export interface RunningGroup extends Started {
   readonly times: MemberTimes;
+  readonly isSuspended: (id: string) => boolean;
 }
 
 /** The interval of polls and extra writes during a failover. That of `bench` would exhaust a small quota. */
@@ -37,6 +39,7 @@ export async function injectFaults(
   const ids = cell.cluster.voters;
   const waiting = new GroupObserver(group, pollMs);
   const context = { ...running, observer: new GroupObserver(group, failoverPollMs), beganMs: during.fromMs };
+  const moments = new FaultMoments(cell, task.seed);
   for (const restMs of restsOf(cell, task.seed)) {
     const rested = async (limit: AbortSignal): Promise<string> => {
       await waiting.serving(ids, limit);
@@ -45,6 +48,9 @@ export async function injectFaults(
     };
     const leader = await inTime(processes.signal, rested, Math.max(1, during.untilMs - sharedNowMs()));
     if (leader === null) return;
+    const outcome = await waitForMoment(context, moments, leader, during.untilMs);
+    if (outcome === 'over') return;
+    if (outcome === 'dropped') continue;
     report(await measureUnderLoad(running, context, watch, leader));
     await undoFault(context, leader);
   }

@@ -80,13 +80,14 @@ export async function stressTurn(turn: SystemTurn): Promise<void> {
     await loads.hold(await processes.parentPid());
     await containers.prepare(ids.length);
     const spawnedMs = sharedNowMs();
-    group = await startGroup(turn, processes, loopback, (id) => containers.isSuspended(asNodeId(id)));
+    const isSuspended = (id: string): boolean => containers.isSuspended(asNodeId(id));
+    group = await startGroup(turn, processes, loopback, isSuspended);
     const started = { ...turn, group, processes };
     const leader = await firstLeader(started, containers);
     const hasStarted = typeof leader === 'string';
     const startMs = hasStarted ? toMicrosecond(sharedNowMs() - spawnedMs) : null;
     const seen = hasStarted
-      ? await observe({ ...started, times, beginLoad, moveLoad }, asNodeId(leader))
+      ? await observe({ ...started, times, isSuspended, beginLoad, moveLoad }, asNodeId(leader))
       : unstarted(spawnedMs, times, `it did not start (${leader.message.split('\n', 1)[0]})`);
     const evidence = await endLoads();
     await decideClaims(started).catch(unlessInterrupted);

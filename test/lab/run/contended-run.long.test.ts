@@ -15,6 +15,7 @@ const idleParent = {
   locate: () => {},
   exert: async () => {},
   found: () => {},
+  dropped: () => {},
   began: () => {},
   relieve: async () => ({ evidence: [], pauses: [] }),
 };
@@ -150,6 +151,7 @@ test.serial(
     const parent = {
       ...idleParent,
       found: () => {},
+      dropped: () => {},
       began: () => void (hasBegun = true),
       relieve: () => {
         load.emit('relieved');
