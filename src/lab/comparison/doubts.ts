@@ -1,10 +1,11 @@
 /** Finds the reasons to doubt a case in which no figure has regressed. */
+import { latencyNoiseMs } from '../result/difference.js';
 import { isHigherBetter } from '../result/quality.js';
 import type { CellResult } from '../result/result.js';
 import { problemOf, type CaseProblem } from './case-problems.js';
 import { listFigures, specOf } from './figures.js';
 import type { ComparedCells, ComparedFigure } from './compared.js';
-import { judgeRow, latencyNoiseMs, shiftByMethod, suspiciousRatio } from './judge.js';
+import { judgeRow, shiftByMethod, suspiciousRatio } from './judge.js';
 import type { Table } from './sample-table.js';
 
 export function suspicionOf(

@@ -3,6 +3,7 @@ import {
   differenceOf,
   differenceOfRates,
   differenceOfRounds,
+  latencyNoiseMs,
   type Difference,
 } from '../result/difference.js';
 import { isFaultInduced, isStalled, type Election } from '../result/election.js';
@@ -16,8 +17,6 @@ import type { Table } from './sample-table.js';
 
 /** Too few samples show nothing, but a figure that looks this many times worse must not pass for lack of them. */
 export const suspiciousRatio = 2;
-/** One short stall of the machine doubles a latency of a few milliseconds. */
-export const latencyNoiseMs = 20;
 
 export function judgeTable(table: Table, level: number, maxRegression: number): ComparedCells {
   const { a, b, sampled, rows, drifts } = table;

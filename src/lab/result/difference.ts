@@ -22,11 +22,14 @@ export interface Difference {
 
 const minSamples = 3;
 
+/** One short stall of the machine doubles a latency of a few milliseconds. */
+export const latencyNoiseMs = 20;
+
 /**
  * Compares two samples.
  * @param statistic The mean, or a nearest-rank percentile as a fraction from 0 to 1.
  * @param level The confidence level, such as 0.99.
- * @param drifts Whether the samples are time-ordered measurements of two runs on a real machine. The interval
+ * @param drifts Whether the samples are latencies in ms, in the order of two runs on a real machine. The interval
  * is then widened by the drift that is expected between identical runs.
  * @throws {RangeError} If either side has no samples.
  */
@@ -44,10 +47,19 @@ export function differenceOf(
   if (!drifts || result.interval === null) return result;
   // A machine's speed drifts over minutes as it does over seconds, so two runs can differ as much as two
   // parts of one run.
-  const [partsA, partsB] = [partMeans(a), partMeans(b)];
+  const isMedian = statistic === 0.5;
+  // One slow election moves the mean of its part, but says nothing about the drift of the p50.
+  const centreOf = (part: number[]): number => (isMedian ? nearestRank(inOrder(part), 0.5) : mean(part));
+  const [partsA, partsB] = [partsOf(a).map(centreOf), partsOf(b).map(centreOf)];
   const t = studentQuantile(level, partsA.length + partsB.length - 2);
-  return widened(result, t * Math.sqrt(sampleVariance(partsA) + sampleVariance(partsB)));
+  const drift = t * Math.sqrt(sampleVariance(partsA) + sampleVariance(partsB));
+  // A p50 of a few milliseconds consists of CPU and disk time, which really can drift by more than `maxMedianDrift`.
+  const maxDrift = isMedian ? Math.max(maxMedianDrift * result.a, latencyNoiseMs) : Infinity;
+  return widened(result, Math.min(drift, maxDrift));
 }
+
+/** The allowance for the drift of a p50 is at most this share of the baseline's, because stalls can fill a whole part. */
+const maxMedianDrift = 1 / 3;
 
 /**
  * Compares the rates of an event, such as false elections per minute. The interval is at least that of a Poisson
@@ -211,10 +223,10 @@ function ofMeans(a: readonly number[], b: readonly number[], level: number): Dif
  */
 const partsOfRun = 5;
 
-function partMeans(samples: readonly number[]): number[] {
+function partsOf(samples: readonly number[]): number[][] {
   const count = Math.min(partsOfRun, samples.length);
   const borders = Array.from({ length: count + 1 }, (_, at) => Math.round((at * samples.length) / count));
-  return borders.slice(1).map((until, at) => mean(samples.slice(borders[at], until)));
+  return borders.slice(1).map((until, at) => samples.slice(borders[at], until));
 }
 
 /**
