@@ -21,8 +21,11 @@ export const electorateFor = (command: SystemCommand): System => ({
 
   describe: ({ electionTimeoutMs, heartbeatMs }) =>
     `version ${manifest.version}, \`electionTimeoutMs: ${electionTimeoutMs}\`, \`heartbeatMs: ${heartbeatMs}\`, no exit notice or exit socket, so even a killed leader is detected only by the timeout. ` +
-    `After the timeout, followers campaign in a fixed order, ${coreOptions().successorSlotMs} ms apart` +
-    (command === 'stress' ? '. A member counts as the leader while its `lead` job runs' : ''),
+    `After the timeout, followers campaign in a fixed order, ${coreOptions().successorSlotMs} ms apart. ` +
+    (command === 'stress'
+      ? 'A member counts as the leader while its `lead` job runs, which starts only after its first commit'
+      : 'A member says that it leads only after its first commit') +
+    '. A member of etcd says so once it is elected, so compare systems by the client write outage',
 
   async start({ ids, electionTimeoutMs, heartbeatMs }, { folder, freePort, run, post }) {
     // The members would fail in the same way, but the benchmark would wait for a leader first.

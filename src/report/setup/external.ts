@@ -36,6 +36,10 @@ export function describeExternalMethod(cells: readonly CellResult[]): Block[] {
   );
   const resolutions = mediansOf(cells, 'resolutionMs');
   if (resolutions.length > 0) method.push(`The median polling error is at most ${listed(resolutions)}.`);
+  if (cells.some(({ cell }) => cell.fault !== null && (cell.contention ?? 'none') !== 'none'))
+    method.push(
+      'Under a load, the election latency is an upper bound: it includes what the polls and writes cost a starved member, which the polling error does not cover.',
+    );
   const costs = mediansOf(cells, 'observerCpuMs');
   if (costs.length > 0) method.push(`The observer's median CPU time per election is ${listed(costs)}.`);
   return [...descriptions, `${method.join(' ')} Phases and votes are not observable.`].map((text) =>
