@@ -1,5 +1,6 @@
 /** Busy loops that consume CPU time. */
 import type { MessagePort } from 'node:worker_threads';
+import { osThreadId } from '../base/process/os-thread.js';
 import { setThreadPriority } from '../supervision/priority.js';
 
 /** Busy-waits for `ms`, blocking the event loop. */
@@ -17,13 +18,22 @@ export function processCpuMs(): number {
 /** The length of one busy loop, after which a burner can check whether to stop. */
 export const spinMs = 5;
 
+/** The message of a burner thread that is ready to start. */
+export interface BurnerReady {
+  /** The operating system's id of the thread, or null outside Linux. */
+  readonly threadId: number | null;
+  /** Why the thread cannot set its priority, or null. */
+  readonly refusal: string | null;
+}
+
 /**
- * The main function of a CPU burner thread. It posts null when ready, or the reason why it cannot set its
- * priority. It starts on the first message and runs until it is terminated.
+ * The main function of a CPU burner thread. It posts {@link BurnerReady}, starts on the first message and runs until it
+ * is terminated.
  */
 export function burn(port: MessagePort, nice: number): void {
   port.once('message', () => {
     for (;;) spin(spinMs);
   });
-  port.postMessage(nice === 0 ? null : setThreadPriority(nice));
+  const refusal = nice === 0 ? null : setThreadPriority(nice);
+  port.postMessage({ threadId: osThreadId(), refusal } satisfies BurnerReady);
 }

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { ownProcessEnvironment } from '../base/process/launch.js';
+import { timesOfThread, timesOfTree } from '../base/process/process-tree.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import type { Cancel } from '../base/time/event-loop.js';
 import { heldInterval } from '../base/time/held-timers.js';
@@ -14,8 +15,8 @@ import { checkNotBundled } from '../base/installation.js';
 import { maxBurners, maxDurationMs } from '../base/limits.js';
 import { hasStartedCluster } from '../cluster/cluster.js';
 import { checkValue } from '../options/option-table.js';
-import { processCpuMs, spinMs } from './burn.js';
-import type { BusyLoad } from './cpu-use.js';
+import { processCpuMs, spinMs, type BurnerReady } from './burn.js';
+import { watchTimes, type BusyLoad } from './cpu-use.js';
 import { HelperThread } from './helper-thread.js';
 import { cpuTickMs, type NeighbourLoad } from './neighbour.js';
 import type { RunningLoad } from './running-load.js';
@@ -37,13 +38,20 @@ export async function burnInThreads(count: number, nice: number): Promise<BusyLo
     { length: count },
     () => new HelperThread((options) => new Worker(entry, { ...options, argv: [nice] })),
   );
+  const deaths: string[] = [];
+  const onExit = (code: number): void => void deaths.push(`a thread exited with code ${code}`);
+  for (const { worker } of threads) worker.once('exit', onExit);
   const end = async (): Promise<void> => {
-    await Promise.all(threads.map(({ worker }) => worker.terminate()));
+    await Promise.all(threads.map(({ worker }) => worker.off('exit', onExit).terminate()));
   };
   try {
-    const replies = await Promise.all(threads.map((thread) => thread.receive<string | null>()));
-    const refusal = replies.find((reply) => reply !== null);
+    const replies = await Promise.all(threads.map((thread) => thread.receive<BurnerReady>()));
+    const [refusal] = replies.flatMap((reply) => reply.refusal ?? []);
     if (refusal !== undefined) throw priorityRefused('threads', nice, refusal);
+    const times = watchTimes(
+      replies.flatMap(({ threadId }) => threadId ?? []),
+      timesOfThread,
+    );
     for (const { port, worker } of threads) {
       port.postMessage('burn');
       // Load must not keep a script running that has failed before it could end the load.
@@ -51,7 +59,7 @@ export async function burnInThreads(count: number, nice: number): Promise<BusyLo
     }
     // Node.js 20 has no CPU time per thread. Beside busy loops, the other threads add little.
     const beforeMs = processCpuMs();
-    return { end, count, cpuMs: () => processCpuMs() - beforeMs };
+    return { end, count, isLowered: nice > 0, deaths, times, cpuMs: () => processCpuMs() - beforeMs };
   } catch (error) {
     await end();
     throw error;
@@ -116,12 +124,17 @@ async function prepareNeighbours(
   // Writing to a process that has exited fails. Ignore that, because `isReady` reports the exit.
   for (const { stdin } of children) stdin.on('error', () => {});
   const ended = children.map(hasEnded);
+  const deaths: string[] = [];
+  const onExit = (code: number | null, signal: NodeJS.Signals | null): void =>
+    void deaths.push(`a process ${signal === null ? `exited with code ${code}` : `was killed by ${signal}`}`);
+  for (const child of children) child.once('exit', onExit);
   const end = async (): Promise<void> => {
-    for (const child of children) child.kill('SIGKILL');
+    for (const child of children) child.off('exit', onExit).kill('SIGKILL');
     await Promise.all(ended);
   };
   try {
     await Promise.all(children.map((child) => isReady(child, priority)));
+    const pids = children.flatMap(({ pid }) => pid ?? []);
     const begin = (): void => {
       for (const { stdin, stdout } of children) {
         stdout.on('data', ({ length }: Buffer) => (reports += length));
@@ -131,8 +144,12 @@ async function prepareNeighbours(
     return {
       begin,
       end,
-      pids: children.flatMap(({ pid }) => pid ?? []),
+      pids,
       count,
+      isLowered: priority !== 'realtime' && priority > 0,
+      deaths,
+      // Reading a whole tree takes far longer, and only this load has children.
+      times: watchTimes(pids, load.type === 'spawn' ? timesOfTree : timesOfThread),
       flushes: () => reports,
       cpuMs: () => (load.type === 'flush' ? 0 : reports * cpuTickMs),
     };

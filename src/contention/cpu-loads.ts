@@ -1,6 +1,7 @@
 /** Builds the generators of the loads that compete for the CPUs. */
 import { ElectorateError } from '../base/errors.js';
-import { watchCpuUse, type BusyLoad } from './cpu-use.js';
+import { allowedCpusOf } from '../base/process/process-tree.js';
+import { watchBusyCpus, watchCpuUse, type BusyLoad } from './cpu-use.js';
 import type { Evidence } from './pressure.js';
 import { waitEvidence } from './evidence.js';
 import type { LoadContext, LoadGenerator, Restricted } from './load-generator.js';
@@ -32,7 +33,10 @@ export function neighbourLoad(
   return cpuLoad(generator, level, begin, restricted, begin);
 }
 
-/** A load that competes for the CPUs. Its evidence is the cluster's run-queue delay or, without that, its CPU time. */
+/**
+ * A load that competes for the CPUs. Its evidence is that it kept every CPU busy, or the cluster's run-queue delay.
+ * Where the system reports neither, its CPU time decides.
+ */
 export function cpuLoad(
   generator: Pick<LoadGenerator, 'kind' | 'text'>,
   { cores }: Level,
@@ -41,11 +45,13 @@ export function cpuLoad(
   beginOutside?: () => Promise<BusyLoad>,
 ): LoadGenerator {
   let cpuUse: Evidence | null = null;
+  let busyCpus: string | null = null;
+  let deaths: readonly string[] = [];
   const watched = (load: BusyLoad): RunningLoad => {
-    const judge = watchCpuUse(load, cores);
+    const [judgeUse, judgeBusy] = [watchCpuUse(load, cores), watchBusyCpus(load, allowedCpusOf('self'))];
     return {
       end: () => {
-        cpuUse = judge();
+        [cpuUse, busyCpus, deaths] = [judgeUse(), judgeBusy(), load.deaths];
         return load.end();
       },
     };
@@ -57,7 +63,11 @@ export function cpuLoad(
     takes: 'processor',
     begin: async (context) => watched(await begin(context)),
     ...(beginOutside && { beginOutside: async () => watched(await beginOutside()) }),
-    evaluate: (pressure) => (pressure.threads === null && cpuUse !== null ? cpuUse : waitEvidence(pressure)),
+    evaluate: (pressure) => {
+      const busy = pressure.hasOtherCpus === true ? null : busyCpus;
+      const shown = pressure.threads === null && cpuUse !== null ? cpuUse : waitEvidence(pressure, busy);
+      return { ...shown, keptCpusBusy: busy !== null, deaths };
+    },
   };
 }
 

@@ -22,8 +22,10 @@ const minWaitMsPerSecond = 50;
 /**
  * Reports how long the cluster's threads waited for a CPU, and whether that is enough to show outside
  * contention.
+ * @param busyCpus The evidence that a load kept every CPU busy. That is enough, because idle nodes hardly run, and so
+ * hardly wait.
  */
-export function waitEvidence({ threads, durationMs }: Pressure): Evidence {
+export function waitEvidence({ threads, durationMs }: Pressure, busyCpus: string | null = null): Evidence {
   if (threads === null)
     return {
       exerted: false,
@@ -37,11 +39,11 @@ export function waitEvidence({ threads, durationMs }: Pressure): Evidence {
   const [longest] = own.toSorted((a, b) => b.waitedMs - a.waitedMs);
   const who =
     longest === undefined ? '' : `, ${longest.thread} waited longest (${inMs(longest.waitedMs)} in total)`;
-  const exerted = perSecondMs >= minWaitMsPerSecond && perRun >= minWaitRatio;
+  const exerted = busyCpus !== null || (perSecondMs >= minWaitMsPerSecond && perRun >= minWaitRatio);
   const threshold = `, which is below the threshold for CPU contention (${minWaitMsPerSecond} ms per second and ${minWaitRatio} times)`;
   return {
     exerted,
-    evidence: `the cluster's threads waited for a CPU for ${inMs(perSecondMs)} per second, ${perRun.toFixed(1)} times as long as they ran${who}${exerted ? '' : threshold}`,
+    evidence: `the cluster's threads waited for a CPU for ${inMs(perSecondMs)} per second, ${perRun.toFixed(1)} times as long as they ran${who}${exerted ? '' : threshold}${busyCpus === null ? '' : `; ${busyCpus}`}`,
   };
 }
 

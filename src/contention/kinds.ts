@@ -359,7 +359,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
           const flushes = others?.flushes() ?? 0;
           const writes = writesMs.count === 0 ? '' : `; ${writeEvidence(writesMs, 0).evidence}`;
           const evidence = `other processes flushed ${flushes} MB${writes}`;
-          return { exerted: flushes > 0, evidence };
+          return { exerted: flushes > 0, evidence, deaths: others?.deaths };
         },
       };
     },

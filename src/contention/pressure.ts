@@ -59,6 +59,8 @@ export interface Pressure {
   readonly durationMs: number;
   /** Null if the operating system does not report thread times. */
   readonly threads: readonly ThreadPressure[] | null;
+  /** Whether a node may run on a CPU that the loads may not use, as when an adapter pins its members. */
+  readonly hasOtherCpus?: boolean | undefined;
   /** For each node, the injected event loop blocking and memory allocation. */
   readonly burdened: readonly {
     readonly node: string;
@@ -78,6 +80,10 @@ export interface Evidence {
   readonly exerted: boolean;
   /** The relevant measurements, as text for the report. */
   readonly evidence: string;
+  /** Whether a load that competes for all CPUs kept them busy by itself. */
+  readonly keptCpusBusy?: boolean | undefined;
+  /** One clause for each process or thread of the load that exited early. Any of them overrules `exerted`. */
+  readonly deaths?: readonly string[] | undefined;
   /** The pauses of `forMs` that were far too long, if there were any. */
   readonly overrun?:
     | { readonly forMs: number; readonly longestMs: number; readonly count: number; readonly outOf: number }

@@ -1,6 +1,6 @@
 /** Warns of what a run under contention cannot vouch for, in the reports of `stress` and `bench`. */
 import { isFaultInduced } from '../lab/result/election.js';
-import { stressRunsOf } from '../lab/result/loads.js';
+import { stressRunsOf, whyNotTested } from '../lab/result/loads.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import type { Run } from '../lab/result/run.js';
 import { hasFinding } from '../lab/verdict/findings.js';
@@ -81,10 +81,7 @@ export function untestedWarnings(cells: readonly Contended[], isComplete: boolea
       const isSkipped = runs.every((run) => run.missing?.type === 'skipped');
       const idle = runs.filter(
         (run) =>
-          contention !== 'none' &&
-          run.missing === null &&
-          !run.exerted &&
-          run.system?.notTested === undefined,
+          contention !== 'none' && run.missing === null && !run.exerted && whyNotTested(run) === undefined,
       );
       const cutShort = own.flatMap(({ of }) =>
         of.runs.filter((run) => !isComplete && idle.includes(run) && isCutShort(of, run)),
@@ -97,8 +94,8 @@ export function untestedWarnings(cells: readonly Contended[], isComplete: boolea
           ).map((block) => (isSkipped ? { ...block, reminder: `${name} was skipped.` } : block)),
         ),
         ...warn(
-          'the system was not tested',
-          runs.flatMap(({ system }) => system?.notTested ?? []),
+          `the ${own[0]?.system === null ? 'cluster' : 'system'} was not tested`,
+          runs.flatMap((run) => whyNotTested(run) ?? []),
         ),
         ...warn(
           own.some(({ loads }) => loads.some(({ length }) => length > 1))

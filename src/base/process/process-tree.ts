@@ -140,6 +140,19 @@ export function exactCpuMsOfTree(root: number): number | null {
   return sumOverThreads(treeOf(root), 'ranMs');
 }
 
+/** Returns the times of a thread, or of a process's main thread. Null if it is gone, or the kernel reports none. */
+export function timesOfThread(id: number): ThreadTimes | null {
+  return parseSchedstat(readOrEmpty(`/proc/${id}/schedstat`));
+}
+
+/** Lists the CPUs on which a process may run, by number. The list is empty if the process is gone, and outside Linux. */
+export function allowedCpusOf(pid: number | 'self'): number[] {
+  const [, list = ''] = /^Cpus_allowed_list:(.*)/mu.exec(readOrEmpty(`/proc/${pid}/status`)) ?? [];
+  return [...list.matchAll(/(\d+)(?:-(\d+))?/gu)].flatMap(([, first, last = first]) =>
+    Array.from({ length: Number(last) - Number(first) + 1 }, (_, at) => Number(first) + at),
+  );
+}
+
 function sumOverThreads(pids: readonly number[], figure: keyof ThreadTimes): number | null {
   const threads = pids.flatMap((pid) =>
     listOrEmpty(`/proc/${pid}/task`).flatMap(

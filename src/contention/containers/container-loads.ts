@@ -48,6 +48,7 @@ export function burnersOn(nodes: NodeChoice, count: number): ContainerLoad {
       return {
         exerted: allHave(burned, nodes, Number.MIN_VALUE),
         evidence: `CPU time of the burners: ${eachOf(burned, inMs)}${note}`,
+        deaths: targets.flatMap(({ burnerDeaths }) => burnerDeaths),
       };
     },
   };

@@ -1,5 +1,5 @@
 /** Everything that belongs to one node, and is throttled or paused together: its process and its CPU burners. */
-import { treeOf } from '../../base/process/process-tree.js';
+import { timesOfThread, treeOf } from '../../base/process/process-tree.js';
 import { TreeSuspender } from '../../base/process/tree-suspender.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { heldInterval } from '../../base/time/held-timers.js';
@@ -11,7 +11,7 @@ import { codeOf } from '../cgroup/cgroup-folders.js';
 import { failure, holdInCgroup, type HeldGroup } from '../cgroup/hold-in-cgroup.js';
 import { ownQuota } from '../../base/cpu/own-quota.js';
 import type { NodePause } from '../pressure.js';
-import { parseSchedstat, Reading, type Throttling } from '../../base/cpu/readings.js';
+import type { Throttling } from '../../base/cpu/readings.js';
 import { passed, type RunningLoad } from '../running-load.js';
 
 /** How often the counters of a limited cgroup are read. A throttled span is recorded up to this much too late. */
@@ -25,6 +25,8 @@ export class NodeContainer implements AsyncDisposable {
   throttling: Throttling | null = null;
   /** The CPU time of the burners that have ended. */
   burnedMs = 0;
+  /** One clause for each burner that exited before its load ended. */
+  readonly burnerDeaths: string[] = [];
   /** Whether the node has had a quota of its own. */
   wasLimited = false;
   isSuspended = false;
@@ -122,6 +124,7 @@ export class NodeContainer implements AsyncDisposable {
       }
       // The burners report their own CPU time where the kernel does not.
       this.burnedMs += burners.cpuMs();
+      this.burnerDeaths.push(...burners.deaths);
       await burners.end();
       for (const { release } of held) release();
     };
@@ -184,6 +187,5 @@ export class NodeContainer implements AsyncDisposable {
 }
 
 function cpuTimeMs(pid: number): number {
-  using reading = new Reading(`/proc/${pid}/schedstat`);
-  return parseSchedstat(reading.read() ?? '')?.ranMs ?? 0;
+  return timesOfThread(pid)?.ranMs ?? 0;
 }

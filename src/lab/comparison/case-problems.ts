@@ -2,7 +2,7 @@
 import { interruptionsOf } from '../analysis/system-figures.js';
 import type { Cell } from '../result/cell.js';
 import type { CellResult } from '../result/result.js';
-import { couldNotTell, isSkipped } from '../result/loads.js';
+import { couldNotTell, isSkipped, loadsByRun, wasJudgedByWaits } from '../result/loads.js';
 import { caseFindings, hasFinding } from '../verdict/findings.js';
 import { reasonSuffix } from '../verdict/words.js';
 
@@ -52,7 +52,10 @@ export function caseProblems(first: readonly CellResult[], second: readonly Cell
   const idle = Object.entries({ first, second }).filter(([, turns]) =>
     turns.every((turn) => hasFinding(turn, 'noEffect')),
   );
-  return idle.length === 1 && !idle[0]?.[1].every(({ runs }) => runs.every(couldNotTell))
+  const loads = [...first, ...second].flatMap(({ runs }) => loadsByRun(runs).flat());
+  const isExcused = ({ cell: { contention }, runs }: CellResult): boolean =>
+    runs.every((run) => couldNotTell(run) || wasJudgedByWaits(contention, run, loads));
+  return idle.length === 1 && !idle[0]?.[1].every(isExcused)
     ? [problemOf(cell, 'weak', `had no effective contention in the ${idle[0]?.[0]} result`)]
     : countingProblems(first, second);
 }

@@ -299,6 +299,8 @@ const load: Shape<RunLoad> = object<RunLoad>({
   followsLeader: boolean,
   perNodeForm: string,
   exerted: boolean,
+  keptCpusBusy: maybe(boolean),
+  died: maybe(string),
   nodes: listOf(string),
   ledMs: numberOrNull,
   othersLedMs: numberOrNull,

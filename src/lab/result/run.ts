@@ -170,8 +170,8 @@ export interface SystemRun {
       }
     | undefined;
   /**
-   * Why the run did not test the system, as a clause: a load or fault missed a member, or pauses were far too long. The
-   * run's `exerted` is then false. Absent otherwise.
+   * Why the run did not test the system, as a clause: a load or fault missed a member, a load died, or pauses were far
+   * too long. The run's `exerted` is then false. Absent otherwise.
    */
   readonly notTested?: string | undefined;
   /** What each member used during `durationMs`, together with its child processes. */
@@ -224,6 +224,16 @@ export interface RunSeries {
 export interface RunLoad extends DeclaredLoad {
   /** Whether this load measurably took effect. */
   readonly exerted: boolean;
+  /**
+   * Whether the load kept every CPU of the nodes busy by itself, without a lowered priority. Only Linux can show that.
+   * Absent for a load that does not compete for all CPUs, and in results of earlier releases.
+   */
+  readonly keptCpusBusy?: boolean | undefined;
+  /**
+   * Set if a process or thread of the load exited before the run ended, as a clause that says how. The run then tested
+   * nothing, and `exerted` is false.
+   */
+  readonly died?: string | undefined;
   /** The nodes that had the load at any time. A load without a selector hits all of them. Empty if unknown. */
   readonly nodes: readonly string[];
   /** How long a node with this load led, in ms. Null if unknown. */

@@ -16,6 +16,7 @@ import {
   loadsByRun,
   stressRunsOf,
   testsContention,
+  whyNotTested,
 } from '../result/loads.js';
 import type { CellResult, Result } from '../result/result.js';
 import { lostLeadersOf, unplannedTerms } from './stability.js';
@@ -122,7 +123,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   // This precedes `unstable`, because pauses that were too long can cause interruptions of their own.
   notTested: {
     what: 'was not tested',
-    find: ({ runs }) => runs.flatMap(({ system }) => system?.notTested ?? []),
+    find: ({ runs }) => runs.flatMap((run) => whyNotTested(run) ?? []),
     fails: ['limits', 'comparison', 'ranking'],
     stress: 'ineffective',
     warns: true,

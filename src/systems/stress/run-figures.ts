@@ -7,7 +7,7 @@ import { outsideSeriesOf } from '../../lab/analysis/run-series.js';
 import type { Span } from '../../lab/analysis/spans.js';
 import type { Cell } from '../../lab/result/cell.js';
 import { toMicrosecond } from '../../lab/result/election.js';
-import { loadFigures } from '../../lab/result/loads.js';
+import { loadFigures, whyNotTested } from '../../lab/result/loads.js';
 import type { Run, SystemRun } from '../../lab/result/run.js';
 import type { NodeId } from '../../raft/brands.js';
 import { inMs } from '../../text/format.js';
@@ -24,6 +24,7 @@ interface RunContext {
   readonly severalLeaders: SystemRun['severalLeaders'];
   /** Why the loads or faults did not reach the members, or null. */
   readonly missed: string | null;
+  readonly hasOtherCpus?: Pressure['hasOtherCpus'];
 }
 
 /** Placeholders for the figures of a run that cannot be observed from outside. */
@@ -47,6 +48,7 @@ export function runOf(
     containers: { pauses, limited },
     severalLeaders,
     missed,
+    hasOtherCpus,
   }: RunContext,
 ): Run {
   const { voters: ids, electionTimeoutMs } = cell.cluster;
@@ -61,20 +63,22 @@ export function runOf(
         )
       : null,
   }));
-  const notTested = missed ?? whyOverrun(evidence, electionTimeoutMs);
+  const misapplied = missed ?? whyOverrun(evidence, electionTimeoutMs);
   // A load that runs beside the members reaches them wherever they are.
-  const judged = notTested ? evidence.map((each) => ({ ...each, exerted: false })) : evidence;
-  const figures = loadFigures(contention, [...neighbourEvidence(contention, used, durationMs), ...judged], {
+  const judged = misapplied ? evidence.map((each) => ({ ...each, exerted: false })) : evidence;
+  const beside = neighbourEvidence(contention, used, { durationMs, hasOtherCpus });
+  const figures = loadFigures(contention, [...beside, ...judged], {
     ids,
     first: leaderships[0]?.leader ?? (ids[0] as NodeId),
     periods: leaderships.map((span) => ({ leader: span.leader, ms: lengthOf(span) })),
   });
+  const notTested = misapplied ?? whyNotTested(figures);
   return {
     run,
     missing: null,
     durationMs,
     ...figures,
-    ...(notTested && { exerted: false, evidence: `${notTested} (${figures.evidence})` }),
+    ...(misapplied && { exerted: false, evidence: `${misapplied} (${figures.evidence})` }),
     commandQuota,
     relievedMs: durationMs,
     ...unobservable,
@@ -129,13 +133,13 @@ function throttledSpans(pauses: readonly NodePause[], measured: Span): NodePause
 function neighbourEvidence(
   { generators }: Contention,
   used: Observation['used'],
-  durationMs: number,
+  known: Pick<Pressure, 'durationMs' | 'hasOtherCpus'>,
 ): RunContext['evidence'] {
   const threads = [...used].flatMap(([thread, { ranMs, waitedMs }]) =>
     waitedMs === null ? [] : { thread, ranMs, waitedMs },
   );
   const pressure: Pressure = {
-    durationMs,
+    ...known,
     threads: threads.length === 0 ? null : threads,
     burdened: [],
     mailbox: { fullest: 0, dropped: 0 },

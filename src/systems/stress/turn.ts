@@ -1,5 +1,6 @@
 /** One run of a system under contention: starts a group under its limits, has it observed under the load, and removes it. */
 import { ElectorateError } from '../../base/errors.js';
+import { allowedCpusOf, treeOf } from '../../base/process/process-tree.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { Watchdog } from '../../cluster/watchdog.js';
 import { ExternalLoads } from '../../contention/containers/external-loads.js';
@@ -105,6 +106,7 @@ export async function stressTurn(turn: SystemTurn): Promise<void> {
       containers,
       severalLeaders,
       missed,
+      hasOtherCpus: hasOtherCpus(started),
     };
     task.ran(runOf(seen, context));
     await reportFailure(started, seen);
@@ -131,6 +133,18 @@ async function firstLeader(started: Started, containers: NodeContainers): Promis
     if (isResult && error instanceof ElectorateError) return error;
     throw error;
   }
+}
+
+/** Whether a member may run on a CPU that this process, and so its loads, may not use. */
+function hasOtherCpus({ cell, processes }: Started): boolean {
+  const own = allowedCpusOf('self');
+  return (
+    own.length > 0 &&
+    cell.cluster.voters
+      .flatMap((id) => processes.pidOf(id) ?? [])
+      .flatMap((pid) => treeOf(pid).flatMap(allowedCpusOf))
+      .some((cpu) => !own.includes(cpu))
+  );
 }
 
 /** If the system failed in this run, a benchmark ends its case, and a stress test says where the logs are. */

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { declaredLoads, readContention } from '../../../src/contention/contentions.js';
 import { contentions } from '../../../src/contention/kinds.js';
-import { couldNotTell, loadFigures, testsContention } from '../../../src/lab/result/loads.js';
+import { couldNotTell, loadFigures, testsContention, whyNotTested } from '../../../src/lab/result/loads.js';
 import { runOf } from '../../report/fixture.js';
 import { n1, n2, n3 } from '../events.js';
 
@@ -48,4 +48,21 @@ test('only a run of an earlier release is excused for an effect that it could no
   const evidence = 'this operating system does not report run-queue delays';
   t.true(couldNotTell(runOf({ evidence })));
   t.false(couldNotTell(runOf({ evidence, loads: [] })));
+});
+
+test('regression: a run whose load died is not tested, whatever the average shows', (t) => {
+  const shown = { exerted: true, evidence: 'the nodes waited' };
+  const figures = loadFigures(
+    readContention('burners:2+processes:4'),
+    [
+      { ...shown, text: 'burners:2', keptCpusBusy: true, deaths: [] },
+      { ...shown, text: 'processes:4', deaths: ['a process was killed', 'a process exited'] },
+    ],
+    { ids: [n1], first: n1, periods: [] },
+  );
+  t.like(figures, { exerted: false, loads: [{ exerted: true, keptCpusBusy: true }, { exerted: false }] });
+  t.is(
+    whyNotTested(figures),
+    'the load processes:4 did not last, because a process was killed and 1 more died',
+  );
 });

@@ -28,7 +28,7 @@ failed          ELCWR   ELCWR   ELCWR   ELCWR   ELCWRS  ELCWRS  ELCWR   ELCWR   
 skipped         runs    runs    runs    LCW     LCWS    LCWS    runs    LCW     LCWS    LCWS
 runFailed       runs    runs    runs    ELCWR   ELCWRS  ELCWRS  runs    ELCWR   ELCWRS  ELCWRS
 stoppedServing  runs    runs    runs    system  system  system  runs    LCWR    LCWRS   LCWRS
-notTested       runs    runs    runs    system  system  system  runs    LCWR    LCWRS   LCWRS
+notTested       runs    runs    runs    LCWR    LCWRS   LCWRS   runs    LCWR    LCWRS   LCWRS
 noLeader        ELC     ELC     faults  ELC     faults  LCS     ELC     ELC     faults  LCS
 unelected       ok      ok      faults  ok      faults  S       ok      ok      faults  S
 noWrite         C       C       faults  C       faults  wait    C       C       faults  CS
@@ -82,7 +82,13 @@ const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | 
   skipped: [(of) => withRuns({ ...of, elections: [] }, { missing: { type: 'skipped', reason } }), /planted/u],
   runFailed: [(of) => withRuns(of, { missing: { type: 'failed', reason } }, 1), /planted/u],
   stoppedServing: [(of) => withSystemRuns(of, { stoppedServing: reason }), /planted/u],
-  notTested: [(of) => withSystemRuns(of, { notTested: reason }), /planted/u],
+  notTested: [
+    (of) =>
+      of.cell.system === undefined
+        ? withLoad(of, { died: reason })
+        : withSystemRuns(of, { notTested: reason }),
+    /not tested.*planted/u,
+  ],
   noLeader: [(of) => withElections(of, leaderless), /No leader was elected/u],
   unelected: [(of) => withElections(of, leaderless, 5), /After 1 of 6 injected faults/u],
   noWrite: [(of) => withElections(of, { outageMs: null }), /no write was acknowledged after [56] of 6/u],
