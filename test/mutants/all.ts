@@ -4,6 +4,7 @@
  */
 import { actor } from './actor.js';
 import { client } from './client.js';
+import { findings } from './findings.js';
 import { machine } from './machine.js';
 import { lease } from './lease.js';
 import type { Mutant, MutantsByFile } from './mutant.js';
@@ -23,6 +24,7 @@ import { storage } from './storage.js';
 export const mutants: MutantsByFile = merge([
   actor,
   client,
+  findings,
   machine,
   lease,
   network,

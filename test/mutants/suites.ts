@@ -28,6 +28,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
   storage: ['storage/'],
   lab: ['lab/', 'report/'],
   systems: ['systems/'],
+  cli: ['cli/bench-cases.'],
   contention: ['contention/'],
 };
 

@@ -1,0 +1,89 @@
+/** Mutants of what decides about a measurement: its cases, the evidence of its loads, its findings and its comparison. */
+import type { MutantsByFile } from './mutant.js';
+
+export const findings: MutantsByFile = {
+  'lab/verdict/finding-table.ts': [
+    ['the finding unsafe is missed', 'violations > 0', 'violations > 1'],
+    ['the finding severalLeaders is missed', 'whySeveralLeaders(runs)', 'null'],
+    ['the finding failed is missed', 'failure?.message ?? null', 'null'],
+    ['the finding skipped is missed', "missing?.type === 'skipped'", 'false'],
+    ['the finding runFailed is missed', "missing?.type === 'failed'", 'false'],
+    ['the finding stoppedServing is missed', 'whyStoppedServing(runs)', 'null'],
+    ['the finding notTested is missed', 'whyNotTested(run)', 'run.system?.notTested'],
+    ['the finding noLeader is missed', 'summary.unelected > 0 && summary.electedMs === null', 'false'],
+    ['the finding unelected is missed', 'summary.unelected > 0,', 'summary.unelected > 1,'],
+    ['the finding noWrite is missed', 'unansweredFailovers(measured)', '[]'],
+    ['the finding unstable is missed', 'lostLeadersOf(measured) > 0 ||', 'lostLeadersOf(measured) > 0 &&'],
+    [
+      'the finding missedFault is missed',
+      'cell.fault !== null && completedRuns',
+      'cell.fault === null && completedRuns',
+    ],
+    ['the finding notMeasured is missed', 'runs.length + throughput.length === 0', 'false'],
+    ['the finding partial is missed', 'Math.max(runs.length, cell.runs ?? 0)', 'runs.length'],
+    ['the finding noEffect is missed', '!runs.some((run) => testsContention(cell.contention, run))', 'false'],
+    ['the finding uncounted is missed', 'interruptionsOf([run]) === null', 'false'],
+    [
+      'the finding idleRun is missed',
+      '.some((run) => !testsContention',
+      '.slice(0, 1).some((run) => !testsContention',
+    ],
+    ['the finding sharedPause is missed', "pauses === 'together'", "pauses === 'singly'"],
+    ['the finding commandQuota is missed', '?.throttled ?? 0) > 0', '?.throttled ?? 0) > 1'],
+    ['the finding leftLeader is missed', '.some(hasLeftLeader)', '.some(() => false)'],
+    ['the finding followersOnly is missed', 'loads.every(isOnFollowers)', 'false'],
+    ['the finding unrecordedLoad is missed', 'loads === undefined', 'loads === null'],
+    ['the finding endedEarly is missed', 'complete === false', 'false'],
+    ['the finding noCases is missed', 'cells.length === 0', 'false'],
+    ['the finding noLatency is missed', 'each.summary.electedMs === null', 'false'],
+    ['the finding adviceRefuted is missed', 'advice?.holds === false', 'false'],
+  ],
+  'cli/bench-cases.ts': [
+    ['the control runs on threads beside a load on processes', 'placedFor(loads,', 'placedFor([],'],
+    [
+      'a benchmark under a load becomes a stress test',
+      '...(writes !== true && { elections: defaultElections }),',
+      '',
+    ],
+    [
+      'a load overrides the number of elections',
+      '      ...each,\n',
+      '      ...each, elections: defaultElections,\n',
+    ],
+    ['a benchmark under a load takes a duration', 'durationMs !== undefined && writes !== true', 'false'],
+    ['a system gets a placement', 'system === undefined &&', 'true &&'],
+  ],
+  'lab/experiments/stress.ts': [
+    ['the control runs on threads beside a load on processes', 'placedFor(contentions,', 'placedFor([],'],
+  ],
+  'lab/run/cell.ts': [
+    [
+      'a benchmark under a load counts runs',
+      'contention !== null && given.elections === undefined',
+      'contention !== null',
+    ],
+    ['a case loses its load', 'contention?.text ?? null', 'null'],
+  ],
+  'lab/result/loads.ts': [
+    ['the turns of a benchmark count as stress runs', 'isLoadedBench(cell) ? [] : runs', 'runs'],
+    ['a load that died counts', 'part.deaths ?? []', '[]'],
+    ['a newer result is excused for an idle load', 'load.keptCpusBusy === undefined && ', ''],
+  ],
+  'lab/comparison/case-problems.ts': [
+    ['an older baseline with an idle CPU load fails', ' || wasJudgedByWaits(contention, run, loads)', ''],
+  ],
+  'lab/result/difference.ts': [
+    ['one slow election widens the interval of the p50', 'nearestRank(inOrder(part), 0.5)', 'mean(part)'],
+    ['the drift of a p50 has no cap', 'maxMedianDrift = 1 / 3', 'maxMedianDrift = Infinity'],
+    ['a tiny p50 may drift by only a third', 'result.a, latencyNoiseMs', 'result.a, 0'],
+  ],
+  'contention/cpu-use.ts': [
+    ['a load with a lowered priority fills the CPUs', 'isLowered || ', ''],
+    ['a load that leaves a CPU free fills the CPUs', ' || count < allowed.length', ''],
+    ['other programs make up for a load that rests', 'isRunnable && ', ''],
+    ['a load that waits beside idle CPUs fills them', ' && busyShare() >= fullShare', ''],
+  ],
+  'contention/cpu-loads.ts': [
+    ['a load counts only if the nodes wait', 'waitEvidence(pressure, busy)', 'waitEvidence(pressure)'],
+  ],
+};
