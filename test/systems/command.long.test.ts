@@ -40,7 +40,7 @@ for (const [system, program, faults] of [
         }
       t.deepEqual(
         compare(result, result)[0]?.figures.map(({ figure }) => figure),
-        ['elected', 'elected', 'outage', 'outage', 'unelected'],
+        ['elected', 'elected', 'outage', 'outage', 'unelected', 'unanswered'],
       );
     }
   });
