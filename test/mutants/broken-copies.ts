@@ -64,8 +64,11 @@ export function createLane(work: string, index: number): string {
     writeFileSync(join(bundles, name), `import '../${name.replace('cached-node', 'raft-node')}';\n`);
   for (const stem of ['cluster/cluster', 'replica/replica'])
     cpSync(join(lane, `dist/src/${stem}.unbundled.js`), join(lane, `dist/src/${stem}.js`));
-  // Tests read their transcripts and plans from the source tree.
-  symlinkSync(join(root, 'test'), join(lane, 'test'), 'junction');
+  // Tests read their transcripts, their plans and the manual from the source tree.
+  for (const folder of ['test', 'docs', 'examples'])
+    symlinkSync(join(root, folder), join(lane, folder), 'junction');
+  for (const page of readdirSync(root).filter((file) => file.endsWith('.md')))
+    cpSync(join(root, page), join(lane, page));
   linkPackages(lane);
   writeFileSync(join(lane, 'package.json'), '{ "type": "module" }');
   return lane;
