@@ -4,7 +4,7 @@ import { refuseOption } from '../options/option-table.js';
 import type { NodeId } from '../raft/brands.js';
 import { declareLoad, type DeclaredLoad, type Traits } from './declared-load.js';
 import type { LoadGenerator } from './load-generator.js';
-import type { Level } from './level.js';
+import { parseDutyCycle, type Level } from './level.js';
 import { contentions } from './kinds.js';
 
 export interface Contention {
@@ -62,6 +62,13 @@ export function declaredLoads(text: string, ids: readonly string[] = []): Declar
   const unknown: Traits = { pauses: false, isLimit: false, perNode: null };
   return partsOf(text).map(({ kind, entry, target, ...level }) =>
     declareLoad(kind, entry ?? unknown, level, entry?.modifier?.test(target ?? '') ? null : target, ids),
+  );
+}
+
+/** Returns for how long each periodic load of a contention is active in one period. It validates nothing either. */
+export function pauseLengthsMs(text: string): number[] {
+  return partsOf(text).flatMap(({ entry, amount }) =>
+    entry?.isLimit === true ? [] : (parseDutyCycle(amount)?.forMs ?? []),
   );
 }
 

@@ -3,6 +3,7 @@
  * member identity (`npm run mutations -- identity`). They are listed by source area in this folder.
  */
 import { actor } from './actor.js';
+import { faultMoments } from './fault-moments.js';
 import { client } from './client.js';
 import { findings } from './findings.js';
 import { machine } from './machine.js';
@@ -23,6 +24,7 @@ import { storage } from './storage.js';
 
 export const mutants: MutantsByFile = merge([
   actor,
+  faultMoments,
   client,
   findings,
   machine,

@@ -14,6 +14,7 @@ export const findings: MutantsByFile = {
     ['the finding unelected is missed', 'summary.unelected > 0,', 'summary.unelected > 1,'],
     ['the finding noWrite is missed', 'unansweredFailovers(measured)', '[]'],
     ['the finding unstable is missed', 'lostLeadersOf(measured) > 0 ||', 'lostLeadersOf(measured) > 0 &&'],
+    ['the finding droppedTrials is missed', 'droppedTrials > 0', 'false'],
     [
       'the finding missedFault is missed',
       'cell.fault !== null && completedRuns',

@@ -78,3 +78,18 @@ testRequiring('posix')('options that a system does not support are rejected by n
   ] as const)
     await t.throwsAsync(measureSystems([{ system: 'etcd', ...options }]), { code: 'invalidOption', message });
 });
+
+/** A member without an entry never replies. */
+function leadsFor(ms: number, replies: Record<string, boolean>): Promise<boolean> {
+  const leads = async (id: string): Promise<boolean> => replies[id] ?? (await never());
+  return new GroupObserver({ leads, write: never }).leadsUntil('a', ['a', 'b'], sharedNowMs() + ms, signal);
+}
+
+test('the wait for the moment of a fault ends on time without any reply, and early if the leader has changed', async (t) => {
+  const beganMs = sharedNowMs();
+  t.true(await leadsFor(30, { a: true, b: false }));
+  t.true(sharedNowMs() >= beganMs + 30);
+  t.true(await leadsFor(30, {}));
+  t.false(await leadsFor(60_000, { a: false }));
+  t.false(await leadsFor(60_000, { b: true }));
+});

@@ -5,6 +5,7 @@ import type { CellResult } from '../result/result.js';
 import { couldNotTell, isSkipped, loadsByRun, wasJudgedByWaits } from '../result/loads.js';
 import { caseFindings, hasFinding } from '../verdict/findings.js';
 import { reasonSuffix } from '../verdict/words.js';
+import { earlierTimingIn } from './timing-shift.js';
 
 /** A reason why a case could not be compared, or not completely. */
 export interface CaseProblem {
@@ -20,8 +21,8 @@ export interface CaseProblem {
   readonly name: string;
   /** A sentence that names the case, the side and the reason. */
   readonly text: string;
-  /** Set on the note for a case that the release of the other result could not have had. */
-  readonly isNewerCase?: true;
+  /** Set on a note that only the different releases of the two results cause. */
+  readonly isDueToUpgrade?: true;
 }
 
 /** @param what The predicate of the sentence, such as `is missing from the first result`. */
@@ -53,7 +54,10 @@ export function caseProblems(first: readonly CellResult[], second: readonly Cell
     turns.every((turn) => hasFinding(turn, 'noEffect')),
   );
   const loads = [...first, ...second].flatMap(({ runs }) => loadsByRun(runs).flat());
-  const isExcused = ({ cell: { contention }, runs }: CellResult): boolean =>
+  // With the earlier timing of faults, a turn could end before the first pause.
+  const hasEarlierTiming = earlierTimingIn([...first, ...second]) !== undefined;
+  const isExcused = ({ cell: { contention }, runs, faultTiming }: CellResult): boolean =>
+    (hasEarlierTiming && faultTiming === undefined) ||
     runs.every((run) => couldNotTell(run) || wasJudgedByWaits(contention, run, loads));
   return idle.length === 1 && !idle[0]?.[1].every(isExcused)
     ? [problemOf(cell, 'weak', `had no effective contention in the ${idle[0]?.[0]} result`)]
@@ -70,7 +74,7 @@ export function newerCaseProblems(
   const { cell } = (first[0] ?? second[0]) as CellResult;
   const side = first.length === 0 ? 'first' : 'second';
   const what = `is not compared, because the release of the ${side} result could not measure it`;
-  return [{ ...problemOf(cell, 'note', what), isNewerCase: true }];
+  return [{ ...problemOf(cell, 'note', what), isDueToUpgrade: true }];
 }
 
 function findingProblems(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem[] {

@@ -7,9 +7,10 @@ import { listFigures, specOf } from './figures.js';
 import type { ComparedCells, ComparedFigure } from './compared.js';
 import { judgeRow, shiftByMethod, suspiciousRatio } from './judge.js';
 import type { Table } from './sample-table.js';
+import { earlierTimingIn, shiftByTiming } from './timing-shift.js';
 
 export function suspicionOf(
-  { rows }: Table,
+  { rows, a: first, b: second }: Table,
   { b: side, figures }: ComparedCells,
   maxRegression: number,
 ): CaseProblem[] {
@@ -21,7 +22,8 @@ export function suspicionOf(
     const noise = isStressLatency ? latencyNoiseMs : shiftByMethod(rows[at]?.turns ?? []);
     const isFarWorse = isHigherBetter(specOf(figure).decides)
       ? b < a * Math.min(1 / suspiciousRatio, 1 - maxRegression)
-      : b - noise > a * Math.max(suspiciousRatio, 1 + maxRegression);
+      : b - noise - shiftByTiming([...first, ...second], figure) >
+        a * Math.max(suspiciousRatio, 1 + maxRegression);
     return decides && statistic === 'mean' && interval === null && isFarWorse;
   };
   const suspicious = figures.filter(isSuspicious);
@@ -71,6 +73,14 @@ export function hiddenByMethod(
   const what =
     'has longer client waits, which may be a regression or come from the different clients: measure the older result again';
   return figures.some(isHidden) ? [problemOf(side.cell, 'note', what)] : [];
+}
+
+/** Names a case whose sides timed their faults differently. */
+export function timingNote(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem[] {
+  const earlier = earlierTimingIn([...first, ...second]);
+  if (earlier === undefined) return [];
+  const what = `was measured by another method in the ${first.includes(earlier) ? 'first' : 'second'} result, whose older release let faults avoid the load's pauses. A difference that the method can explain counts as no regression: measure that result again`;
+  return [{ ...problemOf(earlier.cell, 'note', what), isDueToUpgrade: true }];
 }
 
 export function oneSidedFigures({ a, b }: Table): CaseProblem[] {

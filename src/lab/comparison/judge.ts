@@ -14,6 +14,7 @@ import { specOf } from './figures.js';
 import type { Samples } from './figure-samples.js';
 import type { ComparedCells, ComparedFigure } from './compared.js';
 import type { Table } from './sample-table.js';
+import { shiftByTiming } from './timing-shift.js';
 
 /** Too few samples show nothing, but a figure that looks this many times worse must not pass for lack of them. */
 export const suspiciousRatio = 2;
@@ -51,7 +52,7 @@ export function judgeTable(table: Table, level: number, maxRegression: number): 
 }
 
 export function judgeRow(
-  { drifts }: Table,
+  { a, b, drifts }: Table,
   { figure, statistic, turns }: Omit<Table['rows'][number], 'varies'>,
   level: number,
   maxRegression: number,
@@ -66,6 +67,10 @@ export function judgeRow(
   const interval =
     difference.interval && ([difference.interval[0] - shift, difference.interval[1] + shift] as const);
   const judged = judge({ figure, statistic, ...difference, interval }, maxRegression);
+  const byTiming = shiftByTiming([...a, ...b], figure);
+  if (byTiming === Infinity) return { ...judged, decides: false, regressed: false };
+  if (byTiming > 0 && judged.b - judged.a <= byTiming + judged.a * maxRegression)
+    return { ...judged, regressed: false };
   const isFailover = statistic === 'mean' && specOf(figure).isFailoverTime === true;
   return isFailover && hasDoubled(turns, maxRegression) ? { ...judged, regressed: true } : judged;
 }

@@ -35,6 +35,7 @@ export type CaseFindingType =
   | 'unelected'
   | 'noWrite'
   | 'unstable'
+  | 'droppedTrials'
   | 'missedFault'
   | 'notMeasured'
   | 'partial'
@@ -158,6 +159,14 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     find: (measured) => lostLeadersOf(measured) > 0 || unplannedTerms(measured).length > 0,
     fails: ['ranking'],
     stress: 'broke',
+  },
+  // The lost leaders themselves are the finding `unstable`.
+  droppedTrials: {
+    what: 'dropped trials',
+    find: ({ droppedTrials = 0, elections }) =>
+      droppedTrials > 0 &&
+      `the leader changed before the fault in ${droppedTrials} of ${counted(droppedTrials + elections.filter(isFaultInduced).length, 'trial')}, so the latency covers only the leaders that lasted`,
+    fails: [],
   },
   missedFault: {
     what: 'ended before its first fault',

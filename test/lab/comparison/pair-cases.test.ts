@@ -229,7 +229,7 @@ for (const rule of newRules)
     ] as const) {
       const text = `The case "${rule}" is not compared, because the release of the ${side} result could not measure it.`;
       t.deepEqual(compareCases([a, a], [b, b], 0).problems, [
-        { type: 'note', name: rule, text, isNewerCase: true },
+        { type: 'note', name: rule, text, isDueToUpgrade: true },
       ]);
       t.deepEqual(
         warningsOf(() => t.is(compare(a, b).length, 2)),

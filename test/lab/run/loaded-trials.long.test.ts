@@ -37,3 +37,16 @@ test.serial('a cluster that never settles is a result, and fails a gate', async 
   t.regex(text, /Election latency with contention none: p50/u);
   t.regex(text, /✗ The limits are not met, because the case "contention hog:8000\/8001@follower" failed/u);
 });
+
+test.serial(
+  'a load that deposes every leader still gives all elections, and the dropped trials are counted',
+  async (t) => {
+    const { cells } = await runExperiment('bench', [
+      { fault: 'hang', contention: 'stop:400/1800@all', elections: 12, cluster: { nodes: 3, seed: 1 } },
+    ]);
+    const [measured] = cells;
+    t.like(measured, { failure: undefined, faultTiming: 'spread' });
+    t.is(measured?.elections.filter(isFaultInduced).length, 12);
+    t.true(Number(measured?.droppedTrials) > 0 && Number(measured?.summary.falseElections) > 0);
+  },
+);

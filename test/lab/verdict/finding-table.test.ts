@@ -33,6 +33,7 @@ noLeader        ELC     ELC     faults  ELC     faults  LCS     ELC     ELC     
 unelected       ok      ok      faults  ok      faults  S       ok      ok      faults  S
 noWrite         C       C       faults  C       faults  wait    C       C       faults  CS
 unstable        R       R       R       R       RS      RS      R       R       RS      RS
+droppedTrials   ok      ok      faults  ok      faults  ok      ok      ok      faults  ok
 missedFault     runs    runs    runs    ELC     faults  LCS     runs    ELC     faults  LCS
 notMeasured     ELC     ELC     LC      ELC     LCS     LCS     ELC     ELC     LCS     LCS
 partial         runs    runs    runs    ELCWR   S       S       runs    ELCWR   S       S
@@ -93,6 +94,7 @@ const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | 
   unelected: [(of) => withElections(of, leaderless, 5), /After 1 of 6 injected faults/u],
   noWrite: [(of) => withElections(of, { outageMs: null }), /no write was acknowledged after [56] of 6/u],
   unstable: [withLostLeader, /unstable|false election|interruption|further|new term/u],
+  droppedTrials: [(of) => ({ ...of, droppedTrials: 2 }), /before the fault in 2 of 8 trials/u],
   missedFault: [(of) => ({ ...of, elections: [] }), /No fault was injected|No election latency/u],
   notMeasured: [(of) => ({ ...of, elections: [], runs: [], throughput: [] }), /was not measured/u],
   partial: [(of) => (of.cell.runs === null ? failed(of) : { ...of, runs: of.runs.slice(0, 1) })],

@@ -1,10 +1,12 @@
 /**
  * Calibrates `bench --system` and `stress --system`: each row runs a service that logs what really happened, and checks
- * the reported figures against that log, and the gates against the service's known defect.
+ * the reported figures against that log, and the gates against the service's known defect. The rows with pauses
+ * also cover clusters.
  */
 import { testRequiring } from '../../support/requirements.js';
 import { costlyRows, defectiveRows } from './defective-rows.js';
 import { healthyRows, loadedHealthyRows } from './healthy-rows.js';
+import { calibratePauses, pauseRows } from './pause-rows.js';
 import { calibrate } from './row.js';
 
 const test = testRequiring('/proc');
@@ -19,6 +21,9 @@ for (const row of [...loadedHealthyRows, ...costlyRows])
 
 for (const row of [...defectiveRows, ...healthyRows])
   test(`${row.command} ${row.title}`, (t) => inTurn(() => calibrate(t, row)));
+
+for (const row of pauseRows)
+  test(`${row.command} ${row.title}`, (t) => inTurn(() => calibratePauses(t, row)));
 
 async function inTurn(work: () => Promise<void>): Promise<void> {
   if (running < maxRunning) running += 1;

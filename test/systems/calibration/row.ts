@@ -41,7 +41,7 @@ export interface Seen {
 }
 
 /** The path is relative, because the command line is split at spaces. */
-const adapter = relative('.', fileURLToPath(new URL('adapter.js', import.meta.url)));
+export const adapter: string = relative('.', fileURLToPath(new URL('adapter.js', import.meta.url)));
 
 /** Runs the row's command, and checks each reported figure against the service's log. */
 export async function calibrate(t: ExecutionContext, row: Row): Promise<void> {

@@ -1,0 +1,59 @@
+/** Compares results under a periodic load with baselines whose faults could avoid the pauses. */
+import test from 'ava';
+import { compare, compareCases } from '../../../src/lab/comparison/compare.js';
+import { faultTimingOf } from '../../../src/lab/faults/fault-moments.js';
+import type { CellResult } from '../../../src/lab/result/result.js';
+import { cellOf, electionOf, needlessOf, runOf } from '../../report/fixture.js';
+import { resultWith, withRuns } from '../verdict/kinds.js';
+import { watchWarnings } from '../warnings.js';
+
+const [fixed, following] = ['stop:1400/2000@n3', 'stop:400/1000@current-leader'];
+
+function earlier(contention: string, ms: number, count = 30): CellResult {
+  const elections = Array.from({ length: count }, (_, at) => electionOf(ms + (at % 3)));
+  return cellOf({ contention, elections: count }, elections, [runOf({})]);
+}
+
+function present(...args: Parameters<typeof earlier>): CellResult {
+  const measured = earlier(...args);
+  return { ...measured, faultTiming: faultTimingOf(measured.cell) };
+}
+
+/** Returns whether a figure has regressed, and the types of the problems. */
+function outcomeOf(a: CellResult, b: CellResult): string {
+  const { cells, problems } = compareCases([resultWith(a)], [resultWith(b)], 0);
+  const hasRegressed = cells.some(({ figures }) => figures.some(({ regressed }) => regressed));
+  return [hasRegressed ? 'regressed' : 'held', ...problems.map(({ type }) => type)].join(' ');
+}
+
+test('the earlier timing of faults excuses a failover that is longer by up to one pause', (t) => {
+  t.is(outcomeOf(earlier(fixed, 208), present(fixed, 776)), 'held note');
+  t.is(outcomeOf(earlier(fixed, 208, 2), present(fixed, 776, 2)), 'held note');
+  t.is(outcomeOf(present(fixed, 776), earlier(fixed, 1554)), 'held note');
+  t.is(outcomeOf(earlier(fixed, 208), present(fixed, 2000)), 'regressed note');
+});
+
+test('nothing is excused if both sides timed their faults alike', (t) => {
+  t.is(outcomeOf(present(fixed, 208), present(fixed, 776)), 'regressed');
+  t.is(outcomeOf(earlier(fixed, 208), earlier(fixed, 776)), 'regressed');
+  t.is(outcomeOf(earlier('burners:1', 208), present('burners:1', 776)), 'regressed');
+});
+
+test('the first pause under @current-leader excuses false elections and an idle baseline, but no latency', (t) => {
+  const [before, now] = [earlier(following, 150), present(following, 150)];
+  const unstable = { ...now, elections: now.elections.flatMap((each) => [needlessOf('suspended'), each]) };
+  t.is(outcomeOf(before, unstable), 'held note');
+  t.is(outcomeOf(now, unstable), 'regressed');
+  t.is(outcomeOf(withRuns(before, { exerted: false }), now), 'held note');
+  t.is(outcomeOf(before, withRuns(now, { exerted: false })), 'held weak note');
+  t.is(outcomeOf(before, present(following, 400)), 'regressed note');
+});
+
+test.serial('the note names the earlier side, and a script gets no warning of it', async (t) => {
+  const warnings = watchWarnings(t);
+  const [a, b] = [resultWith(earlier(fixed, 208)), resultWith(present(fixed, 776))];
+  t.regex(compareCases([a], [b], 0).problems[0]?.text ?? '', /another method in the first result/u);
+  compare(a, b);
+  await new Promise((resolve) => process.nextTick(resolve));
+  t.deepEqual(warnings, []);
+});

@@ -1,0 +1,30 @@
+/** Mutants of the choice of a fault's moment, and of what a comparison allows for the earlier choice. */
+import type { MutantsByFile } from './mutant.js';
+
+export const faultMoments: MutantsByFile = {
+  'lab/faults/fault-moments.ts': [
+    ['no fault waits for its moment', 'fromMs + waitMs', 'fromMs'],
+    ['the moments keep one phase of the period', 'nextHeartbeatPhase(this.#share)', 'this.#share'],
+    ['the moments cover half of the period', '* this.#periodMs) / size', '* this.#periodMs) / size / 2'],
+    [
+      'a moment depends on when the members are ready',
+      'this.#originMs ??= readyMs',
+      'this.#originMs = readyMs',
+    ],
+    ['a round of moments reuses a phase', 'waitsMs.indexOf(waitMs), 1', '0, 1'],
+    ['the moments ignore the seed', "seedOf(seed, 'fault moments')", '1'],
+    ['the moments of stress keep no rate', 'this.#dueMs += this.#everyMs;', ''],
+    ['a short run ends before its first moment', 'return this.#hasSample ?', 'return true ?'],
+    ['a load that always deposes the leader drops every trial', ' || this.#dropsInRow >= maxDropsInRow', ''],
+    [
+      'a fault waits for its moment under @current-leader',
+      'fixedMs: longestMs(false)',
+      'fixedMs: longestMs(false) + longestMs(true)',
+    ],
+    ['a turn under @current-leader waits for no pause', 'yield followingMs;', ''],
+  ],
+  'lab/comparison/timing-shift.ts': [
+    ['an earlier timing of faults excuses no latency', 'sum + ms, 0', 'sum, 0'],
+    ['an earlier timing of faults excuses any latency', 'specOf(figure).isFailoverTime !== true', 'true'],
+  ],
+};
