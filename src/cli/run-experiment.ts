@@ -89,8 +89,8 @@ export async function runAndReport(
     onTurn: ({ cell, share }) =>
       progress.update(share, () => (name === 'stress' ? `under ${cell.name}` : cell.name || 'measuring')),
     onElection: (election, { share, cell }, soFar) => {
-      // The elections of a contention run arrive before the run that they belong to.
-      if (cell.contention === null) void resultFile?.savePartial(soFar, false);
+      // The elections of a stress run arrive just before that run, and mean nothing without it.
+      if (cell.runs === null) void resultFile?.savePartial(soFar, false);
       progress.update(
         share,
         () => `${combinations.length > 1 ? `${cell.name}: ` : ''}${describeElection(election)}`,

@@ -38,7 +38,7 @@ export class Loopback implements Disposable {
     const connection = this.#idleConnection(port);
     const forget = onAbort(signal, () => connection.close(signal.reason));
     const response = await connection.post(path, JSON.stringify(body) ?? '').finally(forget);
-    if (response.status !== 200)
+    if (response.status !== 200 && response.status !== 201)
       throw new Error(`${path} returned HTTP ${response.status} ${response.body.trim()}`);
     try {
       return JSON.parse(response.body);

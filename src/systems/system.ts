@@ -34,7 +34,7 @@ export interface SystemTools {
   ): Promise<void>;
   /**
    * Posts `body` as `application/json` to a port on 127.0.0.1, bypassing any proxy, and resolves with the parsed JSON
-   * response. Rejects unless the status is 200.
+   * response. Rejects unless the status is 200 or 201.
    */
   post(port: number, path: string, body: unknown, signal: AbortSignal): Promise<unknown>;
 }

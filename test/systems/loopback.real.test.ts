@@ -50,6 +50,7 @@ for (const [how, response] of Object.entries({
   'a length': 'HTTP/1.1 200 OK\r\nContent-Length: 4\r\nConnection: close\r\n\r\n"é"',
   'chunks and a trailer':
     'HTTP/1.1 200 OK\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\n1;a=b\r\n"\r\n3\r\né"\r\n0\r\nA: b\r\n\r\n',
+  'the status 201': 'HTTP/1.0 201 Created\r\n\r\n"é"',
   'no length': 'HTTP/1.0 200 OK\r\n\r\n"é"',
   'an interim response': 'HTTP/1.1 102 Processing\r\n\r\nHTTP/1.1 200 OK\r\n\r\n"é"',
 }))
@@ -60,6 +61,7 @@ for (const [how, response] of Object.entries({
 
 for (const [what, response, message] of [
   ['an error status', 'HTTP/1.1 503 No\r\nContent-Length: 5\r\n\r\nbusy\n', /^\/a returned HTTP 503 busy$/u],
+  ['a write that is only accepted', 'HTTP/1.0 202 Accepted\r\n\r\n{}', /HTTP 202/u],
   ['a truncated response', 'HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n1', /closed before the response/u],
   ['another protocol', '-ERR unknown command\r\n\r\n', /not HTTP/u],
 ] as const)

@@ -390,6 +390,7 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   costs,
   summary,
   failure: maybe(object({ code: string, message: multiline })),
+  suspensionsMs: maybe(listOf(number)),
   hasPreparedData: maybe(boolean),
   stability: maybe(object({ durationMs: number, falseElections: number })),
   reusedThreads: maybe(boolean),

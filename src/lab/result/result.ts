@@ -55,7 +55,7 @@ export interface CellResult {
   readonly cell: Cell;
   /** Every observed election, including false elections (`fault: null`). Empty for a throughput case. */
   readonly elections: readonly Election[];
-  /** One entry per contention run. With `cell.elections`, each turn is one run. Empty without contention. */
+  /** One entry per contention run. With `cell.elections`, each turn that was not suspended is one run. Empty without contention. */
   readonly runs: readonly Run[];
   /** One entry per throughput run. Empty for other cases. */
   readonly throughput: readonly Throughput[];
@@ -68,6 +68,11 @@ export interface CellResult {
    * measured until then is kept. Absent if the case did not fail.
    */
   readonly failure?: { readonly code: string; readonly message: string } | undefined;
+  /**
+   * How long the command was suspended during this case, as by Ctrl-Z, in ms for each time. The election or run in
+   * progress was discarded and repeated. Absent if that never happened, and in results of earlier releases.
+   */
+  readonly suspensionsMs?: readonly number[] | undefined;
   /** True if the clusters started from copies of the data in `dataDir`. Absent if they started empty. */
   readonly hasPreparedData?: boolean | undefined;
   /**

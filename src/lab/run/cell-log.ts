@@ -3,11 +3,11 @@
  * so that result files stay small.
  */
 import { sharedNowMs } from '../../base/time/clock.js';
-import type { ElectorateError } from '../../base/errors.js';
+import { ElectorateError } from '../../base/errors.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { faultTimingOf } from '../faults/fault-moments.js';
 import { isFaultInduced, type Election, type Timeline } from '../result/election.js';
-import type { Cell } from '../result/cell.js';
+import { isLoadedBench, type Cell } from '../result/cell.js';
 import type { Run } from '../result/run.js';
 import type { CellResult, Costs, MemberExit, Throughput } from '../result/result.js';
 import { summarizeCell } from '../result/summary.js';
@@ -65,11 +65,12 @@ const maxRounds = 100;
 const maxSampled = 300;
 /** A case keeps this many exits after a fault, and as many others, so that intended exits cannot displace a crash. */
 const maxExits = 3;
+/** A case fails if suspensions end this many turns in a row before they have measured anything. */
+const maxLostTurns = 10;
 
 export class CellLog {
   readonly cell: Cell;
   readonly #elections: Election[] = [];
-  /** The number of elections that an injected fault caused. Only these count towards the requested number. */
   #faultInduced = 0;
   readonly runs: Run[] = [];
   readonly throughput: Throughput[] = [];
@@ -88,6 +89,9 @@ export class CellLog {
   /** An election that is not slower than this cannot be among the slowest. */
   #droppedMs = -Infinity;
   #failure: ElectorateError | null = null;
+  readonly #suspensionsMs: number[] = [];
+  /** The number of samples that the case had at first, and after each turn that a suspension ended. */
+  readonly #samplesWhenSuspended: number[] = [0];
 
   /**
    * Creates an empty log.
@@ -131,6 +135,30 @@ export class CellLog {
   end(): void {
     this.#spentMs = this.#timeMs();
     this.#beganMs = null;
+  }
+
+  /** Records the suspensions of the current turn, if any, so that further turns make up for what it has lost. */
+  suspended(lengthsMs: readonly number[]): void {
+    if (lengthsMs.length === 0) return;
+    this.#suspensionsMs.push(...lengthsMs);
+    // A case with a duration gets the time back: all of the turn's, if it still lacks its first election.
+    if (this.#faultInduced === 0) this.#beganMs = null;
+    else this.#spentMs -= lengthsMs.reduce((sum, ms) => sum + ms, 0);
+    // The elections of a stress run mean nothing without that run.
+    while (this.cell.runs !== null && (this.#elections.at(-1)?.run ?? 0) > this.runs.length) this.#dropLast();
+    // Only a turn that ends in order verifies the load, so a benchmark leaves an election for such a turn.
+    while (isLoadedBench(this.cell) && this.runs.length === 0 && this.missing <= 0) this.#dropLast();
+    const samples = this.#faultInduced + this.runs.length + this.throughput.length;
+    if (samples === this.#samplesWhenSuspended.at(-maxLostTurns)) {
+      const why = `The command was suspended in ${maxLostTurns} turns in a row before they had measured anything`;
+      this.fail(new ElectorateError('trialTimedOut', why));
+    }
+    this.#samplesWhenSuspended.push(samples);
+  }
+
+  /** The number of elections that an injected fault caused. Only these count towards the requested number. */
+  get faultInduced(): number {
+    return this.#faultInduced;
   }
 
   /** The number of elections that remain to be measured. */
@@ -185,6 +213,7 @@ export class CellLog {
       ...(this.lostLeaders !== undefined && { lostLeaders: this.lostLeaders }),
       ...(faultTiming && { faultTiming }),
       ...(this.droppedTrials > 0 && { droppedTrials: this.droppedTrials }),
+      ...(this.#suspensionsMs.length > 0 && { suspensionsMs: [...this.#suspensionsMs] }),
       ...(this.#exits && { exits: this.#exits }),
     };
     const failure = this.#failure && {
@@ -197,6 +226,12 @@ export class CellLog {
 
   #timeMs(): number {
     return this.#spentMs + (this.#beganMs === null ? 0 : sharedNowMs() - this.#beganMs);
+  }
+
+  #dropLast(): void {
+    const last = this.#elections.pop();
+    if (last !== undefined && isFaultInduced(last)) this.#faultInduced -= 1;
+    this.#slowest = this.#slowest.filter(({ at }) => at < this.#elections.length);
   }
 
   #dropFastest(): void {

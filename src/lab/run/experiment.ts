@@ -28,8 +28,10 @@ import type { Cell } from '../result/cell.js';
 import type { Result } from '../result/result.js';
 import { simulateElections } from './simulated.js';
 import { SimulationPool } from './simulation-pool.js';
+import { runUntilSuspended } from './suspended-turn.js';
 import { measureElections } from './threads.js';
 import { measureThroughput } from './throughput.js';
+import { nextTurnSize } from './turn-size.js';
 import { variedOptions } from './varied.js';
 import { abortOnStoreFailure } from '../faults/waiting.js';
 
@@ -203,16 +205,14 @@ export async function runCells(
       warnOnce(warning);
       onTurn?.(progress());
       const { seed } = log.cell.cluster;
-      const untilShare = logs.length === 1 ? 1 : Math.min(1, log.share + 1 / 5);
       let failure: unknown = null;
       const broken = new AbortController();
       log.begin();
       try {
         signal.throwIfAborted();
-        await takeTurn(log.cell, {
+        const task: Task = {
           run: log.nextRun,
-          elections: Math.min(log.missing, electionsPerTurn(log.cell, logs.length)),
-          isOver: () => log.share >= untilShare,
+          ...nextTurnSize(log, logs.length),
           // Later turns get a derived seed. The same seed would repeat the same fault timings.
           seed: turn === 0 ? seed : deriveSeed(seed, turn, 1),
           signal: AbortSignal.any([signal, broken.signal]),
@@ -232,7 +232,9 @@ export async function runCells(
           ran: (run) => void log.runs.push(run),
           wrote: (throughput) => void log.throughput.push(throughput),
           giveUp: (error) => log.fail(error),
-        });
+        };
+        if (isSimulated(log.cell)) await takeTurn(log.cell, task);
+        else log.suspended(await runUntilSuspended(task, (watched) => takeTurn(log.cell, watched)));
       } catch (error) {
         const isLeftBehind = error instanceof ElectorateError && error.code === 'leftBehind';
         if (signal.aborted && !isLeftBehind) return resultSoFar(false);
@@ -326,15 +328,4 @@ function runnerOf({
   if (contention !== null) return contend;
   if (writes !== null) return measureThroughput;
   return engine === 'simulation' ? simulateElections : measureElections;
-}
-
-/**
- * The number of elections in one turn. On threads each turn starts a new cluster: a few elections amortise
- * the start, and several turns spread machine noise over all cells.
- */
-function electionsPerTurn({ engine, elections, contention }: Cell, cells: number): number {
-  if (engine === 'simulation') return Infinity;
-  if (cells > 1) return Math.min(10, Math.ceil((elections ?? Infinity) / 5));
-  // A contention run keeps all its events in memory until it ends.
-  return contention === null ? Infinity : 100;
 }

@@ -39,6 +39,7 @@ export type CaseFindingType =
   | 'missedFault'
   | 'notMeasured'
   | 'partial'
+  | 'suspended'
   | 'noEffect'
   | 'uncounted'
   | 'idleRun'
@@ -189,6 +190,17 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
       (failure !== undefined || completedRuns(runs).length < Math.max(runs.length, cell.runs ?? 0)),
     fails: [],
     stress: 'unmeasured',
+  },
+  suspended: {
+    what: 'was suspended',
+    find: ({ suspensionsMs = [] }) => {
+      const seconds = (suspensionsMs.reduce((sum, ms) => sum + ms, 0) / 1000).toFixed(1);
+      return (
+        suspensionsMs.length > 0 &&
+        `${counted(suspensionsMs.length, 'pause')} by Ctrl-Z or SIGSTOP took ${seconds} s, and any election or run in progress was discarded`
+      );
+    },
+    fails: [],
   },
   // The next two fail a comparison only if its sides differ in them: see `caseProblems`.
   noEffect: {

@@ -17,7 +17,7 @@ test.serial(
     const turns: string[] = [];
     const shares: number[] = [];
     let written = 0;
-    const cells = ['a', 'b'].map((name) => ({ name, elections: 2, cluster: memory }));
+    const cells = ['a', 'b'].map((name) => ({ name, elections: 8, cluster: memory }));
     const result = await runExperiment('bench', cells, {
       onTurn: ({ cell }) => turns.push(cell.name),
       onElection: (_, { share }) => shares.push(share),
@@ -37,11 +37,11 @@ test.serial(
     t.true(result.complete);
     t.deepEqual(
       result.cells.map(({ elections }) => elections.filter(isFaultInduced).length),
-      [2, 2],
+      [8, 8],
     );
     t.is(new Set(result.cells.map(({ cell }) => cell.cluster.seed)).size, 1);
     const times = result.cells[0]?.elections.filter(isFaultInduced).map(({ electedMs }) => electedMs);
-    t.is(new Set(times).size, 2, 'a later turn does not repeat the first');
+    t.is(new Set(times).size, 8, 'a later turn does not repeat the first');
   },
 );
 

@@ -1,8 +1,8 @@
 /** Tests how a measurement and its child processes take the signals of a terminal, a shell and a service manager. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
@@ -120,6 +120,61 @@ for (const target of ['the command', 'its process group'])
     await job.ended;
     await eventually(async () => !tree.some(isThere));
     t.deepEqual(readdirSync(job.folder), []);
+  });
+
+/** Polls until the condition holds. The test's timeout bounds the wait. */
+async function until(holds: () => boolean): Promise<void> {
+  while (!holds()) await setTimeout(50, null, { ref: false });
+}
+
+/** The command has a listener for SIGCONT only during a turn. */
+function isInTurn(pid: number): boolean {
+  const [, caught] = /^SigCgt:\s*(\w+)/mu.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];
+  return ((BigInt(`0x${caught}`) >> BigInt(constants.signals.SIGCONT - 1)) & 1n) === 1n;
+}
+
+const suspensionMs = 5000;
+
+for (const line of [
+  'bench --elections 10 --clients 1',
+  'bench --elections 6 --contention disk:2',
+  'bench --elections 4 --system electorate --fault hang',
+  'bench --elections 4 --system electorate --contention stop:10/100@n3',
+  'bench --writes --runs 1 --duration 1s',
+  'stress --contention none --duration 2s',
+  'stress --contention none --duration 2s --system electorate',
+])
+  test(`\`${line}\` goes on after a suspension, names it, and keeps it out of its figures`, async (t) => {
+    const job = startJob(t, `${line} --nodes 3 --election-timeout 300`);
+    await until(() => (line.includes('--elections') ? existsSync(job.json) : isInTurn(job.pid)));
+    process.kill(-job.pid, 'SIGSTOP');
+    await setTimeout(suspensionMs);
+    process.kill(-job.pid, 'SIGCONT');
+    t.regex(await job.ended, /was suspended/u);
+    const { complete, cells } = await readResult(job.json);
+    const { cell, summary, runs, throughput, failure, suspensionsMs } = cells[0] ?? t.fail();
+    t.deepEqual([complete, failure, suspensionsMs?.length], [true, undefined, 1]);
+    t.is(summary.electedMs?.count ?? runs.length + throughput.length, cell.elections ?? 1);
+    t.true((summary.outageMs?.max ?? summary.electedMs?.max ?? 0) < suspensionMs);
+  });
+
+test('the pauses of a load are no suspension', async (t) => {
+  const job = startJob(t, 'bench --nodes 3 --elections 4 --contention stop:800/1500');
+  await job.ended;
+  t.like((await readResult(job.json)).cells, [
+    { suspensionsMs: undefined, runs: [{ run: 1, exerted: true }] },
+  ]);
+});
+
+for (const load of ['--contention disk:2', '--contention stop:10/100@n3 --system electorate'])
+  test(`a killed \`bench ${load}\` leaves the elections of its first turn`, async (t) => {
+    const job = startJob(t, `bench --nodes 3 --elections 100 ${load}`);
+    await until(() => existsSync(job.json));
+    process.kill(job.pid, 'SIGKILL');
+    await job.ended;
+    const result = await readResult(job.json);
+    t.deepEqual(result.cells[0]?.runs, []);
+    t.regex(JSON.stringify(reportOf(result)), /Ended early, after \d+ election/u);
   });
 
 for (const [fault, placement] of [

@@ -37,6 +37,7 @@ droppedTrials   ok      ok      faults  ok      faults  ok      ok      ok      
 missedFault     runs    runs    runs    ELC     faults  LCS     runs    ELC     faults  LCS
 notMeasured     ELC     ELC     LC      ELC     LCS     LCS     ELC     ELC     LCS     LCS
 partial         runs    runs    runs    ELCWR   S       S       runs    ELCWR   S       S
+suspended       ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
 noEffect        runs    runs    runs    LC      LCS     LCS     runs    LC      LCS     LCS
 uncounted       runs    runs    runs    system  system  system  runs    count   LCS     LCS
 idleRun         runs    runs    runs    ok      S       S       runs    ok      S       S
@@ -98,6 +99,7 @@ const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | 
   missedFault: [(of) => ({ ...of, elections: [] }), /No fault was injected|No election latency/u],
   notMeasured: [(of) => ({ ...of, elections: [], runs: [], throughput: [] }), /was not measured/u],
   partial: [(of) => (of.cell.runs === null ? failed(of) : { ...of, runs: of.runs.slice(0, 1) })],
+  suspended: [(of) => ({ ...of, suspensionsMs: [20_000, 7000] }), /was suspended.*2 pauses.* 27\.0 s/u],
   noEffect: [(of) => withRuns(of, { exerted: false }), /below its target level in 2 of 2/u],
   uncounted: [(of) => withSystemRuns(of, { interruptions: null })],
   idleRun: [(of) => withRuns(of, { exerted: false }, 1), /below its target level in 1 of 2/u],

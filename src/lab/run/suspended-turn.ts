@@ -1,0 +1,47 @@
+/**
+ * The rule for a suspension of the command, for every runner in real time: the suspension ends the turn, and nothing
+ * that the turn reports afterwards counts. Its time limits have expired, its load has paused and its nodes may have
+ * timed out, so the case goes on with a new cluster.
+ */
+import { ElectorateError } from '../../base/errors.js';
+import { heldEventLoop } from '../../base/time/held-timers.js';
+import type { Task } from './cell-log.js';
+import { SuspensionWatch } from './suspension-watch.js';
+
+/**
+ * Runs one turn, and returns the lengths of the suspensions that fell into it, in ms.
+ * @throws Any error of the turn. After a suspension, only `leftBehind`.
+ */
+export async function runUntilSuspended(
+  task: Task,
+  takeTurn: (task: Task) => Promise<void>,
+): Promise<number[]> {
+  using watch = new SuspensionWatch(heldEventLoop);
+  const unlessSuspended =
+    <Args extends unknown[]>(report: ((...args: Args) => void) | undefined) =>
+    (...args: Args): void =>
+      watch.whenDecided(() => {
+        if (!watch.signal.aborted) report?.(...args);
+      });
+  const [outcome] = await Promise.allSettled([
+    takeTurn({
+      ...task,
+      signal: AbortSignal.any([task.signal, watch.signal]),
+      found: unlessSuspended(task.found),
+      lostLeaders: unlessSuspended(task.lostLeaders),
+      dropped: unlessSuspended(task.dropped),
+      exited: unlessSuspended(task.exited),
+      // No pause excuses two leaders in one term.
+      ran: (run) => (run.violations > 0 ? task.ran : unlessSuspended(task.ran))(run),
+      wrote: unlessSuspended(task.wrote),
+      giveUp: unlessSuspended(task.giveUp),
+    }),
+  ]);
+  await new Promise<void>((resolve) => watch.whenDecided(resolve));
+  if (outcome.status === 'rejected') {
+    const error: unknown = outcome.reason;
+    if (!watch.signal.aborted || (error instanceof ElectorateError && error.code === 'leftBehind'))
+      throw error;
+  }
+  return watch.lengthsMs;
+}
