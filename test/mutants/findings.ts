@@ -22,6 +22,7 @@ export const findings: MutantsByFile = {
     ],
     ['the finding notMeasured is missed', 'runs.length + throughput.length === 0', 'false'],
     ['the finding partial is missed', 'Math.max(runs.length, cell.runs ?? 0)', 'runs.length'],
+    ['a suspension is not named', 'suspensionsMs.length > 0', 'false'],
     ['the finding noEffect is missed', '!runs.some((run) => testsContention(cell.contention, run))', 'false'],
     ['the finding uncounted is missed', 'interruptionsOf([run]) === null', 'false'],
     [
@@ -64,6 +65,12 @@ export const findings: MutantsByFile = {
       'contention !== null',
     ],
     ['a case loses its load', 'contention?.text ?? null', 'null'],
+  ],
+  'lab/run/suspended-turn.ts': [
+    ['an election that spans a suspension is a sample', 'unlessSuspended(task.found)', 'task.found'],
+  ],
+  'lab/run/suspension-watch.ts': [
+    ['timers overtake the signal of a suspension', 'ticksToDecide = 3', 'ticksToDecide = 1'],
   ],
   'lab/result/loads.ts': [
     ['the turns of a benchmark count as stress runs', 'isLoadedBench(cell) ? [] : runs', 'runs'],
