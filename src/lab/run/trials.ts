@@ -182,7 +182,8 @@ async function loseLeader(
 
   const momentMs = moments.choose(sharedNowMs());
   const latest = momentMs === null ? [] : await waitForMoment(momentMs, context, survivors, signal);
-  if (momentMs !== null && !isLeading(cluster, { id: leader, term })) {
+  // Even without that wait, a load can depose the leader while its last status is on the way.
+  if (context.load !== undefined && !isLeading(cluster, { id: leader, term })) {
     if (hasDivergentLogs) await restoreLinks();
     return false;
   }

@@ -12,7 +12,6 @@ import { raisedNiceness, type Machine } from '../../lab/result/machine.js';
 import { isLoadedBench, type Cell } from '../../lab/result/cell.js';
 import { stressRunsOf } from '../../lab/result/loads.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
-import { findingsOf } from '../../lab/verdict/findings.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { areExternal, describeExternalMethod } from './external.js';
 import { describeMachine, notableShare, quotaWarnings } from './machine.js';
@@ -139,9 +138,6 @@ export function warnings(result: Result): Block[] {
     ...flushWarnings(result),
     ...quotaWarnings(machine),
     ...found.flatMap(([applies, text, tone]) => (applies ? [say(text, tone)] : [])),
-    ...findingsOf(result).flatMap(({ type, message }) =>
-      type === 'droppedTrials' ? say(message, 'warning') : [],
-    ),
     ...cells.flatMap(({ cell, summary, failure }) => {
       // The message of a failure has the reason already.
       const hadTrouble =
