@@ -139,7 +139,7 @@ class HostedNode {
 
   /**
    * Reports a new term at once, because the supervisor needs it if this process is killed. The message count
-   * is reported in batches.
+   * is reported for the first message over a socket, and then in batches.
    */
   #reportCounters(
     messages: readonly FlatMessage[],
@@ -148,7 +148,8 @@ class HostedNode {
     for (const deliveries of direct.values()) this.#sentDirect += deliveries.length;
     const terms = messages.filter(({ type }) => type !== 'preVoteRequest').map(({ term }) => term);
     const term = terms.reduce((highest, each) => Math.max(highest, each), Number(this.#reported.term));
-    if (term === this.#reported.term && this.#sentDirect - this.#reported.sentDirect < reportEvery) return;
+    const batch = this.#reported.sentDirect === 0 ? 1 : reportEvery;
+    if (term === this.#reported.term && this.#sentDirect - this.#reported.sentDirect < batch) return;
     this.#reported = { term: asTerm(term), sentDirect: this.#sentDirect };
     sendToParent({ type: 'shown', ...this.#reported });
   }
