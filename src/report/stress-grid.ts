@@ -1,10 +1,13 @@
 /** Arranges the cases of a `stress` sweep by load and option value, and charts their false elections. */
+import { caseFindings } from '../lab/verdict/findings.js';
+import { reasonSuffix } from '../lab/verdict/words.js';
 import { formatRate } from '../text/format.js';
 import type { Block } from './blocks.js';
 import { areSystems, describeCount, worstFirst, type Contended } from './stress-cases.js';
 import { optionWords } from './words.js';
 
 type Value = string | number | boolean | null;
+type Tile = Extract<Block, { type: 'grid' }>['rows'][number]['tiles'][number];
 
 /** The cases of a stress test, by load and by the value of one option. */
 export interface Grid {
@@ -89,12 +92,13 @@ export function describeValue(option: string, value: Value): string {
 }
 
 export function gridChart({ option, values, rows }: Grid): Block {
-  const verdicts = new Set(rows.flatMap(({ cases }) => cases.map((each) => each?.verdict ?? 'unmeasured')));
+  const tiled = rows.map(({ label, cases }) => ({ label, tiles: cases.map(tileOf) }));
+  const texts = new Set(tiled.flatMap(({ tiles }) => tiles.map(({ text }) => text)));
   const isOutside = areSystems(rows.flatMap(({ cases }) => cases.filter((each) => each !== undefined)));
   const notes = [
     'A rate of 0 does not show that clients were served; the table does.',
-    ...(verdicts.has('ineffective') ? ['0*: none, but the load did not take effect.'] : []),
-    ...(verdicts.has('unmeasured') ? ['–: a run was skipped, failed or is missing.'] : []),
+    ...(texts.has('0*') ? ['0*: none, but the load did not take effect.'] : []),
+    ...(texts.has('–') ? ['–: a run was skipped, failed or is missing.'] : []),
   ];
   return {
     type: 'grid',
@@ -103,13 +107,11 @@ export function gridChart({ option, values, rows }: Grid): Block {
     x: `${optionWords(option).words}${option.endsWith('Ms') ? ' in ms' : ''}`,
     y: 'Contention',
     columns: values.map(textOf),
-    rows: rows.map(({ label, cases }) => ({ label, tiles: cases.map(tileOf) })),
+    rows: tiled,
   };
 }
 
-function tileOf(
-  each: Contended | undefined,
-): Extract<Block, { type: 'grid' }>['rows'][number]['tiles'][number] {
+function tileOf(each: Contended | undefined): Tile {
   if (each === undefined) return { value: null, text: '–', about: 'not measured' };
   const { name, verdict, minutes, suspicions, falseElections, counting, stoppedServing } = each;
   if (stoppedServing !== null) return { value: null, text: 'stopped', about: `${name}: ${stoppedServing}` };
@@ -121,10 +123,17 @@ function tileOf(
       text: '–',
       about: `${name}: a run${counting === 'unknown' ? ' or its count' : ''} is missing`,
     };
+  const finding = caseFindings(each.of).find(({ stress }) => stress === verdict);
+  const tile = (text: string): Tile => ({
+    value: null,
+    text,
+    about: `${name} ${finding?.what}${reasonSuffix(finding?.reason ?? null)}`,
+  });
+  if (finding?.type === 'unsafe') return tile('unsafe');
+  if (finding?.type === 'notTested') return tile('untested');
   if (verdict === 'ineffective')
     return { value: null, text: '0*', about: `${name}: the load did not take effect` };
-  if (verdict === 'broke' && falseElections === 0)
-    return { value: null, text: 'unsafe', about: `${name}: two leaders in one term` };
+  if (verdict === 'broke' && falseElections === 0) return tile('broke');
   const value = falseElections === 0 ? 0 : falseElections / minutes;
   const about = `${name}: ${describeCount([each])} in ${formatRate(60 * minutes)} s`;
   return {

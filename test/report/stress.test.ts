@@ -237,3 +237,18 @@ test('slowLeaderHandover is suggested only if a loaded leader stays, writes are 
     t.is(text.includes('--rule slowLeaderHandover=off,on'), expected, `${target}, ${leaders}, ${ms} ms`);
   }
 });
+
+test('regression: a tile of the grid takes its words from the finding', (t) => {
+  const died = led('disk:20', 1, 0, { exerted: false, died: 'a process was killed' });
+  for (const [sketch, text, about] of [
+    [{ elections: [electionOf(140, unwon)] }, 'broke', /elected no leader after any fault/u],
+    [{ violations: 1 }, 'unsafe', /had a safety violation/u],
+    [{ ...broke, violations: 1 }, 'unsafe', /had a safety violation/u],
+    [{ ...broke, ...idle, ...died }, 'untested', /was not tested.*a process was killed/u],
+  ] as const) {
+    const [grid] = blocksOf(reportOf(resultOf('stress', sweep({ 'disk:20': [sketch, {}] }))), 'grid');
+    const tile = grid?.rows[0]?.tiles[0];
+    t.is(tile?.text, text);
+    t.regex(tile?.about ?? '', about);
+  }
+});
