@@ -96,7 +96,7 @@ export async function runFailovers(
   measure: (leader: string) => Promise<Found>,
 ): Promise<string> {
   const { system, cell, task, group, processes, observer } = context;
-  const [rests, waits] = [restsOf(cell, task.seed), waitsBeforeSettling(cell, task.seed)];
+  const [rests, waits] = [restsOf(cell, task.seed), waitsBeforeSettling(cell, task.seed, task.elections)];
   const moments = new FaultMoments(cell, task.seed);
   for (let held = 0; ;) {
     const [restMs, waitMs] = [rests.next().value, waits.next().value];

@@ -21,7 +21,7 @@ export const faultMoments: MutantsByFile = {
       'fixedMs: longestMs(false)',
       'fixedMs: longestMs(false) + longestMs(true)',
     ],
-    ['a turn under @current-leader waits for no pause', 'yield followingMs;', ''],
+    ['a turn under @current-leader waits for no pause', 'Math.max(followingMs,', 'Math.max(0,'],
   ],
   'lab/comparison/timing-shift.ts': [
     ['an earlier timing of faults excuses no latency', 'sum + ms, 0', 'sum, 0'],

@@ -18,6 +18,9 @@ const maxDropsInRow = 3;
  */
 const minRoundSize = 6;
 
+/** The moments of this many trials always span a whole period, and so a pause. */
+const trialsPerPeriod = 3;
+
 /**
  * The moments of one run. Their phases in the load's period follow from the seed, and not from when the members are
  * ready, because members become ready just when a pause ends.
@@ -80,13 +83,13 @@ export class FaultMoments {
 }
 
 /**
- * Yields how long each trial of a benchmark waits before its members settle. Only a load that follows the leader needs
- * this: it restarts its cycle at each new leader, and would depose most leaders that wait after they have settled. The
- * first wait is a whole period, so that each turn has a pause that verifies the load.
+ * Yields how long each trial of a benchmark's turn waits before its members settle. A load that follows the leader
+ * needs this: it restarts its cycle at each new leader, and would depose most leaders that wait after they have settled.
+ * The first wait is a whole period if the turn could otherwise end without a pause that verifies the load.
  */
-export function* waitsBeforeSettling(cell: Cell, seed: number): Generator<number, never> {
-  const [{ followingMs }, random] = [loadPeriodsOf(cell), createRandom(seedOf(seed, 'load phase'))];
-  yield followingMs;
+export function* waitsBeforeSettling(cell: Cell, seed: number, elections: number): Generator<number, never> {
+  const [{ fixedMs, followingMs }, random] = [loadPeriodsOf(cell), createRandom(seedOf(seed, 'load phase'))];
+  yield Math.max(followingMs, elections < trialsPerPeriod ? fixedMs : 0);
   for (;;) yield followingMs * drawBetween(random, 0, 1);
 }
 

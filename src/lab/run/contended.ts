@@ -180,7 +180,7 @@ class RunProcess {
     const analysisMs = analysisShare * (durationMs ?? 0);
     const { fixedMs, followingMs } = loadPeriodsOf(task.cell);
     // A trial can wait for an election, a write and a steady state. Each one that ends renews the limit.
-    const workMs = durationMs ?? fixedMs + followingMs + 4 * electionLimitMs(cluster);
+    const workMs = durationMs ?? 2 * fixedMs + followingMs + 4 * electionLimitMs(cluster);
     const limitMs = workMs + electionLimitMs(cluster) + overheadMs + analysisMs;
     let leftMs = limitMs;
     // Count ticks instead of reading a clock, so that the time after Ctrl-Z does not count.

@@ -5,6 +5,7 @@
  */
 import { ElectorateError } from '../../base/errors.js';
 import { heldEventLoop } from '../../base/time/held-timers.js';
+import type { Run } from '../result/run.js';
 import type { Task } from './cell-log.js';
 import { SuspensionWatch } from './suspension-watch.js';
 
@@ -31,8 +32,7 @@ export async function runUntilSuspended(
       lostLeaders: unlessSuspended(task.lostLeaders),
       dropped: unlessSuspended(task.dropped),
       exited: unlessSuspended(task.exited),
-      // No pause excuses two leaders in one term.
-      ran: (run) => (run.violations > 0 ? task.ran : unlessSuspended(task.ran))(run),
+      ran: (run) => (mustBeKept(run) ? task.ran : unlessSuspended(task.ran))(run),
       wrote: unlessSuspended(task.wrote),
       giveUp: unlessSuspended(task.giveUp),
     }),
@@ -44,4 +44,9 @@ export async function runUntilSuspended(
       throw error;
   }
   return watch.lengthsMs;
+}
+
+/** No pause excuses two leaders in one term, or a load that died, without which the earlier elections may have run. */
+function mustBeKept(run: Run): boolean {
+  return run.violations > 0 || (run.loads ?? []).some(({ died }) => died !== undefined);
 }

@@ -77,7 +77,10 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
   if (cell.linkDelay !== null)
     await pause(heartbeatsToLearnLinks(cell) * cell.cluster.heartbeatMs, task.signal);
   const signal = load === undefined ? task.signal : AbortSignal.any([task.signal, load.interrupted]);
-  const [waits, moments] = [waitsBeforeSettling(cell, task.seed), new FaultMoments(cell, task.seed)];
+  const [waits, moments] = [
+    waitsBeforeSettling(cell, task.seed, task.elections),
+    new FaultMoments(cell, task.seed),
+  ];
   const settleAfter = async (leader: Leader | null, isLast = false): Promise<Settled> => {
     const waitMs = waits.next().value;
     if (waitMs > 0 && !isLast) await pause(waitMs, signal);

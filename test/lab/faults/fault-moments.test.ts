@@ -67,17 +67,30 @@ test('after three dropped trials in a row, faults do not wait until one gives a 
 
 test('regression: a load that follows the leader gets one whole period, and no wait after the members have settled', (t) => {
   const cell = resolveCell({ contention: 'stop:50/3000@current-leader', elections: 1 });
-  const waits = waitsBeforeSettling(cell, 1);
+  const waits = waitsBeforeSettling(cell, 1, 1);
   t.is(waits.next().value, 3000);
   t.deepEqual([...new Set(seeds.map(() => Math.floor(waits.next().value / 1000)))].toSorted(), [0, 1, 2]);
   t.is(new FaultMoments(cell, 1).choose(0), null);
   t.is(faultTimingOf(cell), 'afterFirstPause');
 });
 
+test('regression: even a short turn, as after a suspension, lasts until a pause has verified its load', (t) => {
+  const cell = resolveCell({ contention: 'stop:50/3000@n3', elections: 20 });
+  for (const seed of seeds)
+    for (const elections of [1, 2, 3, 4]) {
+      const [waits, moments] = [waitsBeforeSettling(cell, seed, elections), new FaultMoments(cell, seed)];
+      let nowMs = 0;
+      for (let trial = 0; trial < elections; trial += 1)
+        nowMs = moments.choose(nowMs + waits.next().value) ?? 0;
+      t.true(nowMs >= 3000, `${elections} elections with the seed ${seed}`);
+    }
+  t.is(waitsBeforeSettling(cell, 1, 3).next().value, 0);
+});
+
 test('without a periodic load, no fault waits', (t) => {
   for (const contention of [undefined, 'none', 'burners:1', 'quota:50/100']) {
     const cell = resolveCell({ contention, elections: 1 });
-    t.is(waitsBeforeSettling(cell, 1).next().value, 0);
+    t.is(waitsBeforeSettling(cell, 1, 1).next().value, 0);
     t.is(new FaultMoments(cell, 1, 1000).choose(0), null);
     t.is(faultTimingOf(cell), undefined);
   }

@@ -8,6 +8,7 @@ import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 import { runCells } from '../../../src/lab/run/experiment.js';
 import { electionOf, runOf, throughputOf } from '../../report/fixture.js';
+import { led } from '../../report/stress-cases.js';
 
 const pauseMs = 650;
 const timeout = new ElectorateError('trialTimedOut', 'The cluster did not settle');
@@ -24,6 +25,7 @@ const steps: Readonly<Record<string, (task: Task) => unknown>> = {
     found({ election: electionOf(140, { run }), costs: () => noCosts, timeline: () => null }),
   ran: ({ run, ran }) => ran(runOf({ run })),
   unsafe: ({ run, ran }) => ran(runOf({ run, violations: 1 })),
+  loadDied: ({ run, ran }) => ran(runOf({ run, ...led('disk:1', 1, 0, { died: 'it was killed' }) })),
   wrote: ({ wrote }) => wrote(throughputOf(1000)),
   lose: ({ lostLeaders }) => lostLeaders?.(1),
   giveUp: ({ giveUp }) => giveUp(timeout),
@@ -53,6 +55,7 @@ for (const [kind, options, script, elections, runs] of [
   ['a timed benchmark', { durationMs: pauseMs }, 'elect suspend, starve elect', 2, 0],
   ['a loaded benchmark', loaded, 'elect suspend ran giveUp, elect ran', 2, 1],
   ['a loaded benchmark', loaded, 'elect elect suspend ran, elect ran', 2, 1],
+  ['a loaded benchmark', loaded, 'elect suspend loadDied, elect ran', 2, 2],
   ['a stress test', stress, 'elect suspend elect ran, ran', 0, 1],
   ['a stress test', stress, 'suspend unsafe', 0, 1],
   ['a throughput case', { writes: true, runs: 1 }, 'suspend wrote, wrote', 0, 1],
