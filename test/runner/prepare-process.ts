@@ -14,3 +14,5 @@ if (test.meta.file.includes('/dist/test/apps/')) Object.assign(process.env, regi
 
 reportDuration(test.meta.file);
 if (tierOf(test.meta.file) === 'quick') forbidRealResources();
+
+if (process.env['PAUSED_AS_HOST'] === 'true') await import('./paused-host.js');

@@ -73,6 +73,8 @@ export interface CellResult {
    * progress was discarded and repeated. Absent if that never happened, and in results of earlier releases.
    */
   readonly suspensionsMs?: readonly number[] | undefined;
+  /** True if the command was suspended so often that the later suspensions were measured like stalls of the machine. */
+  readonly includesSuspensions?: boolean | undefined;
   /** True if the clusters started from copies of the data in `dataDir`. Absent if they started empty. */
   readonly hasPreparedData?: boolean | undefined;
   /**

@@ -3,7 +3,7 @@
  * so that result files stay small.
  */
 import { sharedNowMs } from '../../base/time/clock.js';
-import { ElectorateError } from '../../base/errors.js';
+import type { ElectorateError } from '../../base/errors.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { faultTimingOf } from '../faults/fault-moments.js';
 import { isFaultInduced, type Election, type Timeline } from '../result/election.js';
@@ -65,8 +65,8 @@ const maxRounds = 100;
 const maxSampled = 300;
 /** A case keeps this many exits after a fault, and as many others, so that intended exits cannot displace a crash. */
 const maxExits = 3;
-/** A case fails if suspensions end this many turns in a row before they have measured anything. */
-const maxLostTurns = 10;
+/** Once suspensions have ended this many turns in a row without a sample, discarding more would give no result. */
+const maxLostTurns = 5;
 
 export class CellLog {
   readonly cell: Cell;
@@ -75,6 +75,8 @@ export class CellLog {
   readonly runs: Run[] = [];
   readonly throughput: Throughput[] = [];
   hasPreparedData = false;
+  /** Whether further suspensions count as stalls of the machine, and end no turn. */
+  includesSuspensions = false;
   reusedThreads: boolean | undefined;
   stability: (() => CellResult['stability']) | undefined;
   lostLeaders: number | undefined;
@@ -149,10 +151,7 @@ export class CellLog {
     // Only a turn that ends in order verifies the load, so a benchmark leaves an election for such a turn.
     while (isLoadedBench(this.cell) && this.runs.length === 0 && this.missing <= 0) this.#dropLast();
     const samples = this.#faultInduced + this.runs.length + this.throughput.length;
-    if (samples === this.#samplesWhenSuspended.at(-maxLostTurns)) {
-      const why = `The command was suspended in ${maxLostTurns} turns in a row before they had measured anything`;
-      this.fail(new ElectorateError('trialTimedOut', why));
-    }
+    this.includesSuspensions = samples === this.#samplesWhenSuspended.at(-maxLostTurns);
     this.#samplesWhenSuspended.push(samples);
   }
 
@@ -214,6 +213,7 @@ export class CellLog {
       ...(faultTiming && { faultTiming }),
       ...(this.droppedTrials > 0 && { droppedTrials: this.droppedTrials }),
       ...(this.#suspensionsMs.length > 0 && { suspensionsMs: [...this.#suspensionsMs] }),
+      ...(this.includesSuspensions && { includesSuspensions: true }),
       ...(this.#exits && { exits: this.#exits }),
     };
     const failure = this.#failure && {

@@ -233,7 +233,7 @@ export async function runCells(
           wrote: (throughput) => void log.throughput.push(throughput),
           giveUp: (error) => log.fail(error),
         };
-        if (isSimulated(log.cell)) await takeTurn(log.cell, task);
+        if (isSimulated(log.cell) || log.includesSuspensions) await takeTurn(log.cell, task);
         else log.suspended(await runUntilSuspended(task, (watched) => takeTurn(log.cell, watched)));
       } catch (error) {
         const isLeftBehind = error instanceof ElectorateError && error.code === 'leftBehind';

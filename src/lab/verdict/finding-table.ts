@@ -193,7 +193,9 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   suspended: {
     what: 'was suspended',
-    find: ({ suspensionsMs = [] }) => {
+    find: ({ suspensionsMs = [], includesSuspensions }) => {
+      if (includesSuspensions === true)
+        return 'pauses by Ctrl-Z or SIGSTOP came too often to measure between them, so the figures include them';
       const seconds = (suspensionsMs.reduce((sum, ms) => sum + ms, 0) / 1000).toFixed(1);
       return (
         suspensionsMs.length > 0 &&

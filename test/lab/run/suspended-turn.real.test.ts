@@ -76,12 +76,20 @@ test.serial('a suspension does not hide leftovers, and starvation does not hide 
   await t.throwsAsync(play(stress, 'starve timeOut'), { is: timeout });
 });
 
-test('a case fails after ten suspended turns in a row without a sample', (t) => {
+test.serial(
+  'regression: a command that is suspended all the time still gets a result, which says so',
+  async (t) => {
+    const measured = await play(stress, Array(6).fill('suspend ran').join(', '));
+    t.like(measured, { failure: undefined, includesSuspensions: true, runs: [{ run: 1 }] });
+  },
+);
+
+test('only suspended turns in a row without a sample end the discarding', (t) => {
   const log = new CellLog(resolveCell({ ...stress, runs: 2 }), 1);
-  for (let turn = 1; turn <= 20; turn += 1) {
-    t.is(log.failure, null);
-    if (turn === 10) log.runs.push(runOf({ run: 1 }));
+  for (let turn = 1; turn <= 10; turn += 1) {
+    t.false(log.includesSuspensions);
+    if (turn === 5) log.runs.push(runOf({ run: 1 }));
     log.suspended([1000]);
   }
-  t.regex(log.failure?.message ?? '', /suspended in 10 turns in a row/u);
+  t.true(log.includesSuspensions);
 });
