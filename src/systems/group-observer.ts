@@ -76,12 +76,7 @@ export class GroupObserver {
     for (;;) {
       const leader = await this.serving(ids, signal);
       await this.#openConnections(ids, signal);
-      const endMs = sharedNowMs() + restMs;
-      while (endMs - sharedNowMs() > restPollMs) {
-        await pause(restPollMs, signal);
-        await this.#leads(leader, signal);
-      }
-      await pause(endMs - sharedNowMs(), signal);
+      await this.#rest(leader, restMs, signal);
       if (leader === (await this.#onlyLeader(ids, signal))) return leader;
     }
   }
@@ -216,6 +211,22 @@ export class GroupObserver {
   async #openConnections(ids: readonly string[], signal: AbortSignal): Promise<void> {
     const polls = Math.ceil(spareConnections / ids.length);
     await Promise.all(ids.flatMap((id) => Array.from({ length: polls }, () => this.#leads(id, signal))));
+  }
+
+  /** Polls the leader for `restMs`. It waits for no reply, because a paused leader would prolong the rest. */
+  async #rest(leader: string, restMs: number, signal: AbortSignal): Promise<void> {
+    const endMs = sharedNowMs() + restMs;
+    let isPending = false;
+    const poll = async (): Promise<void> => {
+      isPending = true;
+      await this.#leads(leader, signal);
+      isPending = false;
+    };
+    while (endMs - sharedNowMs() > restPollMs) {
+      await pause(restPollMs, signal);
+      if (!isPending) void poll();
+    }
+    await pause(endMs - sharedNowMs(), signal);
   }
 
   async #onlyLeader(ids: readonly string[], signal: AbortSignal): Promise<string | null> {

@@ -93,3 +93,17 @@ test('the wait for the moment of a fault ends on time without any reply, and ear
   t.false(await leadsFor(60_000, { a: false }));
   t.false(await leadsFor(60_000, { b: true }));
 });
+
+test('regression: a leader that does not reply during its rest does not prolong the rest', async (t) => {
+  // The first poll of the rest hangs. It follows one check of the leader and 40 polls that open connections.
+  const signals: AbortSignal[] = [];
+  let hasTimedOut = false;
+  const leads = async (_: string, own: AbortSignal): Promise<boolean> => {
+    if (signals.push(own) === 42) await never();
+    hasTimedOut ||= signals[41]?.aborted === true;
+    return true;
+  };
+  t.is(await new GroupObserver({ leads, write: async () => {} }).settle(['a'], 350, signal), 'a');
+  t.false(hasTimedOut);
+  t.is(signals.length, 43, 'only the final check follows a poll that is outstanding');
+});
