@@ -134,13 +134,13 @@ export function caseDetails(
 function headline(measured: CellResult): string {
   const { cell, summary } = measured;
   const latency = latencySummary(measured);
-  if (latency === null || summary.electedMs === null) return withoutLatency([measured]);
+  const losses = hasFinding(measured, 'unstable') ? describeFalseElections(measured) : null;
+  if (latency === null || summary.electedMs === null)
+    return `${withoutLatency([measured])}${losses === null ? '' : ` The leadership was unstable: ${losses}.`}`;
   const isNew = cell.fault !== null && faults[cell.fault].leader === 'none';
   const load = (cell.contention ?? 'none') === 'none' ? '' : ` under ${cell.contention}`;
   const subject = `Election latency${isNew ? ' at cold start' : ''}`;
-  const unstable = hasFinding(measured, 'unstable')
-    ? `, but unstable: ${describeFalseElections(measured)}`
-    : '';
+  const unstable = losses === null ? '' : `, but unstable: ${losses}`;
   return inTwoLines(
     `${subject}${load}: ${formatLatency(latency, formatMedianInterval(measured))}${unstable}`,
     `${subject}: ${formatLatency(latency, formatMedianInterval(measured))}${unstable}`,

@@ -11,6 +11,7 @@ import { csvOf } from '../../src/report/render/csv.js';
 import { renderPictures } from '../../src/report/render/pictures.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';
+import { kinds } from '../lab/verdict/kinds.js';
 import { cellOf, electionOf, needlessOf, resultOf, runOf } from './fixture.js';
 import { broke, caseOf, gate, led, pause, sweep, writes } from './stress-cases.js';
 
@@ -156,4 +157,22 @@ test('regression: the headline covers the heaviest load, even if that load cause
     textOf(bench(loaded('none', 140), unstable)),
     /^Election latency: .*worst p50 202 ms \(burners:16x\).*^burners:16x +1 false election/msu,
   );
+});
+
+test('regression: a report without elections names the lost leaders, and describes no latency', (t) => {
+  const cluster = cellOf(
+    { contention: pause, elections: 6 },
+    [needlessOf('runQueue'), needlessOf('runQueue')],
+    [runOf()],
+  );
+  const { cell } = kinds.systemBench;
+  for (const [of, cause] of [
+    [cluster, /2 false elections/u],
+    [{ ...loaded(pause, null), cell, lostLeaders: 3 }, /at least 3 lost leaders/u],
+  ] as const)
+    for (const others of [[], [loaded('burners:1x', null)]]) {
+      const text = textOf(bench({ ...of, droppedTrials: 1 }, ...others));
+      t.regex(text, cause);
+      t.regex(text, /before the fault in 1 of 1 trial\./u);
+    }
 });

@@ -34,7 +34,7 @@ test('sweeps, ablations and stress tests count the faults that they leave out', 
     [sweep, 'Client write outage, ms', /2 of 12 faults, without a later write/u],
     [{ ...sweep, experiment: 'ablate' }, 'Election latency, ms', /2 of 12 faults/u],
     [resultWith(withElections(kinds.systemBench, { outageMs: null }, 5)), 'service, ms', /outage: 1 of 6/u],
-    [resultWith(stressed), 'Until the first write, ms', /2 of 6 faults/u],
+    [resultWith(stressed), 'Client write outage, ms', /2 of 6 faults/u],
     [resultWith(recovered), 'Election latency in the recovery, ms', /2 of 3 faults/u],
   ] as const)
     t.regex(new Map(notesOf(reportOf(result).blocks)).get(title) ?? '', count, title);

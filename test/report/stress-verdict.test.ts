@@ -51,7 +51,7 @@ test('regression: a load that left the leader confirms no timeout, and a met lim
     const met = gate('false-elections=20/min', ...cells);
     t.true(met.passed);
     t.true(met.text.endsWith(`The limits prove less, because ${load} left the leader.`));
-    t.regex(textOf(cells), /left the leader .* led for 10 % of the time/u);
+    t.regex(textOf(cells), /left the leader .* a node without the load led for 90 % of the time/u);
     for (const columns of [50, 60, 70, 80])
       t.true(
         renderText(reportOf(resultOf('stress', cells)), { columns }).includes(`\`--contention ${remedy}\``),

@@ -164,9 +164,10 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   // The lost leaders themselves are the finding `unstable`.
   droppedTrials: {
     what: 'dropped trials',
-    find: ({ droppedTrials = 0, elections }) =>
+    find: ({ droppedTrials = 0, elections, summary }) =>
       droppedTrials > 0 &&
-      `the leader changed before the fault in ${droppedTrials} of ${counted(droppedTrials + elections.filter(isFaultInduced).length, 'trial')}, so the latency covers only the leaders that lasted`,
+      `the leader changed before the fault in ${droppedTrials} of ${counted(droppedTrials + elections.filter(isFaultInduced).length, 'trial')}` +
+        (summary.electedMs === null ? '' : ', so the latency covers only the leaders that lasted'),
     fails: [],
   },
   missedFault: {
