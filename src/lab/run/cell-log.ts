@@ -55,6 +55,8 @@ export interface Task {
   readonly wrote: (throughput: Throughput) => void;
   /** Ends the case early, with this error as its `failure`. Its measurements are still a result. */
   readonly giveUp: (error: ElectorateError) => void;
+  /** Resolves when the reports so far have been delivered or discarded, which takes time only after a stall. */
+  readonly delivered?: () => Promise<void>;
 }
 
 /** The number of timelines that an experiment keeps. Each takes about 2 kB. */

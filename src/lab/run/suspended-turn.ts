@@ -24,6 +24,7 @@ export async function runUntilSuspended(
       watch.whenDecided(() => {
         if (!watch.signal.aborted) report?.(...args);
       });
+  const delivered = (): Promise<void> => new Promise((resolve) => watch.whenDecided(resolve));
   const [outcome] = await Promise.allSettled([
     takeTurn({
       ...task,
@@ -35,9 +36,10 @@ export async function runUntilSuspended(
       ran: (run) => (mustBeKept(run) ? task.ran : unlessSuspended(task.ran))(run),
       wrote: unlessSuspended(task.wrote),
       giveUp: unlessSuspended(task.giveUp),
+      delivered,
     }),
   ]);
-  await new Promise<void>((resolve) => watch.whenDecided(resolve));
+  await delivered();
   if (outcome.status === 'rejected') {
     const error: unknown = outcome.reason;
     if (!watch.signal.aborted || (error instanceof ElectorateError && error.code === 'leftBehind'))

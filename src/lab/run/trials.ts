@@ -30,7 +30,10 @@ import type { Cell } from '../result/cell.js';
 import { beyondSlack, toMicrosecond } from '../result/election.js';
 import type { Task } from './cell-log.js';
 
-export type TrialTask = Pick<Task, 'run' | 'elections' | 'isOver' | 'seed' | 'signal' | 'found' | 'dropped'>;
+export type TrialTask = Pick<
+  Task,
+  'run' | 'elections' | 'isOver' | 'seed' | 'signal' | 'found' | 'dropped' | 'delivered'
+>;
 
 /** A running cluster, and the instruments that watch it. */
 export interface MeasuredCluster {
@@ -99,6 +102,8 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
     await load?.beforeTrial();
     const trial = { ...measured, settings, random, recorder, heartbeatPhase, moments };
     const wasInjected = await loseLeader(cell, task, trial, settled);
+    // A script may act on the cluster in `onElection`, so the next trial must not overtake that call.
+    await task.delivered?.();
     heartbeatPhase = nextHeartbeatPhase(heartbeatPhase);
     // If the leader had just been replaced, the fault caused no election and is repeated.
     if (wasInjected) found += 1;

@@ -151,3 +151,19 @@ test.serial(
     t.deepEqual(parseResult(JSON.stringify(result), 'a.json'), result);
   },
 );
+
+test.serial(
+  'regression: after a stall of the caller, onElection still precedes the next fault',
+  async (t) => {
+    const seen: string[] = [];
+    await runExperiment('bench', [{ cluster: small, fault: 'transfer', elections: 2 }], {
+      onCluster: (cluster) =>
+        void cluster.subscribe(({ type }) => {
+          if (type === 'handedOver' && seen.push('fault') === 1)
+            Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 650);
+        }),
+      onElection: ({ fault }) => void (fault !== null && seen.push('election')),
+    });
+    t.deepEqual(seen.slice(-3), ['election', 'fault', 'election']);
+  },
+);
