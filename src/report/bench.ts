@@ -8,6 +8,7 @@ import {
   type TimedElection,
   type WonElection,
 } from '../lab/result/election.js';
+import { summarizedFigures } from '../lab/result/election-figures.js';
 import { explain } from '../lab/analysis/explain.js';
 import { faults } from '../lab/faults/faults.js';
 import { idealCdf } from '../lab/result/ideal.js';
@@ -76,6 +77,12 @@ export function caseDetails(
   const { phases, ideal } = summary;
   if (won.length === 0) return [];
   const slowest = won.slice(-10).toReversed();
+  const figures = summarizedFigures('ms');
+  // The first total is the election latency, which ends with the vote.
+  const totals = figures.map(
+    ({ field, label, expected }) =>
+      [`= ${label}`, summary[field] ?? null, expected && ideal?.[expected]] as const,
+  );
   const times =
     system === undefined
       ? timesTable(
@@ -85,19 +92,19 @@ export function caseDetails(
             [phaseWords.lostRounds, phases?.lostRounds ?? null],
             [phaseWords.preVote, phases?.preVote ?? null],
             [phaseWords.vote, phases?.vote ?? null],
-            ['= election latency', summary.electedMs, ideal?.meanMs],
+            ...totals.slice(0, 1),
             [phaseWords.establish, phases?.establish ?? null],
             [phaseWords.ready, phases?.ready ?? null],
-            ['= until first commit', summary.readyMs, ideal?.readyMeanMs],
-            ['= until known to all nodes', summary.knownMs, ideal?.knownMeanMs],
-            ['= client write outage', summary.outageMs],
+            ...totals.slice(1),
           ],
           notesOf(measured),
         )
-      : timesTable(`${system.name}, ms`, [
-          ['election latency', summary.electedMs],
-          ['client write outage', summary.outageMs],
-        ]);
+      : timesTable(
+          `${system.name}, ms`,
+          figures
+            .filter(({ needsPhases }) => !needsPhases)
+            .map(({ field, label }) => [label, summary[field] ?? null]),
+        );
   const singleElections = onPage(
     {
       type: 'marks',

@@ -2,7 +2,8 @@
  * Explains one election: one sentence, the other findings, then each step. `explain` prints this, and the HTML report shows it in a
  * dialog.
  */
-import { countOrNull, type Election, type Phases } from '../lab/result/election.js';
+import { electionFigures, valueInElection } from '../lab/result/election-figures.js';
+import type { Election, Phases } from '../lab/result/election.js';
 import { explain } from '../lab/analysis/explain.js';
 import type { CellResult } from '../lab/result/result.js';
 import type { Step } from '../lab/analysis/steps.js';
@@ -48,21 +49,19 @@ function stepsTable(steps: readonly Step[]): Block {
   };
 }
 
-/** Lists the measurements of an election. When you add a field to `Election`, add a line here. */
+/** Lists the measurements of an election. */
 function factsOf(election: Election): [name: string, value: string][] {
-  const { phases, knownMs, outageMs, rounds, splitVotes, termSteps, messages } = election;
-  const { refusals, lateMs, marks, blame, resolutionMs } = election;
+  const { phases, refusals, lateMs, marks, blame } = election;
   const facts: readonly (readonly [string, string | number | null])[] = [
     ...(Object.entries(phases ?? {}) as [keyof Phases, number][]).map(
       ([phase, ms]) => [phaseWords[phase], inMs(ms)] as const,
     ),
-    ['polling error, at most', resolutionMs === undefined ? null : inMs(resolutionMs)],
-    ['until known to all nodes', knownMs === null ? null : inMs(knownMs)],
-    ['client write outage', outageMs === null ? null : inMs(outageMs)],
-    ['rounds', countOrNull(rounds)],
-    ['split votes', countOrNull(splitVotes)],
-    ['new terms', countOrNull(termSteps)],
-    ['messages', messages],
+    ...electionFigures
+      .filter(({ inExplanation }) => inExplanation)
+      .map(({ field, label, unit }) => {
+        const value = valueInElection(field, election);
+        return [label, value !== null && unit === 'ms' ? inMs(value) : value] as const;
+      }),
     ['cause', blame === null ? null : causeWords[blame.cause][1]],
     ...(Object.entries(refusals) as [RefusalReason, number][]).map(
       ([reason, times]) => [`vote refused: ${refusalClause(reason)}`, counted(times, 'time')] as const,

@@ -1,7 +1,6 @@
 /** Defines the figures that `compare` looks at, and collects their samples from a benchmark case. No side effects. */
 import { interruptionsOf } from '../analysis/system-figures.js';
 import {
-  countOrNull,
   isFalseElection,
   isFaultInduced,
   isWon,
@@ -9,6 +8,12 @@ import {
   type Election,
   type Phases,
 } from '../result/election.js';
+import {
+  electionFigures,
+  valueInElection,
+  type ComparedElectionFigure,
+  type ElectionFigure,
+} from '../result/election-figures.js';
 import { recoveryTest } from '../result/false-elections.js';
 import { stressRunsOf } from '../result/loads.js';
 import type { CellResult } from '../result/result.js';
@@ -23,24 +28,14 @@ import {
 import { awaitsWrites, unansweredFailovers } from '../verdict/unanswered.js';
 import { clientShiftOf } from './client-shift.js';
 
-/** The figures of elections after a fault. */
-type ElectionFigure =
-  | 'unelected'
-  | 'unanswered'
-  | 'elected'
-  | 'campaign'
-  | 'committed'
-  | 'known'
-  | 'outage'
-  | 'recovered'
-  | 'rounds'
-  | 'splitVotes'
-  | 'termSteps'
-  | keyof Phases;
-
 /** The name of a figure. {@link ComparedFigure} describes each. */
 export type Figure =
-  | ElectionFigure
+  | ComparedElectionFigure
+  | keyof Phases
+  | 'campaign'
+  | 'recovered'
+  | 'unelected'
+  | 'unanswered'
   | ComparedRunFigure
   | 'falseElections'
   | 'writesPerSecond'
@@ -60,30 +55,19 @@ export interface Samples {
   readonly client?: { readonly method: string | undefined; readonly shift: number };
 }
 
-const electionFigures: readonly ElectionFigure[] = [
-  'elected',
-  'campaign',
-  ...phaseNames,
-  'committed',
-  'known',
-  'outage',
-  'recovered',
-  'rounds',
-  'splitVotes',
-  'termSteps',
-  'unelected',
-  'unanswered',
-];
+/** A figure with its value in one election, which is null if no leader was elected or the figure was not observed. */
+type Sampler = readonly [figure: Figure, valueOf: (election: Election) => number | null];
 
 /** Returns the samples of each figure that the elections after a fault have. */
 export function electionSamples(measured: CellResult): Map<Figure, Samples> {
   const { cell, elections, stability } = measured;
   const runs = stressRunsOf(measured);
   const isInRecovery = recoveryTest({ runs });
-  const unanswered = new Set(unansweredFailovers(measured));
-  const columns = electionFigures
-    .filter((figure) => figure !== 'unanswered' || awaitsWrites(measured))
-    .map((figure) => ({ figure, values: [] as number[] }));
+  const columns = electionSamplers(measured).map(([figure, valueOf]) => ({
+    figure,
+    valueOf,
+    values: [] as number[],
+  }));
   const falseElections: number[] = [];
   let sinceFault = 0;
   // One pass collects all figures, because a million elections do not fit in a CPU cache.
@@ -98,9 +82,9 @@ export function electionSamples(measured: CellResult): Map<Figure, Samples> {
     falseElections.push(sinceFault);
     sinceFault = 0;
     const isRecovery = isInRecovery(election);
-    for (const { figure, values } of columns) {
+    for (const { figure, valueOf, values } of columns) {
       const applies = figure === 'unelected' || isRecovery === (figure === 'recovered');
-      const value = applies ? valueOf(election, figure, unanswered) : null;
+      const value = applies ? valueOf(election) : null;
       if (value !== null) values.push(value);
     }
   }
@@ -123,32 +107,33 @@ export function electionSamples(measured: CellResult): Map<Figure, Samples> {
   return samples;
 }
 
-/** Returns one figure of an election, or null if no leader was elected or the figure was not observed. */
-function valueOf(
-  election: Election,
-  figure: ElectionFigure,
-  unanswered: ReadonlySet<Election>,
-): number | null {
-  if (figure === 'unelected') return election.electedMs === null ? 1 : 0;
-  if (figure === 'unanswered') return unanswered.has(election) ? 1 : 0;
-  if (figure === 'elected' || figure === 'recovered') return election.electedMs;
-  if (figure === 'outage') return election.outageMs;
-  if (!isWon(election)) return null;
-  const { phases, readyMs, knownMs } = election;
-  switch (figure) {
-    case 'campaign':
-      return phases.lostRounds + phases.preVote + phases.vote;
-    case 'committed':
-      return readyMs;
-    case 'known':
-      return knownMs ?? readyMs;
-    case 'rounds':
-    case 'splitVotes':
-    case 'termSteps':
-      return countOrNull(election[figure]);
-    default:
-      return phases[figure];
-  }
+/** Lists the figures in the order of a comparison, in which the phases follow the election latency. */
+function electionSamplers(measured: CellResult): Sampler[] {
+  const unanswered = new Set(unansweredFailovers(measured));
+  const times = fieldSamplers('ms');
+  const samplers: Sampler[] = [
+    ...times.slice(0, 1),
+    ['campaign', ({ phases }) => phases && phases.lostRounds + phases.preVote + phases.vote],
+    ...phaseNames.map((name): Sampler => [name, ({ phases }) => phases && phases[name]]),
+    ...times.slice(1),
+    ['recovered', ({ electedMs }) => electedMs],
+    ...fieldSamplers('count'),
+    ['unelected', ({ electedMs }) => Number(electedMs === null)],
+  ];
+  if (awaitsWrites(measured)) samplers.push(['unanswered', (election) => Number(unanswered.has(election))]);
+  return samplers;
+}
+
+function fieldSamplers(wanted: ElectionFigure['unit']): Sampler[] {
+  return electionFigures.flatMap(({ field, unit, needsPhases, compared }): Sampler[] => {
+    if (compared === undefined || unit !== wanted) return [];
+    const { figure, fallback = field } = compared;
+    const valueOf: Sampler[1] = (election) =>
+      needsPhases && !isWon(election)
+        ? null
+        : (valueInElection(field, election) ?? valueInElection(fallback, election));
+    return [[figure, valueOf]];
+  });
 }
 
 /** Returns one sample per throughput or contention run for each figure. Results of earlier releases lack some. */

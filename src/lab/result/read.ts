@@ -9,6 +9,7 @@ import type { RoundLossReason } from '../../raft/events.js';
 import type { RefusalReason } from '../../raft/messages.js';
 import { isRecord } from '../../base/guards.js';
 import { blameCauses, phaseNames, toMicrosecond, type Election, type Timeline } from './election.js';
+import { optionalFields } from './election-figures.js';
 import { faultNames } from '../faults/names.js';
 import { readLines } from './long-result.js';
 import type { Cell } from './cell.js';
@@ -226,9 +227,7 @@ const election: Shape<ReadElection> = object<ReadElection>({
   timeline: withDefault(null, orNull(timeline)),
   // These fields come last because most elections lack them, and fields in the order of the file are read
   // faster.
-  resolutionMs: maybe(number),
-  observerCpuMs: maybe(number),
-  exits: maybe(number),
+  ...sameFor(optionalFields, maybe(number)),
   unfitDelays: maybe(
     listOf(
       object({

@@ -5,7 +5,6 @@
 import { timeoutFor } from '../../raft/extensions/gaps.js';
 import { leewayMs } from '../../raft/extensions/slots.js';
 import {
-  countOrNull,
   isStalled,
   isFaultInduced,
   isTimed,
@@ -15,6 +14,12 @@ import {
   type Mark,
   type WonElection,
 } from './election.js';
+import {
+  summarizedFigures,
+  valueInElection,
+  type ElectionFigure,
+  type SummarizedField,
+} from './election-figures.js';
 import { faults } from '../faults/faults.js';
 import { hasPlainLinks } from '../faults/network.js';
 import { recoveryTest, unforcedElections } from './false-elections.js';
@@ -39,15 +44,10 @@ export function summarizeCell({
   const phased = faultInduced.filter(isWon);
   const ifSeen = (count: number): number => (cell.system === undefined ? count : Number.NaN);
   const { underLoad, averted, inRecovery } = unforcedElections({ elections, runs });
-  const of = (pick: (election: Election) => number | null): Summary | null => summaryOf(won.map(pick));
-  const electedMs = of((election) => election.electedMs);
   const phase = (name: keyof WonElection['phases']): Summary =>
     summarize(phased.map(({ phases }) => phases[name]));
   return {
-    electedMs,
-    readyMs: of(({ readyMs }) => readyMs),
-    knownMs: of(({ knownMs }) => knownMs),
-    outageMs: of(({ outageMs }) => outageMs),
+    ...summariesOf(won, 'ms'),
     recoveredMs: summaryOf(afterFault.filter(isRecovered).map((election) => election.electedMs)),
     phases:
       phased.length === 0
@@ -60,9 +60,7 @@ export function summarizeCell({
             establish: phase('establish'),
             ready: phase('ready'),
           },
-    rounds: of(({ rounds }) => countOrNull(rounds)),
-    termSteps: of(({ termSteps }) => countOrNull(termSteps)),
-    messages: of(({ messages }) => messages),
+    ...summariesOf(won, 'count'),
     lateMs: latenessOf(faultInduced),
     quietMs: summaryOf(won.filter((election) => !isStalled(election)).map((election) => election.electedMs)),
     stalled: faultInduced.filter(isStalled).length,
@@ -78,6 +76,19 @@ export function summarizeCell({
     reads: callsSummaryOf(throughput.map(({ reads }) => reads)),
     situations: [],
   };
+}
+
+/** Summarises the times or the counts. Only both together have all the fields of the returned type. */
+function summariesOf(
+  won: readonly Election[],
+  unit: ElectionFigure['unit'],
+): Pick<CellSummary, SummarizedField> {
+  return Object.fromEntries(
+    summarizedFigures(unit).map(({ field }) => [
+      field,
+      summaryOf(won.map((election) => valueInElection(field, election))),
+    ]),
+  ) as Pick<CellSummary, SummarizedField>;
 }
 
 function callsSummaryOf(runs: readonly Calls[]): CallsSummary | null {

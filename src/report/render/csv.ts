@@ -3,6 +3,7 @@
  * because scripts also read columns by position.
  */
 import { stringify } from '../../base/libraries/csv-stringify.cjs';
+import { electionFigures } from '../../lab/result/election-figures.js';
 import { isFalseElection, isStalled } from '../../lab/result/election.js';
 import { withLabels } from '../../lab/result/labels.js';
 import { casesOutsideLayout, layoutOf } from '../../lab/result/layout.js';
@@ -93,10 +94,18 @@ const cast = {
   string: (text: string): string => (/^\s*[=+\-@＝＋－＠]/u.test(text) ? `'${text}` : text),
 };
 
+/** The measured columns of an election that 0.7.0 had, in its order. The figures that it lacked follow them. */
+const releasedElectionColumns: Row = Object.fromEntries(
+  `electedMs readyMs knownMs outageMs detectMs lostRoundsMs preVoteMs voteMs establishMs commitMs rounds splitVotes
+  termSteps messages stalled`
+    .split(/\s+/u)
+    .map((column) => [column, null]),
+);
+
 function electionRows({ cell, elections }: CellResult, { select, from }: Piece): Row[] {
   return select(elections).map((election, at) => {
     const phases = election?.phases;
-    return {
+    const row: Record<string, Row[string]> = {
       fault: cell.fault,
       run: election?.run,
       election: from + at + 1,
@@ -104,22 +113,17 @@ function electionRows({ cell, elections }: CellResult, { select, from }: Piece):
       outcome: election?.outcome,
       leader: election?.leader,
       winner: election?.winner,
-      electedMs: election?.electedMs,
-      readyMs: election?.readyMs,
-      knownMs: election?.knownMs,
-      outageMs: election?.outageMs,
+      ...releasedElectionColumns,
       detectMs: phases?.detect,
       lostRoundsMs: phases?.lostRounds,
       preVoteMs: phases?.preVote,
       voteMs: phases?.vote,
       establishMs: phases?.establish,
       commitMs: phases?.ready,
-      rounds: election?.rounds,
-      splitVotes: election?.splitVotes,
-      termSteps: election?.termSteps,
-      messages: election?.messages,
       stalled: election && isStalled(election),
     };
+    for (const { field, inCsv } of electionFigures) if (inCsv) row[field] = election?.[field];
+    return row;
   });
 }
 
