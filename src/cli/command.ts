@@ -58,16 +58,17 @@ export function addCommand(program: Command, spec: CommandSpec): Command {
   const takesMore = command.allowExcessArguments().registeredArguments.at(-1)?.variadic;
   command.action(async () => {
     printWarnings(table);
+    // This error names the command, which `withFlagNames` would take for an option of the same name.
+    const excess = takesMore === true ? [] : command.args.slice(command.registeredArguments.length);
+    if (excess.length > 0)
+      refuseOption(
+        command.name(),
+        excess.join(' '),
+        usage.includes('<')
+          ? `to be called as \`electorate ${usage}\``
+          : 'to be followed only by flags (separate list values with commas and no spaces, as in --nodes 3,5, and quote a value with spaces)',
+      );
     try {
-      const excess = takesMore === true ? [] : command.args.slice(command.registeredArguments.length);
-      if (excess.length > 0)
-        refuseOption(
-          command.name(),
-          excess.join(' '),
-          usage.includes('<')
-            ? `to be called as \`electorate ${usage}\``
-            : 'to be followed only by flags (separate list values with commas and no spaces, as in --nodes 3,5, and quote a value with spaces)',
-        );
       const typed = takesLists === true ? combinationsOf(withRules(command.opts())) : [command.opts()];
       const [options = {}, ...others] = typed.map((flags) => typedOptions(table, withJitterInMs(flags)));
       await spec.run([options, ...others], command.args);

@@ -96,6 +96,10 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     glossary: { 'Faults (what --fault does to the leader)': faultGlossary, ...contentionGlossary },
     options: {
       ...benchTable,
+      runs: {
+        ...(cellOptionTable['runs'] as OptionSpec),
+        about: 'with writes: number of runs, each on a new cluster',
+      },
       contention: {
         type: 'custom',
         default: null,

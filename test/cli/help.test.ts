@@ -41,3 +41,7 @@ test('a typo of a flag that the short help omits still gets a suggestion', (t) =
   t.false(printed('bench', '--help').includes('--niceness'));
   t.regex(printed('bench', '--nicenes', '3'), /Did you mean --niceness\?/u);
 });
+
+test('regression: the help of bench offers --runs only with writes', (t) => {
+  t.regex(printed('bench', '--help-all'), /--runs <count> +with writes:/u);
+});

@@ -8,6 +8,7 @@ import { checks } from '../../src/cli/checks.js';
 import { certificates } from '../../src/cli/certificates.js';
 import { measuring } from '../../src/cli/experiments.js';
 import { host } from '../../src/cli/host.js';
+import { report } from '../../src/cli/report.js';
 import { results } from '../../src/cli/results.js';
 import { status } from '../../src/cli/status.js';
 import { up } from '../../src/cli/up.js';
@@ -190,4 +191,11 @@ test.serial('a data directory that belongs to something else is rejected and lef
     code: 'storeForeign',
   });
   t.deepEqual(await readdir(folder), ['diary.txt']);
+});
+
+test.serial('regression: report blames a second file on the command, and not on --report', async (t) => {
+  t.teardown(saveListeners());
+  await t.throwsAsync(programWith([report]).parseAsync(['report', 'a.json', 'b.json'], { from: 'user' }), {
+    message: "Expected `report` to be called as `electorate report <result>`, got 'b.json'",
+  });
 });

@@ -252,3 +252,14 @@ test('regression: a tile of the grid takes its words from the finding', (t) => {
     t.regex(tile?.about ?? '', about);
   }
 });
+
+test('regression: the report says why the number of an election can exceed the count of false elections', (t) => {
+  const needless = needlessOf('runQueue');
+  const noteAfter = (first: typeof needless): string => {
+    const report = reportOf(resultOf('stress', [caseOf('burners:4x', { elections: [first, needless] })]));
+    return blocksOf(report, 'table').find(({ head }) => head[0] === 'Worst')?.note ?? '';
+  };
+  for (const other of [electionOf(150), needlessOf('runQueue', { ...unwon, outcome: 'saved' })])
+    t.regex(noteAfter(other), /^The numbers count all elections of a case/u);
+  t.is(noteAfter(needless), '');
+});

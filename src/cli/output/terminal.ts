@@ -53,9 +53,10 @@ export function showProgress(stream: NodeJS.WriteStream): ProgressLine {
       );
     let reminder: NodeJS.Timeout | undefined;
     return {
-      update: (share, latest) => {
+      update: (newShare, latest) => {
+        const share = Math.min(1, newShare);
         reminder ??= setInterval(remind, maxQuietMs).unref();
-        last = { share: Math.min(1, share), latest };
+        last = { share, latest };
         if (Math.floor(10 * share) <= tenths || performance.now() < startMs + 1000) return;
         tenths = Math.floor(10 * share);
         stream.write(`${10 * tenths} %, ${timeUntil(endOf(share))} left: ${latest()}\n`);

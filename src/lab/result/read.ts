@@ -317,7 +317,7 @@ const systemRun: Shape<SystemRun> = partly<SystemRun>({
 const runRecord: Shape<Run> = partly<Run>({
   run: number,
   missing: orNull(
-    object<NonNullable<Run['missing']>>({ type: oneOf(['skipped', 'failed']), reason: string }),
+    object<NonNullable<Run['missing']>>({ type: oneOf(['skipped', 'failed']), reason: multiline }),
   ),
   durationMs: number,
   loads: maybe(listOf(load)),

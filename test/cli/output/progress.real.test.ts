@@ -18,3 +18,16 @@ test('regression: without a terminal, a run without updates prints a line in eve
   mock.timers.tick(60_000);
   t.deepEqual(lines, []);
 });
+
+test('regression: progress stops at 100 % while a run outlasts its time', (t) => {
+  const lines: string[] = [];
+  const now = mock.method(performance, 'now', () => 0);
+  const progress = showProgress({
+    write: (line: string) => lines.push(line),
+  } as unknown as NodeJS.WriteStream);
+  now.mock.mockImplementation(() => 2000);
+  for (const share of [1.2, 5.3]) progress.update(share, () => 'finishing');
+  progress.stop();
+  now.mock.restore();
+  t.regex(lines.join(''), /^100 %, .*finishing\n$/u);
+});

@@ -6,6 +6,7 @@ import { parseResult, readResult } from '../../../src/lab/result/read.js';
 import { setupDifferences } from '../../../src/report/setup/setup-differences.js';
 import { temporaryFolder } from '../../cluster/support.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
+import { cellOf, resultOf, runOf } from '../../report/fixture.js';
 import { lazily } from '../../support/lazily.js';
 
 const sample = lazily(async () => {
@@ -153,4 +154,16 @@ test('a missing file is named in the error', async (t) => {
     code: 'resultUnreadable',
     message: /^Cannot read .*none\.json: ENOENT/,
   });
+});
+
+test('regression: the stack trace of a failed case or run keeps its lines', (t) => {
+  const stack = 'Error: bad configuration\n    at start (adapter.js:3:9)';
+  const measured = cellOf(
+    { contention: 'none' },
+    [],
+    [runOf({ missing: { type: 'failed', reason: stack } })],
+  );
+  const saved = resultOf('stress', [{ ...measured, failure: { code: 'trialTimedOut', message: stack } }]);
+  const [read] = parseResult(JSON.stringify(saved), 'a.json').cells;
+  t.deepEqual([read?.failure?.message, read?.runs[0]?.missing?.reason], [stack, stack]);
 });
