@@ -38,6 +38,7 @@ for (const style of ['sync', 'async'] as const)
         const machine = realMachine(t, trace.stateMachine.href);
         void Promise.allSettled([begin(machine)]);
         await trace.began(step);
+        machine.parent.stopCalls();
         const next = t.throwsAsync(machine.apply(commands('next')));
         const closed = Promise.all([machine.close(), machine.parent.close()]);
         trace.release(step);
