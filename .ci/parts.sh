@@ -1,20 +1,36 @@
-# The parts of .ci/run, which reads this file and defines `stage`. docs/testing.md describes them.
+# The parts of .ci/run, which reads this file and defines `stage` and `is_among`. docs/testing.md describes them.
 
 # Each part is in one lane, and the parts of a lane run in this order. The first lane depends on real time. The two
 # background lanes tolerate delays, so they run at low priority and get the CPU while the first one waits for timers.
 # `paused` and `porcupine` mostly wait, so they come early. The mutants use every core, and run after all the others.
 real_time=(user system paused porcupine long-replica long-operations long-cluster long-storage long-lab long-other)
-real_time+=(long-observer long-apps long-install bench mutants-porcupine node-26 macos)
+real_time+=(long-observer long-apps long-install manual bench mutants-porcupine node-26 macos)
 background_tests=(lint deep long-simulator)
-background_checkers=(histories models fresh-seeds mutants-tla)
+background_checkers=(histories tla models fresh-seeds mutants-tla)
 alone=(mutants-1 mutants-2 mutants-3 mutants-4)
 
 default_parts=(lint deep histories user system)
 
+# The tests that read the manual or run its code. The short ones also run with their tiers, and the long ones only here.
+short_manual_tests=(
+  test/apps/{readme.system,sources.lint}.test.ts
+  test/lab/{result/advice,verdict/finding-table}.test.ts
+  test/project/{ci,docs}.lint.test.ts
+  test/released/{behavior/accepted,releases}.lint.test.ts
+  test/replica/health/monitoring.real.test.ts
+  test/tools/reference.lint.test.ts
+)
+long_manual_tests=(
+  test/apps/{examples,load,package,projects,simulation}.long.test.ts
+  test/replica/health/job-alert.long.test.ts
+  test/replica/operations/{cert-manager,deployed,process-managers}.long.test.ts
+)
+
 # Prints the part that runs a file of the `long` tier. The last rule leaves no file without a part.
 part_of() {
+  is_among "$1" "${long_manual_tests[@]}" && echo manual && return
   case $1 in
-    test/apps/package.* | test/apps/projects.* | test/tools/*) echo long-install ;;
+    test/tools/*) echo long-install ;;
     test/apps/zookeeper.*) echo long-other ;;
     test/apps/* | test/runner/*) echo long-apps ;;
     test/cluster/* | test/machine/*) echo long-cluster ;;
@@ -31,13 +47,13 @@ part_of() {
 # Prints the programs and files that a part needs, apart from those that every part gets.
 tools_of() {
   case $1 in
-    lint | porcupine | mutants-porcupine) echo go ;;
-    histories) echo go javac mvn ;;
-    models | fresh-seeds | mutants-tla) echo javac mvn ;;
+    lint | histories | porcupine | mutants-porcupine) echo go ;;
+    tla | models | fresh-seeds | mutants-tla) echo javac mvn ;;
     user | paused) echo strace promtool ;;
     system) echo strace go ;;
-    long-replica) echo promtool ip nft haproxy ;;
-    long-operations) echo strace ip nft openssl ;;
+    manual) echo promtool ip nft openssl ;;
+    long-replica) echo ip nft haproxy ;;
+    long-operations) echo strace ;;
     long-storage) echo strace ;;
     long-other) echo go chromium ip cc etcd redis-server java /usr/share/java/zookeeper.jar ;;
     bench) echo go chromium etcd ;;
@@ -52,9 +68,11 @@ run_stages_of() {
       stage check_go_format
       ;;
     deep) stage npm test -- deep ;;
-    histories)
+    tla)
       stage npm run judge:tla -- --seed 3 --seeds 1
       stage npm run judge:tla -- --seed 1 --seeds 50 --profile members
+      ;;
+    histories)
       stage npm run judge:porcupine -- --seed 1 --for 0 --only simulation figure-8
       stage compare_with_baseline
       stage node dist/bench/cost.js
@@ -85,6 +103,11 @@ run_stages_of() {
     porcupine) stage npm run judge:porcupine -- --for 120 ;;
     # The `quick` tier has no timers, so a pause cannot change its results.
     paused) stage env ALL_SEEDS=false .ci/paused npm test -- smoke real ;;
+    manual)
+      stage npm run format -- --check
+      stage npm test -- "${short_manual_tests[@]}"
+      stage test_long "$1"
+      ;;
     long-other)
       stage test_long "$1"
       # One of these tests needs an ordinary user.

@@ -10,9 +10,11 @@ const test = testRequiring('linux');
 const root = new URL('../../../', import.meta.url);
 const textOf = (path: string): string => readFileSync(new URL(path, root), 'utf8');
 
-const longFiles = readdirSync(new URL('test', root), { recursive: true, encoding: 'utf8' })
+const testFiles = readdirSync(new URL('test', root), { recursive: true, encoding: 'utf8' })
+  .filter((name) => name.endsWith('.test.ts'))
+  .map((name) => `test/${name}`);
+const longFiles = testFiles
   .filter((name) => name.endsWith('.long.test.ts'))
-  .map((name) => `test/${name}`)
   .concat('test/new-folder/new.long.test.ts');
 
 const standIn = `#!/bin/sh
@@ -109,6 +111,13 @@ test('a part alone installs only what it needs', (t) => {
   t.is(status, 0);
   t.is(lines.at(-1), '0 passed, 0 failed, 0 skipped');
   t.is(run(['mutants-1']).lines.at(-1), '3 passed, 0 failed, 0 skipped');
+});
+
+test('the part `manual` runs exactly the tests that read a page or take code from one', (t) => {
+  const readsManual =
+    /(?:[/}]|\(['`]|, ')(?:docs\/|README\.md|CHANGELOG\.md)|\/(?:docs|readme|example-tests)\.js'|documented(?:File|Command)/u;
+  const files = run(['manual']).commands.flatMap((command) => command.match(/\S+\.test\.ts/gu) ?? []);
+  t.deepEqual(files.toSorted(), testFiles.filter((file) => readsManual.test(textOf(file))).toSorted());
 });
 
 test('an unknown part is refused before anything starts', (t) => {

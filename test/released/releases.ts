@@ -26,10 +26,10 @@ export const formatOneReleases: readonly Release[] = releasesBefore('0.2.0-first
 export const olderReleases: readonly Release[] = releasesBefore('0.3.0');
 /** The releases that `.ci/run` compares this checkout with. */
 export const recentReleases: readonly Release[] = releasesSince('0.3.0');
-/** The releases whose rolling upgrade `.ci/run` tests. Their number is fixed, so that a release does not lengthen it. */
-export const latestReleases: readonly Release[] = releases.slice(-4);
+/** The release whose rolling upgrade `.ci/run` tests. */
+export const latestRelease = releases.at(-1) as Release;
 /** The releases whose rolling upgrade only the `long` tier tests. */
-export const releasesBeforeLatest: readonly Release[] = releases.slice(0, -latestReleases.length);
+export const releasesBeforeLatest: readonly Release[] = releasesBefore(latestRelease);
 
 export function releasesBefore(release: Release): Release[] {
   return releases.slice(0, releases.indexOf(release));
