@@ -51,8 +51,10 @@ export function jobsOf(all: readonly string[], flags: readonly string[], joined:
     .map((half) => quick.filter((_, index) => index % 2 === half))
     .filter((half) => half.length > 0)
     .map((half, index) => {
+      const imports = `imports-${index + 1}.js`;
+      writeFileSync(`${joined}/${imports}`, half.map((file) => importsOf(file, flags)).join(''));
       const path = `${joined}/quick-${index + 1}.test.js`;
-      writeFileSync(path, half.map((file) => importsOf(file, flags)).join(''));
+      writeFileSync(path, loaderOf(imports));
       return path;
     });
   // Flags such as `--match`, `--fail-fast` and `--tap` have their meaning only within one run.
@@ -66,6 +68,14 @@ export function jobsOf(all: readonly string[], flags: readonly string[], joined:
     args: ['--serial', quickTimeout, path],
   }));
   return others.length === 0 ? jobs : [...jobs, { name: nameOf(others), args: others }];
+}
+
+/**
+ * Returns code that prints why a file does not load, such as a duplicate title. AVA queues that error behind a message
+ * for each declared test, and exits without waiting for the queue.
+ */
+function loaderOf(file: string): string {
+  return `await import('./${file}').catch((error) => { console.error(error); throw error; });\n`;
 }
 
 /** With flags, the user sees AVA's own output, where a marker would count as a test. */

@@ -73,6 +73,20 @@ test('a run of many files names the ten slowest, whether they share a process or
   );
 });
 
+for (const [what, c, reason] of [
+  ['repeats a title', "test('case 7', (t) => t.is(1, 1));", 'Duplicate test title: case 7'],
+  ['throws while it loads', "throw new Error('no fixture');", 'no fixture'],
+] as const)
+  test(`regression: a quick file that ${what} is named with the reason, even after many tests`, async (t) => {
+    const { code, output } = await runWith({
+      a: "for (let n = 0; n < 5000; n += 1) test('case ' + n, (t) => t.is(1, 1));",
+      b: "test('the other half', (t) => t.is(1, 1));",
+      c,
+    });
+    t.is(code, 1);
+    t.regex(output, new RegExp(`Error: ${reason}[^]*test/c\\.test\\.js:2`, 'u'));
+  });
+
 test('a quick test that uses a real resource fails the run, even if it catches the error', async (t) => {
   const uses = [
     ['a thread', "new Worker('', { eval: true })"],
