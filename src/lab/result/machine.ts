@@ -4,7 +4,7 @@ import { availableParallelism, cpus, getPriority, loadavg, tmpdir, totalmem } fr
 import { heldEventLoop, heldSleep } from '../../base/time/held-timers.js';
 import { learnTimerResolution } from '../../base/time/timer-resolution.js';
 import { priorityRefusal } from '../../supervision/priority.js';
-import { ownQuota } from '../../base/cpu/own-quota.js';
+import { watchThrottling } from '../../base/cpu/own-quota.js';
 import { fileSystemOf, type FileSystem } from './file-system.js';
 import type { Cell } from './cell.js';
 
@@ -41,7 +41,8 @@ export interface Machine {
   readonly fileSystem?: FileSystem | undefined;
   /**
    * The CPU quota of the process's container or cgroup as a number of CPUs, and the fraction of the quota's periods in
-   * which it was throttled during the measurement. Null without a quota. Absent for simulations and in older results.
+   * which it was throttled during the measurement. Of nested quotas, it is the most throttled one, or the tightest in a
+   * tie. Null without a quota. Absent for simulations and in older results.
    */
   readonly cpuQuota?: { readonly cpus: number; readonly throttled: number } | null | undefined;
   /** The memory limit of the container in bytes, or null for none. Absent for simulations and in older results. */
@@ -112,14 +113,11 @@ export async function observeMachine(cells: readonly Cell[] = []): Promise<Machi
 
 /** Returns a function that says how much CPU time a quota and the hypervisor have withheld since this call. */
 export function watchWithheldCpu(): () => Pick<Machine, 'cpuQuota' | 'stolen'> {
-  const quota = ownQuota();
-  const [timesBefore, before] = [processorTimes(), quota?.throttling()];
+  const [timesBefore, readQuota] = [processorTimes(), watchThrottling()];
   return () => {
-    const [times, now] = [processorTimes(), quota?.throttling()];
-    const throttled =
-      before && now ? share(now.throttledPeriods - before.throttledPeriods, now.periods - before.periods) : 0;
+    const [times, quota] = [processorTimes(), readQuota()];
     return {
-      cpuQuota: quota && { cpus: quota.cpus, throttled },
+      cpuQuota: quota && { ...quota, throttled: share(quota.throttled, 1) },
       stolen: share(times.stolenMs - timesBefore.stolenMs, times.allMs - timesBefore.allMs),
     };
   };

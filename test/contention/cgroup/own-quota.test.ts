@@ -1,5 +1,5 @@
 import test from 'ava';
-import { ownQuota } from '../../../src/base/cpu/own-quota.js';
+import { ownQuota, watchThrottling } from '../../../src/base/cpu/own-quota.js';
 import type { Result } from '../../../src/lab/result/result.js';
 import { reportOf } from '../../../src/report/report.js';
 import { setupDifferences } from '../../../src/report/setup/setup-differences.js';
@@ -27,6 +27,35 @@ test('the quota of a process is the tightest one of its cgroup and the ancestors
   t.is(quotaIn(1, { ...period, '/cg/pod/app/cpu.cfs_quota_us': '150000\n' })?.cpus, 1.5);
   t.is(quotaIn(1, { ...period, '/cg/pod/app/cpu.cfs_quota_us': '-1\n' }), null);
   t.is(quotaIn(2, {}), null);
+});
+
+function cpuStat(periods: number, throttled: number): string {
+  return `nr_periods ${periods}\nnr_throttled ${throttled}\nthrottled_usec 0\n`;
+}
+
+test('regression: a measurement notices that the looser or equal quota of an ancestor throttles it', (t) => {
+  for (const [podQuotaUs, app, pod, expected] of [
+    [200_000, 0, 8, { cpus: 2, throttled: 0.8 }],
+    [100_000, 0, 8, { cpus: 1, throttled: 0.8 }],
+    [200_000, 5, 1, { cpus: 1, throttled: 0.5 }],
+    [200_000, 0, 0, { cpus: 1, throttled: 0 }],
+    [50_000, 0, 0, { cpus: 0.5, throttled: 0 }],
+  ] as const) {
+    const files = new Map([
+      ['/cg/pod/app/cpu.max', '100000 100000\n'],
+      ['/cg/pod/app/cpu.stat', cpuStat(0, 0)],
+      ['/cg/pod/cpu.max', `${podQuotaUs} 100000\n`],
+      ['/cg/pod/cpu.stat', cpuStat(100, 90)],
+    ]);
+    const readQuota = watchThrottling(
+      { version: 2, folder: '/cg/pod/app', mount: '/cg' },
+      { read: (path) => files.get(path) ?? '' },
+    );
+    t.is(readQuota()?.throttled, 0);
+    files.set('/cg/pod/app/cpu.stat', cpuStat(10, app)).set('/cg/pod/cpu.stat', cpuStat(110, 90 + pod));
+    t.deepEqual(readQuota(), expected);
+  }
+  t.is(watchThrottling(null)(), null);
 });
 
 test('a quota, a memory limit, niceness and steal time are in the report and in a comparison', (t) => {
