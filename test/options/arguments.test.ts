@@ -14,6 +14,7 @@ test.serial('a warning suggests the likely form, once for each mistake', async (
     ['waitForLeader', [{ timeout: 1 }], 'did you mean `timeoutMs`'],
     ['waitForLeader', [500], '`{ afterTerm }` or `{ timeoutMs }`'],
     ['waitForLeader', [{ timeoutMs: '5s' }], "number of milliseconds, at least 0, got '5s'"],
+    ['propose', [1, { timeoutMs: -1 }], 'number of milliseconds, at least 0, got -1'],
     ['propose', [1, stop.signal], 'did you mean `{ signal }`?'],
     ['propose', [1, { signal: stop }], 'to be an AbortSignal'],
     ['read', [1, { consistency: 'local' }], 'cluster.node(id).read'],
