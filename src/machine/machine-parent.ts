@@ -4,10 +4,12 @@
  * crashed at once.
  */
 import type { MessagePort, WorkerOptions } from 'node:worker_threads';
+import { errnoOf } from '../base/errno.js';
 import { safePointMs } from '../base/limits.js';
 import type { Platform, Thread } from '../base/platform.js';
+import { asError } from './results.js';
 import type { SafePointInit } from './safe-point.js';
-import { errorNotice, type ThreadNotice, type ThreadRequest } from './sibling-thread.js';
+import type { ThreadNotice, ThreadRequest } from './sibling-thread.js';
 
 /** Serves one incarnation of a node, which runs one state machine thread at a time. */
 export class MachineParent {
@@ -107,4 +109,12 @@ class ChildThread {
     void this.#worker.terminate();
     await this.#exited;
   }
+}
+
+/** Copies the fields by which `MachineWorker` explains an error. A cloned `Error` would lose its codes. */
+function errorNotice(thrown: unknown): ThreadNotice {
+  const error: NodeJS.ErrnoException = asError(thrown);
+  const { name, message, stack, code, cause } = error;
+  const origin = { stack: (cause as Error | undefined)?.stack, code: errnoOf(error) };
+  return { type: 'error', fields: { name, message, stack, code, cause: origin } };
 }

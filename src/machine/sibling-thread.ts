@@ -1,9 +1,7 @@
 /** Lets a node use a thread that its `MachineParent` has started as if it were the node's own child. */
 import { EventEmitter } from 'node:events';
 import type { MessagePort, WorkerOptions } from 'node:worker_threads';
-import { errnoOf } from '../base/errno.js';
 import type { Platform, Thread } from '../base/platform.js';
-import { asError } from './results.js';
 
 /** Asks the parent for a state machine's thread. */
 export interface ThreadRequest {
@@ -20,14 +18,6 @@ export type ThreadNotice =
 /** Returns a platform whose state machine threads are children of the `MachineParent` behind `parentPort`. */
 export function withSiblingThreads(platform: Platform, parentPort: MessagePort): Platform {
   return { ...platform, startThread: (_entry, options) => startSibling(platform, parentPort, options) };
-}
-
-/** Copies the fields by which `MachineWorker` explains an error. A cloned `Error` would lose its codes. */
-export function errorNotice(thrown: unknown): ThreadNotice {
-  const error: NodeJS.ErrnoException = asError(thrown);
-  const { name, message, stack, code, cause } = error;
-  const origin = { stack: (cause as Error | undefined)?.stack, code: errnoOf(error) };
-  return { type: 'error', fields: { name, message, stack, code, cause: origin } };
 }
 
 function startSibling(platform: Platform, parentPort: MessagePort, options: WorkerOptions): Thread {
