@@ -4,11 +4,11 @@
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { PackedList } from '../../src/base/packed-list.js';
+import { allowedCpusOf } from '../../src/base/process/process-tree.js';
 import { measureWarmNodes } from '../../src/supervision/warm-up/measured.js';
 import { sharedNowMs } from '../../src/base/time/clock.js';
 import { Cluster } from '../../src/cluster/cluster.js';
@@ -75,8 +75,7 @@ export function starveThread(thread: 'leader' | 'router'): CustomContention {
     const { nodes, supervisorThreadId } = await cluster.status();
     const threadId =
       thread === 'router' ? supervisorThreadId : nodes.find(({ id }) => id === leader)?.threadId;
-    const [, core = '0'] =
-      /Cpus_allowed_list:\s*(\d+)/u.exec(readFileSync('/proc/self/status', 'utf8')) ?? [];
+    const core = String(allowedCpusOf('self')[0] ?? 0);
     const pinned = ['--cpu-list', core, 'chrt', '--fifo', '1'];
     // This probe throws if real-time priority is not permitted.
     execFileSync('taskset', [...pinned, 'true']);
