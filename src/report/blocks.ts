@@ -3,9 +3,9 @@
  * `page.ts` as HTML. Charts hold only numbers until a renderer draws them.
  */
 import type { BlameCause, Election, Phases } from '../lab/result/election.js';
-import type { CellResult } from '../lab/result/result.js';
+import type { CellResult, Result } from '../lab/result/result.js';
 import type { Run, RunSeries } from '../lab/result/run.js';
-import type { Summary } from '../lab/result/statistics.js';
+import type { Interval, Summary } from '../lab/result/statistics.js';
 
 /** A report. The headline is the first block, unless a warning must be read before it. */
 export interface Report {
@@ -17,6 +17,8 @@ export interface Report {
    * dialog.
    */
   readonly cells: readonly CellResult[];
+  /** The result with its labelled cases, which the subtitles of exported charts describe. */
+  readonly result?: Result;
 }
 
 /** One element of a report. Terminal output omits blocks with `pageOnly`, which would be too long there. */
@@ -31,6 +33,10 @@ export type Block = { readonly pageOnly?: boolean } & (
     }
   | {
       readonly type: 'table';
+      /** What the table shows, if the head of its first column does not say so. */
+      readonly caption?: string;
+      /** How many leading columns identify a row. The default is 1. */
+      readonly keyColumns?: number;
       readonly head: readonly string[];
       readonly rows: readonly (readonly string[])[];
       /** Text below the table that explains its columns. */
@@ -58,23 +64,24 @@ export type Chart = {
   readonly note: string;
   /** How to use the chart on the page. An exported chart leaves it out. */
   readonly hint?: string;
+  /** The names of the cases that the chart shows, if it does not show all. */
+  readonly cases?: readonly string[];
   /** The x-axis label, including the unit. */
   readonly x: string;
 } & (
   | { readonly type: 'lines'; readonly y: string; readonly lines: readonly Line[] }
-  /** A figure against a swept parameter, with one line for each variant. */
+  /** A figure against a swept parameter, with one line for each variant. A second panel has the tail. */
   | {
       readonly type: 'trend';
       readonly y: string;
+      /** The y-axis label of the second panel. */
+      readonly tail: string;
       readonly lines: readonly {
         readonly label: string;
-        /** The points, sorted by x. A band reaches from `y` up to `high`. Both can be infinite. */
-        readonly points: readonly {
-          readonly x: number;
-          readonly y: number;
-          readonly high: number;
-          readonly text: string;
-        }[];
+        /** The number of the line's colour, or null for the neutral one. */
+        readonly colour: number | null;
+        /** The points, sorted by x. */
+        readonly points: readonly TrendPoint[];
       }[];
     }
   /** One contention run as panels on one time axis: the load, heartbeat gaps, client latency and the leader. */
@@ -113,6 +120,8 @@ export type Chart = {
       readonly type: 'bars';
       /** The segments of each bar, from left to right. */
       readonly parts: readonly (keyof Phases | BlameCause)[];
+      /** If set, a second panel with this label enlarges the segments after the first. */
+      readonly enlarged?: string;
       readonly bars: readonly {
         readonly label: string;
         /** The length of each segment, in the order of `parts`. */
@@ -131,12 +140,24 @@ export type Chart = {
     }
 );
 
+/** One case in a chart of a sweep. Each figure but `x` can be infinite. */
+export interface TrendPoint {
+  readonly x: number;
+  readonly y: number;
+  /** The confidence interval of `y`, or null if the samples are too few. */
+  readonly interval: Interval | null;
+  readonly tail: number;
+  readonly text: string;
+}
+
 /** One curve in a line chart. */
 export interface Line {
   /** The legend entry. A curve with an empty label is left out of the legend. */
   readonly label: string;
-  /** Curves with the same series number share a colour. */
+  /** Curves with the same series number share a letter. */
   readonly series: number;
+  /** The number of the curve's colour, or null for the neutral one. The default is `series`. */
+  readonly colour?: number | null | undefined;
   /** Whether the data was measured (or simulated), computed from a formula, or taken from a publication. */
   readonly origin: 'measured' | 'computed' | 'published';
   /** Set if only a few points are known. They are then joined by straight lines instead of steps. */
@@ -158,6 +179,12 @@ export function say(
 /** Marks blocks as HTML-only, so that terminal output omits them. */
 export function onPage(...blocks: readonly Block[]): Block[] {
   return blocks.map((block) => ({ ...block, pageOnly: true }));
+}
+
+/** Marks the charts among these blocks as showing only some cases, unless a chart names its own. */
+export function aboutCases(cells: readonly CellResult[], blocks: readonly Block[]): Block[] {
+  const cases = cells.map(({ cell }) => cell.name);
+  return blocks.map((block) => (isChart(block) ? { cases, ...block } : block));
 }
 
 /** Returns the blocks in reading order, with the contents of each fold in its place. */

@@ -7,7 +7,7 @@ import type { CellResult, Result } from '../lab/result/result.js';
 import { differenceOf } from '../lab/result/difference.js';
 import { kolmogorovSmirnov, summarize } from '../lab/result/statistics.js';
 import { figure16 } from '../core-simulator/figure-16.js';
-import { onPage, say, type Block, type Line, type Report } from './blocks.js';
+import { aboutCases, onPage, say, type Block, type Line, type Report } from './blocks.js';
 import { noteOmittedFaults } from './omitted-faults.js';
 import { conditions, warnings } from './setup/conditions.js';
 import { byTime, curveOf, curvesChart } from './shared.js';
@@ -142,11 +142,8 @@ function chartsOf(rows: readonly Row[], title: string): Block[] {
           .filter((_, at) => (at + 1) % Math.ceil(paper.length / 200) === 0),
       },
     ]);
-    return lines.length === 0
-      ? []
-      : noteOmittedFaults(
-          [curvesChart(lines, `${title}, ${which}`, 'Dotted lines show the samples from the paper.')],
-          shown.map(({ measured }) => measured),
-        );
+    const cells = shown.map(({ measured }) => measured);
+    const chart = curvesChart(lines, `${title}, ${which}`, 'Dotted lines show the samples from the paper.');
+    return lines.length === 0 ? [] : noteOmittedFaults(aboutCases(cells, [chart]), cells);
   });
 }

@@ -5,14 +5,14 @@ import type { Result } from '../lab/result/result.js';
 import { ablationReport } from './ablate.js';
 import { adviceReport } from './advise.js';
 import { benchReport } from './bench.js';
-import { isChart, say, type Block, type Report } from './blocks.js';
+import { aboutCases, isChart, say, type Block, type Report } from './blocks.js';
 import { otherFindings } from './findings.js';
 import { endedEarly, failedCases, isMeasured } from './setup/conditions.js';
 import { dynatuneReport } from './dynatune.js';
 import { figure16Report } from './figure-16.js';
 import { memberExits } from './member-exits.js';
 import { stressReport } from './stress.js';
-import { sweepReport } from './sweep.js';
+import { sweepReport } from './sweep/sweep.js';
 import { throughputReport } from './throughput.js';
 import { wideAreaReport } from './wide-area.js';
 
@@ -33,6 +33,7 @@ export function reportOf(given: Result): Report {
   return {
     title,
     cells,
+    result,
     blocks: [
       ...endedEarly(result),
       ...failedCases(result),
@@ -45,28 +46,40 @@ export function reportOf(given: Result): Report {
 
 /** Reports the cases that have data. Those of another kind than the rest get a section of their own. */
 function measuredReport(result: Result): Pick<Report, 'title' | 'blocks'> {
-  const others = casesOutsideLayout(result).filter(isMeasured);
-  const cells = result.cells.filter((each) => isMeasured(each) && !others.includes(each));
-  const reportAs = (experiment: Result['experiment'], some: Result['cells']): Report =>
-    experimentReport({ ...result, experiment, cells: some }, result.cells.length > 1);
-  if (others.length === 0) return reportAs(layoutOf(result), cells);
-  const second = reportAs(layoutOf({ ...result, cells: others }), others);
-  if (cells.length === 0) return second;
-  const { title, blocks } = reportAs(layoutOf(result), cells);
+  const outside = casesOutsideLayout(result);
+  const inside = result.cells.filter((each) => !outside.includes(each));
+  const others = outside.filter(isMeasured);
+  const reportAs = (experiment: Result['experiment'], planned: Result['cells']): Report =>
+    experimentReport(
+      { ...result, experiment, cells: planned.filter(isMeasured) },
+      planned,
+      result.cells.length > 1,
+    );
+  if (others.length === 0) return reportAs(layoutOf(result), inside);
+  const second = reportAs(layoutOf({ ...result, cells: others }), outside);
+  if (!inside.some(isMeasured)) return second;
+  const { title, blocks } = reportAs(layoutOf(result), inside);
   // Exported charts are named after their titles.
   const renamed = second.blocks.map((block): Block =>
     isChart(block) ? { ...block, title: `${block.title}, other cases` } : block,
   );
-  return { title, blocks: [...blocks, { type: 'heading', text: second.title }, ...renamed] };
+  return {
+    title,
+    blocks: [
+      ...aboutCases(inside, blocks),
+      { type: 'heading', text: second.title },
+      ...aboutCases(outside, renamed),
+    ],
+  };
 }
 
-function experimentReport(result: Result, hadSeveralCells: boolean): Report {
+function experimentReport(result: Result, planned: Result['cells'], hadSeveralCells: boolean): Report {
   const { cells } = result;
   switch (result.experiment) {
     case 'bench': {
       const [only] = cells;
-      if (cells.some(({ throughput }) => throughput.length > 0)) return throughputReport(result);
-      return only === undefined || hadSeveralCells ? sweepReport(result) : benchReport(result, only);
+      if (cells.some(({ throughput }) => throughput.length > 0)) return throughputReport(result, planned);
+      return only === undefined || hadSeveralCells ? sweepReport(result, planned) : benchReport(result, only);
     }
     case 'figure-16':
       return figure16Report(result);
@@ -79,6 +92,6 @@ function experimentReport(result: Result, hadSeveralCells: boolean): Report {
     case 'advise':
       return adviceReport(result);
     case 'stress':
-      return stressReport(result);
+      return stressReport(result, planned);
   }
 }

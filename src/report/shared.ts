@@ -162,12 +162,17 @@ const [minElections, maxCurves] = [20, 8];
  * Builds one chart with a curve per benchmark case. Returns nothing if there are too many cases or too few
  * elections.
  */
-export function cellCurves(cells: readonly CellResult[], others: readonly Line[] = []): Block[] {
+export function cellCurves(
+  cells: readonly CellResult[],
+  others: readonly Line[] = [],
+  colours?: ReadonlyMap<CellResult, number>,
+): Block[] {
   const held = cells.filter(({ summary }) => (summary.electedMs?.count ?? 0) >= minElections);
   if (held.length === 0 || held.length > maxCurves) return [];
-  const lines = held.map(({ cell, elections }, series) =>
-    curveOf(elections, cell.name || 'measured', series),
-  );
+  const lines = held.map((each, series) => ({
+    ...curveOf(each.elections, each.cell.name || 'measured', series),
+    colour: colours?.get(each),
+  }));
   return noteOmittedFaults([curvesChart([...lines, ...others])], cells);
 }
 

@@ -4,7 +4,7 @@ import { reasonSuffix } from '../lab/verdict/words.js';
 import { formatRate } from '../text/format.js';
 import type { Block } from './blocks.js';
 import { areSystems, describeCount, worstFirst, type Contended } from './stress-cases.js';
-import { optionWords } from './words.js';
+import { formatValue, optionWords } from './words.js';
 
 type Value = string | number | boolean | null;
 type Tile = Extract<Block, { type: 'grid' }>['rows'][number]['tiles'][number];
@@ -81,14 +81,9 @@ function numbersFirst(a: Value, b: Value): number {
   return Number(typeof b === 'number') - Number(typeof a === 'number');
 }
 
-/** Writes a value as on the command line. */
-export function textOf(value: Value): string {
-  return typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value ?? 'none');
-}
-
 /** Names an option with its value, such as `nodes 3`. The name of a system stands alone. */
 export function describeValue(option: string, value: Value): string {
-  return option === 'system' ? textOf(value) : `${optionWords(option).words} ${textOf(value)}`;
+  return option === 'system' ? formatValue(value) : `${optionWords(option).words} ${formatValue(value)}`;
 }
 
 export function gridChart({ option, values, rows }: Grid): Block {
@@ -106,7 +101,7 @@ export function gridChart({ option, values, rows }: Grid): Block {
     note: notes.join(' '),
     x: `${optionWords(option).words}${option.endsWith('Ms') ? ' in ms' : ''}`,
     y: 'Contention',
-    columns: values.map(textOf),
+    columns: values.map(formatValue),
     rows: tiled,
   };
 }

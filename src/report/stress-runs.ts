@@ -90,6 +90,7 @@ function chartOf({ name, of, runs }: Contended, { run, series, timeouts, duratio
       title: `Over time: ${name}`,
       note: `${which}Each step is ${inMs(series.stepMs)} long, and shows its worst node and the slowest write acknowledged in it. The report's table also counts writes that failed or ended after the run.`,
       ...(elections.length > 0 && { hint: 'Select a triangle for the details of its election.' }),
+      cases: [of.cell.name],
       x: 's into the run',
       series,
       // The timers of an external system cannot be seen.

@@ -1,18 +1,31 @@
 /** The throughput report: writes and reads per second and their latency, with one row per benchmark case. */
 import { faults } from '../lab/faults/faults.js';
 import type { Calls, CellResult, CellSummary, Result, Throughput } from '../lab/result/result.js';
-import { median, summarize, type Summary } from '../lab/result/statistics.js';
-import { caseFindings } from '../lab/verdict/findings.js';
+import { median, medianInterval, summarize, type Summary } from '../lab/result/statistics.js';
 import { unplannedTerms } from '../lab/verdict/stability.js';
 import { inMs, listed } from '../text/format.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
 import { conditions, describeExitNotice, warnings } from './setup/conditions.js';
-import { rankingHeadline } from './ranking.js';
 import { rangesChart } from './shared.js';
-import { trendCharts } from './trends.js';
+import { differencesHeadline, differencesTable } from './sweep/differences.js';
+import { sweepGridOf, withOptionColumns, type SweepGrid } from './sweep/grid.js';
+import type { SweepFigure } from './sweep/medians.js';
+import { rankingHeadline } from './sweep/ranking.js';
+import { trendCharts } from './sweep/trends.js';
 import { counted, digits } from './words.js';
 
-export function throughputReport(result: Result): Report {
+const writeThroughput: SweepFigure = {
+  name: 'Throughput',
+  unit: 'writes/s',
+  better: 'higher',
+  format: (rate) => `${rounded(rate)} writes/s`,
+  label: 'median',
+  samplesOf: ({ throughput }) => throughput.map(({ writes }) => writes.perSecond),
+};
+
+/** @param planned The cases of the result, and those that have no data. */
+export function throughputReport(result: Result, planned: readonly CellResult[]): Report {
+  const grid = sweepGridOf(planned);
   const cells = result.cells.filter(({ throughput }) => throughput.length > 0);
   const hasLost = cells.some(({ cell }) => cell.fault !== null);
   const fewestRuns = Math.min(...cells.map(({ throughput }) => throughput.length));
@@ -23,32 +36,39 @@ export function throughputReport(result: Result): Report {
       ...warnings(result),
       ...cells.flatMap((cell) => pauses(cell, cells.length > 1)),
       ...cells.flatMap((cell) => leaderChanges(cell, cells.length > 1)),
-      ...headline(cells),
+      ...headline(cells, grid),
       ...gapsOf(cells),
       ...cells.flatMap((cell) => overloadOf(cell, cells.length > 1)),
-      ...throughputTrends(cells),
-      {
-        type: 'table',
-        head: [
-          '',
-          'writes/s',
-          'write p50',
-          'write p99',
-          ...(hasLost ? ['write outage'] : []),
-          'reads/s',
-          'read p50',
-          'read p99',
+      ...differencesTable(cells, grid, writeThroughput),
+      ...withOptionColumns(
+        [
+          {
+            type: 'table',
+            head: [
+              '',
+              'writes/s',
+              'write p50',
+              'write p99',
+              ...(hasLost ? ['write outage'] : []),
+              'reads/s',
+              'read p50',
+              'read p99',
+            ],
+            rows: cells.map(({ cell, throughput, summary: { writes, reads } }) => [
+              nameOf({ cell }),
+              ...figuresOf(writes),
+              ...(hasLost ? [digits(outagesOf(throughput).p50)] : []),
+              ...figuresOf(reads),
+            ]),
+            note:
+              `${fewestRuns === 1 ? 'One run' : `Medians of ${fewestRuns} runs`}; latencies in ms. ` +
+              `${describeLoadModel(cells)} Reads are linearizable.`,
+          },
         ],
-        rows: cells.map(({ cell, throughput, summary: { writes, reads } }) => [
-          nameOf({ cell }),
-          ...figuresOf(writes),
-          ...(hasLost ? [digits(outagesOf(throughput).p50)] : []),
-          ...figuresOf(reads),
-        ]),
-        note:
-          `${fewestRuns === 1 ? 'One run' : `Medians of ${fewestRuns} runs`}; latencies in ms. ` +
-          `${describeLoadModel(cells)} Reads are linearizable.`,
-      },
+        cells,
+        grid,
+      ),
+      ...throughputTrends(cells),
       ...onPage(
         ...rangesChart({
           title: 'Write and read latency',
@@ -68,7 +88,7 @@ export function throughputReport(result: Result): Report {
   };
 }
 
-function headline(cells: readonly CellResult[]): Block[] {
+function headline(cells: readonly CellResult[], grid: SweepGrid): Block[] {
   const [first] = cells;
   if (first === undefined) return [say('Nothing was written.', 'answer')];
   if (cells.length === 1) {
@@ -78,17 +98,9 @@ function headline(cells: readonly CellResult[]): Block[] {
     const text = `Throughput: ${rounded(rateOf(writes))} writes/s${range}, ${rounded(rateOf(reads))} reads/s, write latency p50 ${inMs(writes?.p50Ms.p50 ?? 0)}.`;
     return [say(text, 'answer')];
   }
-  const entries = cells.map((each) => ({
-    name: nameOf(each),
-    samples: each.throughput.map(({ writes }) => writes.perSecond),
-    findings: caseFindings(each, 'ranking'),
-  }));
-  return rankingHeadline(entries, {
-    name: 'Throughput',
-    better: 'higher',
-    format: (rate) => `${rounded(rate)} writes/s`,
-    label: 'median',
-  });
+  return grid.comparisons.length > 0
+    ? differencesHeadline(cells, grid, writeThroughput)
+    : rankingHeadline(cells, writeThroughput);
 }
 
 /** The load of the benchmark itself delays an idle thread by some tens of milliseconds. */
@@ -132,22 +144,28 @@ function throughputTrends(cells: readonly CellResult[]): Block[] {
     ...trendCharts(cells, {
       name: 'Write throughput',
       unit: 'writes/s',
-      note: 'The line is the median of the runs, and its band reaches up to the best run.',
-      pointOf: ({ summary: { writes } }) =>
+      centre: 'median',
+      tail: 'slowest run',
+      note: 'Each run is one sample.',
+      pointOf: ({ throughput, summary: { writes } }) =>
         writes && {
           y: writes.perSecond.p50,
-          high: writes.perSecond.max,
+          interval: medianInterval(throughput.map((run) => run.writes.perSecond)),
+          tail: writes.perSecond.min,
           text: `${rounded(rateOf(writes))} writes/s`,
         },
     }),
     ...trendCharts(cells, {
       name: 'Write latency',
       unit: 'ms',
-      note: 'The line is the p50, and its band reaches up to the p99. Both are medians of the runs.',
-      pointOf: ({ summary: { writes } }) =>
+      centre: 'p50',
+      tail: 'p99',
+      note: 'Each run is one sample, and both panels show the median of the runs.',
+      pointOf: ({ throughput, summary: { writes } }) =>
         writes && {
           y: writes.p50Ms.p50,
-          high: writes.p99Ms.p50,
+          interval: medianInterval(throughput.map((run) => run.writes.ms.p50)),
+          tail: writes.p99Ms.p50,
           text: `p50 ${inMs(writes.p50Ms.p50)}, p99 ${inMs(writes.p99Ms.p50)}`,
         },
     }),

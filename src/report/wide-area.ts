@@ -4,7 +4,7 @@
 import { wideAreaPercentiles, wideAreaSettings } from '../lab/result/published.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { minSamplesForP99, summarize } from '../lab/result/statistics.js';
-import { onPage, say, type Block, type Line, type Report } from './blocks.js';
+import { aboutCases, onPage, say, type Block, type Line, type Report } from './blocks.js';
 import { noteOmittedFaults } from './omitted-faults.js';
 import { conditions, lostHeartbeats, warnings } from './setup/conditions.js';
 import { byTime, curveOf, curvesChart, minSamplesToCompare } from './shared.js';
@@ -57,7 +57,9 @@ export function wideAreaReport(result: Result): Report {
           'which may make the slow elections slower.',
       ),
       ...lostHeartbeats(result),
-      ...onPage(...settings.flatMap((each) => noteOmittedFaults([chartOf(each)], each.cells))),
+      ...onPage(
+        ...settings.flatMap((each) => noteOmittedFaults(aboutCases(each.cells, [chartOf(each)]), each.cells)),
+      ),
       ...conditions(result),
     ],
   };

@@ -96,6 +96,11 @@ export function optionWords(option: string): {
   return { words, unit: /(?:Ms|Delay)$/u.test(option) ? 'ms' : '', factor: 1 };
 }
 
+/** Writes the value of an option as on the command line. */
+export function formatValue(value: string | number | boolean | null): string {
+  return typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value ?? 'none');
+}
+
 /** Returns the jitter as a fraction of the election timeout, without the error of the division. */
 export function jitterShareOf({
   electionJitterMs,

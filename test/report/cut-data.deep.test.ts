@@ -115,7 +115,7 @@ const answers: Readonly<Record<string, readonly string[]>> = {
     'Nothing was measured.',
     'Election latency with nodes 3: 120 ms (1 election).',
     'Election latency: best p50 136 ms (nodes 3), worst p50 146 ms (nodes 5), a ratio of 1.07.',
-    'Election latency: best p50 139 ms (nodes 3), worst p50 167 ms (tie of nodes 7 and nodes 9), a ratio of 1.20.',
+    'Election latency: best p50 139 ms (nodes 3), worst p50 167 ms (one of nodes 7 and nodes 9), a ratio of 1.20.',
   ],
   writes: [
     'Nothing was measured.',

@@ -30,14 +30,15 @@ const limitOf = (result: Result, limit: string): ReturnType<typeof checkLimits> 
 
 test('a sweep of loads has the report of a benchmark, and a chart that explains itself', async (t) => {
   const result = bench(loaded('none', 140), loaded('burners:1x', 150), loaded('burners:4x', 200));
-  t.regex(textOf(result), /^Election latency: best p50 142 ms \(none\), worst p50 202 ms \(burners:4x\)/u);
+  t.regex(textOf(result), /^Election latency: burners:4x raises the idle p50 of 142 ms by 60\.0 ms/u);
   t.is([...csvOf(result)].join('').split('\n').length, 1 + 18 + 1);
   const chart = (await renderPictures(reportOf(result))).get('election-latency-by-load') ?? '';
   for (const text of [
     'Election latency by load',
-    'The line is the p50, and its band',
+    'Error bars are 95 % confidence intervals',
     'busy threads per CPU',
-    '>ms<',
+    '>p50, ms<',
+    '>maximum, ms<',
   ])
     t.true(chart.includes(text), text);
 });
@@ -155,7 +156,7 @@ test('regression: the headline covers the heaviest load, even if that load cause
   const unstable = { ...heavy, summary: { ...heavy.summary, falseElections: 1 } };
   t.regex(
     textOf(bench(loaded('none', 140), unstable)),
-    /^Election latency: .*worst p50 202 ms \(burners:16x\).*^burners:16x +1 false election/msu,
+    /^Election latency: burners:16x raises the idle p50 of 142 ms by 60\.0 ms.*^burners:16x +1 false election/msu,
   );
 });
 

@@ -14,6 +14,7 @@ import { reportOf } from '../../src/report/report.js';
 import { renderText } from '../../src/report/render/text.js';
 import { testRequiring } from '../support/requirements.js';
 import { cellOf, electionOf, needlessOf, resultOf, runOf, throughputOf, unwon } from './fixture.js';
+import { electionsWith } from './sweep-cases.js';
 
 const around = (ms: number, count = 40): Election[] =>
   Array.from({ length: count }, (_, at) => electionOf(ms - 7 + 7 * (at % 3)));
@@ -29,16 +30,22 @@ const textOf = (result: Result): string => renderText(reportOf(result), { column
 const ofType = <K extends Block['type']>(result: Result, type: K): Extract<Block, { type: K }>[] =>
   reportOf(result).blocks.filter((block): block is Extract<Block, { type: K }> => block.type === type);
 
-test('cases that the data cannot tell apart are called a tie', (t) => {
+test('cases that the data show to be about equal are called a tie', (t) => {
   const faults = (...all: number[]): Result =>
-    sweepOf(...all.map((ms, at) => [{ name: 'abcd'.charAt(at) }, around(ms)] as const));
+    sweepOf(
+      ...all.map(
+        (ms, at) => [{ name: 'abcd'.charAt(at) }, electionsWith({ detect: ms - 4 }, 41, 7)] as const,
+      ),
+    );
   t.regex(
     textOf(faults(137, 138, 136, 256)),
     /best p50 136 ms \(tie of a, b and c\), worst p50 256 ms \(d\)/u,
   );
   t.regex(textOf(faults(137, 138, 136)), /p50 136 ms to 138 ms, a tie of all 3 cases/u);
   t.regex(textOf(faults(100, 200, 201)), /best p50 100 ms \(a\), worst p50 201 ms \(tie of b and c\)/u);
-  const many = [1, 2, 3, 4].map((at) => [{ name: `nodes ${at}, fault hang` }, around(100)] as const);
+  const many = [1, 2, 3, 4].map(
+    (at) => [{ name: `nodes ${at}, fault hang` }, electionsWith({ detect: 96 })] as const,
+  );
   t.regex(textOf(sweepOf(...many, [{ name: 'e' }, around(200)])), /\(tie of 4 cases with fault hang\)/u);
   const noisy = [
     [100, 400, 900],
@@ -57,7 +64,7 @@ test('cases that the data cannot tell apart are called a tie', (t) => {
       { writes: true, name: `case ${at}` },
       [],
       [],
-      [0.9, 1, 1.1].map((share) => throughputOf(share * rate)),
+      [0.99, 1, 1.01].map((share) => throughputOf(share * rate)),
     ),
   );
   t.regex(textOf(resultOf('bench', rates)), /a tie of both cases/u);
@@ -85,7 +92,7 @@ const bySize = sweepOf(
   ),
 );
 
-test('a sweep over a number gets a line for each other variant, with a band up to the maximum', async (t) => {
+test('a sweep over a number gets a line for each other variant, with the interval of each p50 and the tail', async (t) => {
   const [chart, ...others] = ofType(bySize, 'trend');
   t.deepEqual(others, []);
   t.like(chart, {
@@ -93,7 +100,7 @@ test('a sweep over a number gets a line for each other variant, with a band up t
     x: 'nodes',
     lines: [{ label: 'fault crash' }, { label: 'fault hang' }],
   });
-  t.deepEqual(chart?.lines[0]?.points.map(({ x, y, high }) => [x, y, high]), [[3, 103, 110], [5, 105, 112], [7, 107, 114]]); // prettier-ignore
+  t.deepEqual(chart?.lines[0]?.points.map(({ x, y, interval, tail }) => [x, y, interval, tail]), [[3, 103, [96, 103], 110], [5, 105, [98, 105], 112], [7, 107, [100, 107], 114]]); // prettier-ignore
   t.true((await renderPictures(reportOf(bySize))).has('election-latency-by-nodes'));
   t.deepEqual(
     ofType(sweepOf([{ fault: 'crash' }, around(100)], [{ fault: 'hang' }, around(100)]), 'trend'),
@@ -120,7 +127,8 @@ test('each case of a sweep opens its distribution, phases and elections, and exp
   t.is((await renderPage(reportOf(bySize))).match(/ data-opens=/gu)?.length, 60);
   const alike = sweepOf([{ name: '甲' }, around(100)], [{ name: '乙' }, around(200)]);
   t.is(
-    [...(await renderPictures(reportOf(alike))).keys()].filter((name) => name.includes('phase')).length,
+    [...(await renderPictures(reportOf(alike))).keys()].filter((name) => name.startsWith('latency-by-phase'))
+      .length,
     2,
   );
 });

@@ -1,5 +1,5 @@
 /** The latencies of a case in which a fault without a leader counts as infinitely slow. No side effects. */
-import { isFaultInduced } from './election.js';
+import { isFaultInduced, type Election } from './election.js';
 import { recoveryTest } from './false-elections.js';
 import type { CellResult } from './result.js';
 import { summarize, type Summary } from './statistics.js';
@@ -12,10 +12,13 @@ export function latenciesOf(
   measured: Pick<CellResult, 'elections' | 'runs'>,
   until: 'electedMs' | 'outageMs' = 'electedMs',
 ): number[] {
+  return measuredFaults(measured).map((election) => election[until] ?? Infinity);
+}
+
+/** Returns the elections that the latency of a case covers: those after an injected fault, outside the recovery. */
+export function measuredFaults(measured: Pick<CellResult, 'elections' | 'runs'>): Election[] {
   const isInRecovery = recoveryTest(measured);
-  return measured.elections
-    .filter((election) => isFaultInduced(election) && !isInRecovery(election))
-    .map((election) => election[until] ?? Infinity);
+  return measured.elections.filter((election) => isFaultInduced(election) && !isInRecovery(election));
 }
 
 /** Summarises the election latency over all faults, whereas `summary.electedMs` covers those with a leader. */

@@ -33,8 +33,12 @@ const widths = [640, 340];
 
 export function draw(chart: Chart): Drawn {
   const plans = widths.map((width) => ({ width, plan: planOf(chart, width) }));
-  const { legend, points } = (plans[0] as (typeof plans)[number]).plan;
-  return { legend, points, drawings: plans.map(({ width, plan }) => drawingOf(width, plan)) };
+  const { legend, points, secondPanel } = (plans[0] as (typeof plans)[number]).plan;
+  return {
+    legend,
+    points: [...points, ...(secondPanel?.points ?? [])],
+    drawings: plans.map(({ width, plan }) => drawingOf(width, plan)),
+  };
 }
 
 function planOf(chart: Chart, width: number): Plan {
@@ -67,7 +71,23 @@ const { document } = parseHTML('<!doctype html><html></html>');
 
 const grid = { stroke: 'var(--grid)', strokeOpacity: 1 };
 
-function drawingOf(width: number, { options, points }: Plan): Drawn['drawings'][number] {
+function drawingOf(width: number, plan: Plan): Drawn['drawings'][number] {
+  const first = panelOf(width, plan);
+  if (plan.secondPanel === undefined) return first;
+  const second = panelOf(width, plan.secondPanel);
+  // The second panel is drawn first, so that its grid does not cross labels that reach into it.
+  const content = second.svg.replaceAll(/^<svg[^>]*>|<\/svg>$/gu, '');
+  return {
+    ...first,
+    svg: first.svg.replace(/^<svg[^>]*>/u, (tag) => tag + content),
+    places: [...first.places, ...second.places],
+  };
+}
+
+function panelOf(
+  width: number,
+  { options, points }: Pick<Plan, 'options' | 'points'>,
+): Drawn['drawings'][number] {
   const isNarrow = width < 500;
   const maxTicks = isNarrow ? 6 : 10;
   const isLogDomain = options.x?.type === 'log' && Array.isArray(options.x.domain);
@@ -93,7 +113,10 @@ function drawingOf(width: number, { options, points }: Plan): Drawn['drawings'][
     x: {
       labelArrow: 'none',
       ...xAxis,
-      label: `${options.x?.label}${options.x?.type === 'log' ? ' (log scale)' : ''}`,
+      label:
+        options.x?.label === null
+          ? null
+          : `${options.x?.label}${options.x?.type === 'log' ? ' (log scale)' : ''}`,
     },
     y: { labelArrow: 'none', ...yAxis },
     marks: [

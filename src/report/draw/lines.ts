@@ -1,6 +1,6 @@
 /** Draws line charts with several curves on the same axes. */
 import * as Plot from '../../base/libraries/plot.cjs';
-import type { Chart } from '../blocks.js';
+import type { Chart, Line } from '../blocks.js';
 import { scaleOf, signOf } from '../render/text-plot.js';
 import { digits } from '../words.js';
 import { dashes, seriesColour } from './palette.js';
@@ -13,7 +13,7 @@ export function drawLines({ lines, x, y }: Extract<Chart, { readonly type: 'line
     const sign = signOf(line, lines);
     const place = line.points[Math.floor(line.points.length * (0.25 + (0.5 * at) / lines.length))];
     return /[A-Z]/u.test(sign) && place !== undefined
-      ? [{ sign, x: place[0], y: place[1], colour: seriesColour(line.series) }]
+      ? [{ sign, x: place[0], y: place[1], colour: colourOf(line) }]
       : [];
   });
   return {
@@ -22,11 +22,11 @@ export function drawLines({ lines, x, y }: Extract<Chart, { readonly type: 'line
       .map((line) => {
         const sign = signOf(line, lines);
         const letter = /[A-Z]/u.test(sign)
-          ? `<text x="14" y="10" text-anchor="middle" style="font-size:12px;font-weight:700;fill:${seriesColour(line.series)};stroke:var(--paper);stroke-width:5;paint-order:stroke">${sign}</text>`
+          ? `<text x="14" y="10" text-anchor="middle" style="font-size:12px;font-weight:700;fill:${colourOf(line)};stroke:var(--paper);stroke-width:5;paint-order:stroke">${sign}</text>`
           : '';
         return {
           label: line.label,
-          swatch: `<path d="M0 6H28" style="stroke:${seriesColour(line.series)};stroke-width:2.2;stroke-dasharray:${dashes[line.origin]}"/>${letter}`,
+          swatch: `<path d="M0 6H28" style="stroke:${colourOf(line)};stroke-width:2.2;stroke-dasharray:${dashes[line.origin]}"/>${letter}`,
         };
       }),
     points: lines.flatMap(({ label, points, elections, origin }) =>
@@ -44,13 +44,13 @@ export function drawLines({ lines, x, y }: Extract<Chart, { readonly type: 'line
       y: { label: y, zero: true },
       marks: [
         Plot.ruleY([0], { stroke: 'var(--muted)' }),
-        ...lines.map(({ points, series, origin, isSparse }) =>
+        ...lines.map(({ points, origin, isSparse, ...line }) =>
           Plot.line(points, {
             x: '0',
             y: '1',
             curve: origin === 'computed' || isSparse ? 'linear' : 'step-after',
             clip: true,
-            stroke: seriesColour(series),
+            stroke: colourOf(line),
             strokeWidth: origin === 'published' ? 3 : 2.2,
             strokeDasharray: dashes[origin],
           }),
@@ -68,4 +68,8 @@ export function drawLines({ lines, x, y }: Extract<Chart, { readonly type: 'line
       ],
     },
   };
+}
+
+function colourOf({ series, colour = series }: Pick<Line, 'series' | 'colour'>): string {
+  return seriesColour(colour);
 }

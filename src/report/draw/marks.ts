@@ -29,7 +29,12 @@ export function drawMarks({ marks, x, y }: Extract<Chart, { readonly type: 'mark
     legend: legendOf(marks.map(({ election }) => election)),
     points: marks.map((mark) => ({ ...mark, text: describeElection(mark.election) })),
     options: {
-      x: { domain: [0, to], label: x },
+      x: {
+        domain: [0, to],
+        label: x,
+        ticks: Math.min(Math.floor(to), width < 500 ? 5 : 8),
+        tickFormat: ',d',
+      },
       y: { ...scaleOf(marks.map((mark) => mark.y)), label: y },
       marks: [
         Plot.dot(marks, {

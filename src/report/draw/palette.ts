@@ -30,9 +30,14 @@ export const paletteCss: string = `
 .suspicion, .round, .known { stroke: var(--ink); stroke-width: 1.6; fill: var(--paper); }
 .elected, .ready { stroke: var(--ink); stroke-width: 1.6; fill: var(--s0); }`;
 
-/** Returns the CSS colour of a series. */
-export function seriesColour(series: number): string {
-  return `var(--s${series % 8})`;
+const paletteSize = 8;
+/** Steps of this angle never repeat a hue, and keep neighbours far apart. */
+const goldenAngle = 137.5;
+
+/** Returns the CSS colour of a series. No two series share one, and null gives a colour that stands for none. */
+export function seriesColour(series: number | null): string {
+  if (series === null) return 'var(--ink)';
+  return series < paletteSize ? `var(--s${series})` : `hsl(${(series * goldenAngle) % 360}, 70%, 44%)`;
 }
 
 /** The SVG `stroke-dasharray` for each origin of a curve. */

@@ -10,7 +10,48 @@ import { extraLabelHeight, wrapLabel } from './labels.js';
 /** The minimum width, in pixels, at which a bar segment shows its letter. */
 const letterWidth = 14;
 
-export function drawBars({ parts, bars, x }: Extract<Chart, { readonly type: 'bars' }>, width: number): Plan {
+/** The room for the total at the end of a bar, in pixels. */
+const totalWidth = 44;
+
+/** The share of the width that the whole bars get if a second panel enlarges their ends. */
+const wholeShare = 0.48;
+
+type Bars = Extract<Chart, { readonly type: 'bars' }>;
+
+export function drawBars(chart: Bars, width: number): Plan {
+  const { bars, enlarged, x } = chart;
+  const whole = stackedBars(chart, width);
+  const labels = rowLabels(
+    bars.map(({ label }, row) => ({ label, y: row + 0.7 })),
+    width,
+  );
+  const options = { ...whole.options, marks: [whole.options.marks, labels] };
+  if (enlarged === undefined) return { ...whole, options };
+  const ends = stackedBars(
+    { ...chart, bars: bars.map((bar) => ({ ...bar, sizes: bar.sizes.with(0, 0) })) },
+    width,
+  );
+  const axis = { ticks: width < 500 ? 2 : 3, labelAnchor: 'center' } as const;
+  const split = Math.round(wholeShare * width);
+  return {
+    ...whole,
+    options: {
+      ...options,
+      marginRight: width - split + totalWidth,
+      x: { ...options.x, ...axis, label: `total, ${x}` },
+    },
+    secondPanel: {
+      points: ends.points,
+      options: {
+        ...ends.options,
+        marginLeft: split,
+        x: { ...ends.options.x, ...axis, label: `${enlarged}, ${x}` },
+      },
+    },
+  };
+}
+
+function stackedBars({ parts, bars, x }: Bars, width: number): Plan {
   const rows = bars.map((bar, row) => ({
     ...bar,
     y: row + 0.7,
@@ -48,7 +89,7 @@ export function drawBars({ parts, bars, x }: Extract<Chart, { readonly type: 'ba
     points: drawn,
     options: {
       ...rowOptions(bars, width),
-      marginRight: 44,
+      marginRight: totalWidth,
       x: {
         domain: [0, most],
         label: x,
@@ -72,7 +113,6 @@ export function drawBars({ parts, bars, x }: Extract<Chart, { readonly type: 'ba
           textAnchor: 'start',
           dx: 6,
         }),
-        rowLabels(rows, width),
       ],
     },
   };
@@ -98,20 +138,20 @@ export function drawRanges({ rows, x }: Extract<Chart, { readonly type: 'ranges'
     };
   });
   const hasExpected = rows.some(({ expected }) => expected !== undefined);
-  const line = { y: 'y', stroke: 'var(--s0)' };
+  const line = { y: 'y', stroke: 'var(--muted)' };
   const upright = { y1: 'y1', y2: 'y2' };
   return {
     legend: [
       {
         label: 'min to max',
-        swatch: swatchOf('M2 6H26M2 2V10M26 2V10', 'stroke:var(--s0);stroke-width:1.6'),
+        swatch: swatchOf('M2 6H26M2 2V10M26 2V10', 'stroke:var(--muted);stroke-width:1.6'),
       },
       {
         label: 'p50 to p90',
-        swatch: swatchOf('M6 2V10M6 6H26', 'stroke:var(--s0);stroke-width:5'),
+        swatch: swatchOf('M6 2V10M6 6H26', 'stroke:var(--muted);stroke-width:5'),
       },
       ...(hasExpected
-        ? [{ label: 'expected mean', swatch: swatchOf('M14-1V13', 'stroke:var(--s1);stroke-width:3') }]
+        ? [{ label: 'expected mean', swatch: swatchOf('M14-1V13', 'stroke:var(--ink);stroke-width:3') }]
         : []),
     ],
     points: drawn,
@@ -124,11 +164,11 @@ export function drawRanges({ rows, x }: Extract<Chart, { readonly type: 'ranges'
       marks: [
         Plot.ruleY(drawn, { x1: 'min', x2: 'max', strokeWidth: 1.6, ...line }),
         ...['min', 'max'].map((end) =>
-          Plot.ruleX(drawn, { x: end, ...upright, stroke: 'var(--s0)', strokeWidth: 1.6 }),
+          Plot.ruleX(drawn, { x: end, ...upright, stroke: 'var(--muted)', strokeWidth: 1.6 }),
         ),
-        Plot.ruleX(drawn, { x: 'expected', ...upright, stroke: 'var(--s1)', strokeWidth: 3 }),
+        Plot.ruleX(drawn, { x: 'expected', ...upright, stroke: 'var(--ink)', strokeWidth: 3 }),
         Plot.ruleY(drawn, { x1: 'p50', x2: 'p90', strokeWidth: 5, ...line }),
-        Plot.dot(drawn, { x: 'p50', y: 'y', r: 5, fill: 'var(--s0)', stroke: 'var(--paper)' }),
+        Plot.dot(drawn, { x: 'p50', y: 'y', r: 5, fill: 'var(--muted)', stroke: 'var(--paper)' }),
         rowLabels(drawn, width),
       ],
     },

@@ -15,7 +15,11 @@ function markdownOf(block: Block): string[] {
     case 'sentence':
       return [block.tone === 'plain' || block.tone === 'quiet' ? plain(block.text) : `**${plain(block.text)}**`]; // prettier-ignore
     case 'table':
-      return [tableOf(block.head, block.rows), ...(block.note === undefined ? [] : [plain(block.note)])];
+      return [
+        ...(block.caption ? [plain(block.caption)] : []),
+        tableOf(block.head, block.rows),
+        ...(block.note === undefined ? [] : [plain(block.note)]),
+      ];
     case 'facts':
       return [tableOf(['', ''], block.facts)];
     case 'paste':

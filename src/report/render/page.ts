@@ -126,25 +126,41 @@ function textMarkup(text: string): Markup[] {
     .map((part) =>
       part.startsWith('`')
         ? markup`<code>${part.slice(1, -1)}</code>`
-        : markup`${part.split(/(?=[+@]\w)|(?<=\w:)(?=[\w/~]{5})/u).map((piece, at) => (at === 0 ? markup`${piece}` : markup`<wbr />${piece}`))}`,
+        : markup`${part.split(/(?<=[^ (])(?=[+@]\w)|(?<=\w:)(?=[\w/~]{5})/u).map((piece, at) => (at === 0 ? intervalsMarkup(piece) : markup`<wbr />${intervalsMarkup(piece)}`))}`,
     );
+}
+
+/** Keeps each interval, such as `137–145` or `(−2.1 to +5.0)`, on one line. */
+function intervalsMarkup(text: string): Markup {
+  const parts = text.split(/(\b\d[\d.,]*–[\d.,∞]+|\([+−0][\d.<∞]* to [+−0][\d.<∞]*\))/u);
+  return markup`${parts.map((part, at) => (at % 2 === 0 ? markup`${part}` : markup`<span class="interval">${part}</span>`))}`;
 }
 
 /** Renders a table that scrolls horizontally on narrow screens. */
 function tableMarkup(
-  { head, rows, note = '', glossary = '', opens }: Extract<Block, { readonly type: 'table' }>,
+  {
+    caption = '',
+    keyColumns = 1,
+    head,
+    rows,
+    note = '',
+    glossary = '',
+    opens,
+  }: Extract<Block, { readonly type: 'table' }>,
   numbers: ReadonlyMap<Election, number>,
 ): Markup {
+  // A wide table would be cut off in half of the page.
+  const isWide = head.length > 7 || rows.some((row) => row.some((cell) => cell.length > 60));
   const classes = head.map((_, column) => (holdsFigures(rows, column) ? 'figure' : 'text'));
   const cells = (row: readonly string[], at: number): Markup[] =>
     row.map((cell, column) => {
       const number = column === 0 && opens?.[at] !== undefined ? numbers.get(opens[at]) : undefined;
-      if (column > 0) return markup`<td class="${classes[column] ?? ''}">${textMarkup(cell)}</td>`;
+      if (column >= keyColumns) return markup`<td class="${classes[column] ?? ''}">${textMarkup(cell)}</td>`;
       return number === undefined
-        ? markup`<th scope="row" class="${classes[0] ?? ''}">${textMarkup(cell)}</th>`
+        ? markup`<th scope="row" class="${classes[column] ?? ''}">${textMarkup(cell)}</th>`
         : markup`<th scope="row" class="${classes[0] ?? ''}"><button data-opens="${number}" disabled>${cell}</button></th>`;
     });
-  return markup`<div class="${rows.some((row) => row.some((cell) => cell.length > 60)) ? 'scroll whole' : 'scroll'}" tabindex="0" role="region" aria-label="${head[0] ?? 'table'}"><table>
+  return markup`<div class="${isWide ? 'scroll whole' : 'scroll'}" tabindex="0" role="region" aria-label="${caption || (head[0] ?? 'table')}"><table>${caption === '' ? '' : markup`<caption>${caption}</caption>`}
     <thead><tr>${head.map((cell, column) => markup`<th scope="col" class="${classes[column] ?? ''}">${cell}</th>`)}</tr></thead>
     <tbody>${rows.map((row, at) => markup`<tr>${cells(row, at)}</tr>`)}</tbody>
   </table><p class="quiet">${textMarkup(`${glossary} ${note}`.trim())}</p></div>`;

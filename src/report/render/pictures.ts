@@ -1,26 +1,35 @@
-/** Exports charts as standalone SVG files, each with its title, caption, legend, and light and dark colours. */
+/** Exports charts as standalone SVG files, each with its title, subtitle, caption, legend, and light and dark colours. */
 import { isChart, unfolded, type Report } from '../blocks.js';
 import { drawTimeline, signDefs } from '../draw/timeline.js';
 import type { Drawn } from '../draw/draw.js';
 import { paletteCss, patternDefs } from '../draw/palette.js';
 import { escapeMarkup } from '../browser/escape.js';
+import { subtitleOf } from '../setup/subtitle.js';
 import { wrap } from './wrap.js';
 
 const margin = 16;
 const legendHeight = 24;
 const width = 640;
 const maxNameLength = 120;
-/** This many characters of a note fit the width. */
-const noteColumns = 92;
-const noteLineHeight = 18;
+
+/** The kinds of text above a drawing: how many characters fit the width, the height of a line, and the style. */
+const textStyles = {
+  title: { columns: 62, lineHeight: 22, style: 'font-size:17px;font-weight:600' },
+  heading: { columns: 70, lineHeight: 20, style: 'font-size:15px;font-weight:600' },
+  setup: { columns: 92, lineHeight: 18, style: 'fill:var(--ink)' },
+  findings: { columns: 92, lineHeight: 18, style: 'fill:var(--alert)' },
+  note: { columns: 92, lineHeight: 18, style: 'fill:var(--muted)' },
+} as const;
+const paragraphGap = 6;
 
 /** A drawing with its legend, and with a heading if it shares a document with other charts. */
 type Part = Pick<Drawn, 'legend'> & {
   readonly svg: string;
   readonly height: number;
   readonly heading?: string;
-  /** What the lines, bands and marks stand for. */
+  /** What the lines and marks stand for. */
   readonly note?: string;
+  readonly subtitle?: ReturnType<typeof subtitleOf> | undefined;
 };
 
 /** Whether a report has anything to export. */
@@ -28,13 +37,22 @@ export function hasPictures({ blocks }: Report): boolean {
   return unfolded(blocks).some((block) => isChart(block) || block.type === 'course');
 }
 
-async function drawCharts({ title, blocks }: Report): Promise<(readonly [string, readonly Part[]])[]> {
+async function drawCharts({
+  title,
+  blocks,
+  result,
+}: Report): Promise<(readonly [string, readonly Part[]])[]> {
   const { draw } = await import('../draw/draw.js');
   return unfolded(blocks).flatMap((block): (readonly [string, readonly Part[]])[] => {
     if (isChart(block)) {
       const { legend, drawings } = draw(block);
       const [{ svg, height }] = drawings as [Drawn['drawings'][number]];
-      return [[block.title, [{ legend, svg, height, note: block.note }]]];
+      return [
+        [
+          block.title,
+          [{ legend, svg, height, note: block.note, subtitle: result && subtitleOf(result, block.cases) }],
+        ],
+      ];
     }
     return block.type === 'course' ? [[title, drawTimeline(block.election)]] : [];
   });
@@ -70,21 +88,31 @@ export async function renderPictures(report: Report): Promise<Map<string, string
 
 /** Stacks the parts into one SVG document, each below its own legend. */
 function pictureOf(title: string, parts: readonly Part[]): string {
-  let top = 40;
-  const content = parts.map(({ legend, svg, height, heading, note = '' }) => {
-    if (heading !== undefined) top += 44;
-    const caption =
-      heading === undefined
-        ? ''
-        : `<text y="${top - 14}" font-size="15" font-weight="600">${escapeMarkup(heading)}</text>`;
-    const lines = (note === '' ? [] : wrap(note, noteColumns)).map((line) => {
-      top += noteLineHeight;
-      return `<text y="${top - 10}" style="fill:var(--muted)">${escapeMarkup(line)}</text>`;
+  let top = paragraphGap;
+  const paragraph = (kind: keyof typeof textStyles, text = ''): string => {
+    if (text === '') return '';
+    const { columns, lineHeight, style } = textStyles[kind];
+    const lines = wrap(text, columns).map((line) => {
+      top += lineHeight;
+      return `<text y="${top}" style="${style}">${escapeMarkup(line)}</text>`;
     });
+    top += paragraphGap;
+    return lines.join('');
+  };
+  const titleText = paragraph('title', title);
+  const content = parts.map(({ legend, svg, height, heading, subtitle, note }) => {
+    if (heading !== undefined) top += margin;
+    const texts = [
+      paragraph('heading', heading),
+      paragraph('setup', subtitle?.setup),
+      paragraph('findings', subtitle?.findings),
+      paragraph('note', note),
+    ];
+    top += paragraphGap;
     const head = layLegend(legend);
     const part = `<g transform="translate(0 ${top})">${head.content}</g><svg y="${top + head.height}" width="${width}" height="${height}" overflow="visible">${svg}</svg>`;
     top += head.height + height + 10;
-    return caption + lines.join('') + part;
+    return texts.join('') + part;
   });
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="${-margin} 0 ${width + 2 * margin} ${top}" width="${width + 2 * margin}" height="${top}" role="img" aria-labelledby="title" font-family="system-ui, sans-serif" font-size="13">
 <title id="title">${escapeMarkup(title)}</title>
@@ -93,7 +121,7 @@ text { fill: var(--ink); white-space: pre; }
 svg { color: var(--ink); }</style>
 <defs>${patternDefs}${signDefs}</defs>
 <rect x="${-margin}" width="${width + 2 * margin}" height="${top}" style="fill:var(--paper)"/>
-<text y="26" font-size="17" font-weight="600">${escapeMarkup(title)}</text>
+${titleText}
 ${content.join('\n')}
 </svg>
 `;
@@ -111,5 +139,5 @@ function layLegend(legend: Drawn['legend']): { readonly content: string; readonl
     left += itemWidth;
     return `<g transform="${place}">${swatch}<text x="36" y="10.5">${escapeMarkup(label)}</text></g>`;
   });
-  return { content: items.join(''), height: (row + 1) * legendHeight };
+  return { content: items.join(''), height: items.length === 0 ? 0 : (row + 1) * legendHeight };
 }

@@ -48,6 +48,9 @@ pre { margin: 0; max-width: 75ch; padding: 14px 16px; background: var(--panel); 
 table { border-collapse: collapse; font-size: .92rem; font-variant-numeric: tabular-nums; }
 th, td { text-align: left; padding: 5px 14px 5px 0; border-bottom: 1px solid var(--grid); vertical-align: top; }
 .figure { text-align: right; }
+@media (min-width: 561px) { td.figure { white-space: nowrap; } }
+.interval { white-space: nowrap; }
+caption { text-align: left; font-size: 1.05rem; font-weight: 700; }
 .scroll .quiet { margin-top: 8px; }
 thead th { color: var(--muted); font-weight: 600; border-bottom-color: var(--muted); vertical-align: bottom; }
 tbody th { font-weight: 600; overflow-wrap: break-word; }

@@ -86,7 +86,7 @@ export function plotRanges(
   { rows, x }: Extract<Chart, { readonly type: 'ranges' }>,
   columns: number,
 ): string[] {
-  const names = Math.min(Math.floor(columns / 2), Math.max(...rows.map(({ label }) => label.length)));
+  const names = Math.min(Math.floor(0.6 * columns), Math.max(...rows.map(({ label }) => label.length)));
   const width = Math.min(columns, 100) - names - 2;
   const { type, domain } = scaleOf(rows.flatMap(({ summary: { min, p50, max } }) => [min, p50, max]));
   const along = (value: number): number => (type === 'log' ? Math.log(Math.max(value, domain[0])) : value);

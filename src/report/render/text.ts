@@ -57,13 +57,18 @@ function linesOf(
         .flatMap((line) => wrap(line, columns))
         .map((line) => paint(formats[block.tone], line));
     case 'table': {
-      const count = fittingColumns([block.head, ...block.rows], columns);
+      const { caption = '', keyColumns = 1 } = block;
+      const count = Math.max(keyColumns + 1, fittingColumns([block.head, ...block.rows], columns));
       if (count < block.head.length) {
         // The other columns continue below, and repeat the names of the rows.
         const left = (row: readonly string[]): string[] => row.slice(0, count);
-        const right = (row: readonly string[]): string[] => row.toSpliced(1, count - 1);
+        const right = (row: readonly string[]): string[] => row.toSpliced(keyColumns, count - keyColumns);
         return [
-          ...linesOf({ type: 'table', head: left(block.head), rows: block.rows.map(left) }, columns, paint),
+          ...linesOf(
+            { type: 'table', caption, keyColumns, head: left(block.head), rows: block.rows.map(left) },
+            columns,
+            paint,
+          ),
           '',
           ...linesOf({ ...block, head: right(block.head), rows: block.rows.map(right) }, columns, paint),
         ];
@@ -72,7 +77,8 @@ function linesOf(
       const rule = (head[0] ?? '').replaceAll(/./gu, '─');
       const note = block.note === undefined ? [] : wrap(block.note, columns);
       const quiet = (lines: readonly string[]): string[] => lines.map((line) => paint('dim', line));
-      return [...quiet([...head, rule]), ...rows.flat(), ...quiet(note)];
+      const title = caption === '' ? [] : wrap(caption, columns).map((line) => paint('bold', line));
+      return [...title, ...quiet([...head, rule]), ...rows.flat(), ...quiet(note)];
     }
     case 'grid':
     case 'run':
@@ -96,14 +102,14 @@ function linesOf(
   }
 }
 
-/** Counts the leading columns that fit without splitting a word. These are at least two. */
+/** Counts the leading columns that fit without splitting a word. */
 function fittingColumns(rows: readonly (readonly string[])[], columns: number): number {
   let width = -2;
   const fitting = (rows[0] ?? []).filter((_, column) => {
     width += 2 + longest(rows.flatMap((row) => wordsOf(row[column] ?? '')));
     return width <= columns;
   });
-  return Math.max(2, fitting.length);
+  return fitting.length;
 }
 
 /** Whether a column is numeric and should be right-aligned. */

@@ -90,8 +90,27 @@ export function isMeasured({ elections, runs, throughput }: CellResult): boolean
 
 /** Returns the warnings that go above the headline, because they say how far to trust it. */
 export function warnings(result: Result): Block[] {
-  const { cells, machine } = result;
+  const { cells } = result;
   const unelected = cells.reduce((sum, { summary }) => sum + summary.unelected, 0);
+  const text = `After ${unelected} of ${counted(countFaults(cells), 'injected fault')}, no leader was elected before the measurement ended.`;
+  return [
+    ...preparedDataNotes(result),
+    ...machineWarnings(result),
+    ...(unelected > 0 ? [say(text, 'bad')] : []),
+    ...cells.flatMap(({ cell, summary, failure }) => {
+      // The message of a failure has the reason already.
+      const hadTrouble =
+        summary.unelected > 0 ||
+        (cell.contention === null && summary.falseElections + (summary.marks.leaderLost ?? 0) > 0);
+      const why = !hadTrouble || failure !== undefined ? null : whyNoLeader(cell);
+      return why === null ? [] : [say(cell.name === '' ? why : `${cell.name}: ${why}`, 'warning')];
+    }),
+  ];
+}
+
+/** Warns if the machine's disk, quota, stalls or other programs distort the figures. */
+export function machineWarnings(result: Result): Block[] {
+  const { cells, machine } = result;
   const exposed = cells.filter(expectsIdleMachine);
   const stalled = exposed.reduce((sum, { summary }) => sum + summary.stalled, 0);
   const measured = countFaults(exposed);
@@ -107,12 +126,8 @@ export function warnings(result: Result): Block[] {
   const remedy = isStolen
     ? 'Measure again later, or on a machine with dedicated CPUs.'
     : `Close ${isUnreliable ? 'other programs' : 'them'}${priority}, and measure again.`;
-  const found: [applies: boolean, text: string, tone: 'warning' | 'bad'][] = [
-    [
-      isStolen,
-      `The hypervisor withheld ${percent(stolen)} of the CPU time during this measurement.`,
-      'warning',
-    ],
+  const found: [applies: boolean, text: string][] = [
+    [isStolen, `The hypervisor withheld ${percent(stolen)} of the CPU time during this measurement.`],
     [
       isUnreliable,
       `The machine was too busy for reliable results: in ${stalled} of ${counted(measured, 'election')}${cells.some(({ cell }) => (cell.contention ?? 'none') !== 'none') ? ' without contention' : ''} (${percent(stalled / measured)}) ` +
@@ -120,32 +135,16 @@ export function warnings(result: Result): Block[] {
           ? 'the polling timer was more than 5 ms late. '
           : 'a thread or timer was more than 5 ms late, or a disk write took more than 20 ms. ') +
         remedy,
-      'warning',
     ],
     [
       !isUnreliable && isBusy,
       `This machine is busy: other programs used ${percent(machine.busy)} of its CPU. ${remedy}`,
-      'warning',
-    ],
-    [
-      unelected > 0,
-      `After ${unelected} of ${counted(countFaults(cells), 'injected fault')}, no leader was elected before the measurement ended.`,
-      'bad',
     ],
   ];
   return [
-    ...preparedDataNotes(result),
     ...flushWarnings(result),
     ...quotaWarnings(machine),
-    ...found.flatMap(([applies, text, tone]) => (applies ? [say(text, tone)] : [])),
-    ...cells.flatMap(({ cell, summary, failure }) => {
-      // The message of a failure has the reason already.
-      const hadTrouble =
-        summary.unelected > 0 ||
-        (cell.contention === null && summary.falseElections + (summary.marks.leaderLost ?? 0) > 0);
-      const why = !hadTrouble || failure !== undefined ? null : whyNoLeader(cell);
-      return why === null ? [] : [say(cell.name === '' ? why : `${cell.name}: ${why}`, 'warning')];
-    }),
+    ...found.flatMap(([applies, text]) => (applies ? [say(text, 'warning')] : [])),
   ];
 }
 
@@ -255,7 +254,7 @@ function coarseTimers({ timerResolutionMs: ms = 1 }: Machine): Block[] {
 }
 
 /** Lists the main settings that all benchmark cases share. */
-function settingOf(cells: readonly CellResult[], machine: Machine): string {
+export function settingOf(cells: readonly CellResult[], machine: Machine): string {
   const [first = [], ...others] = cells.map(({ cell }) => settingsOf(cell, machine));
   const shared = first.filter((setting) => others.every((settings) => settings.includes(setting)));
   const jitter = shared.some((setting) => setting.startsWith('jitter')) ? '' : describeJitter(cells);
@@ -292,6 +291,9 @@ function settingsOf(cell: Cell, { fileSystem }: Machine): string[] {
     return [
       counted(cluster.voters.length, 'member'),
       'one process each',
+      // An adapter decides what these mean for its system.
+      `requested election timeout ${cluster.electionTimeoutMs} ms`,
+      `requested heartbeat ${cluster.heartbeatMs} ms`,
       ...writers,
       ...load,
       logs,

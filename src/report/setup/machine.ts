@@ -6,7 +6,7 @@ import { percent } from '../words.js';
 /** Steal time and throttling below this share of a run are too small to show in its figures. */
 export const notableShare = 0.05;
 
-/** Returns a sentence such as `Node.js v20.19.0, 2 × AMD EPYC, CPU quota 0.4 CPUs, load 0.3.` */
+/** Returns a sentence such as `Node.js v20.19.0, 2 × AMD EPYC, CPU quota 0.4 CPUs, load average 0.3.` */
 export function describeMachine({
   node,
   cpu,
@@ -22,7 +22,7 @@ export function describeMachine({
     ...(cpuQuota ? [`CPU quota of ${inCpus(cpuQuota.cpus)}`] : []),
     ...(memoryLimitBytes ? [`memory limit of ${inGigabytes(memoryLimitBytes)}`] : []),
     ...(niceness ? [`process niceness ${niceness}`] : []),
-    `load ${load.toFixed(1)}`,
+    `load average ${load.toFixed(1)}`,
   ];
   return `${facts.join(', ')}.`;
 }

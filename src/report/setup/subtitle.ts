@@ -1,0 +1,99 @@
+/** Describes a measurement below the title of an exported chart, which is read without its report. */
+import { measuredFaults } from '../../lab/result/latency.js';
+import { completedRuns } from '../../lab/result/loads.js';
+import { faults } from '../../lab/faults/faults.js';
+import type { CellResult, Result } from '../../lab/result/result.js';
+import { caseFindings, resultFindings } from '../../lab/verdict/findings.js';
+import { caseNoun } from '../../lab/verdict/words.js';
+import { counted, listed } from '../../text/format.js';
+import { isMeasured, machineWarnings, settingOf } from './conditions.js';
+import { areExternal } from './external.js';
+import { describeMachine } from './machine.js';
+
+/** With more affected cases, a finding gives only their number. */
+const maxNamedCases = 2;
+
+/**
+ * Says what was measured and how, and what speaks against the figures.
+ * @param names The cases that the chart shows, if it does not show all.
+ */
+export function subtitleOf(
+  result: Result,
+  names?: readonly string[],
+): { readonly setup: string; readonly findings: string } {
+  const planned = result.cells.filter(({ cell }) => names?.includes(cell.name) ?? true);
+  const cells = planned.filter(isMeasured);
+  const setup = [
+    `${describeSystems(cells, result.version)}, ${describeEngines(cells)}.`,
+    `${describeFaults(cells)}; ${describeSamples(cells)}.`,
+    settingOf(cells, result.machine),
+    ...(cells.some(({ cell }) => cell.engine === 'threads') ? [describeMachine(result.machine)] : []),
+  ];
+  const findings = [
+    ...new Set(resultFindings(result).map(({ what }) => `The run ${what}.`)),
+    ...describeFindings(planned),
+    // The later sentences of a warning give the remedy.
+    ...machineWarnings({ ...result, cells }).flatMap((block) =>
+      block.type === 'sentence' ? block.text.split(/(?<=\.) /u, 1) : [],
+    ),
+  ];
+  return { setup: setup.join(' '), findings: findings.join(' ') };
+}
+
+/** Names each system, with its version if its description begins with one. */
+function describeSystems(cells: readonly CellResult[], version: string): string {
+  const systems = cells.flatMap(({ cell }) => cell.system ?? []);
+  if (systems.length === 0) return `electorate ${version}`;
+  const described = systems.map(({ name, about }) => name + (/^version( [^\s,]+)/u.exec(about)?.[1] ?? ''));
+  return listed([...new Set(described)]);
+}
+
+function describeEngines(cells: readonly CellResult[]): string {
+  const real = areExternal(cells) ? 'measured from outside in real time' : 'measured in real time';
+  return listed([...new Set(cells.map(({ cell }) => (cell.engine === 'simulation' ? 'simulated' : real)))]);
+}
+
+function describeFaults(cells: readonly CellResult[]): string {
+  const kinds = [...new Set(cells.map(({ cell }) => cell.fault))];
+  const [fault = null] = kinds;
+  if (kinds.length > 1) return `Faults: ${listed(kinds.map((kind) => kind ?? 'none'))}`;
+  if (fault === null) return 'No injected fault';
+  return faults[fault].leader === 'none' ? 'Cold start' : `Fault: the leader ${faults[fault].verb}`;
+}
+
+/** Counts the elections of each case, and the runs of a case that lasts for a fixed time. */
+function describeSamples(cells: readonly CellResult[]): string {
+  const timed = cells.filter(({ cell }) => cell.runs !== null);
+  const faulted = cells.filter(({ cell }) => cell.fault !== null && cell.writes === null);
+  const runs = timed.map((each) => completedRuns(each.runs).length + each.throughput.length);
+  const durations = new Set(timed.map(({ cell }) => (cell.durationMs ?? 0) / 1000));
+  const counts = [
+    ...(faulted.length > 0
+      ? [
+          countedRange(
+            faulted.map((each) => measuredFaults(each).length),
+            'election',
+          ),
+        ]
+      : []),
+    ...(timed.length > 0 ? [`${countedRange(runs, 'run')} of ${[...durations].join(' or ')} s`] : []),
+  ];
+  return `${listed(counts)}${cells.length > 1 ? ' per case' : ''}`;
+}
+
+function countedRange(counts: readonly number[], noun: string): string {
+  const [min, max] = [Math.min(...counts), Math.max(...counts)];
+  return `${min < max ? `${min.toLocaleString('en')} to ` : ''}${counted(max, noun)}`;
+}
+
+function describeFindings(cells: readonly CellResult[]): string[] {
+  const affected = new Map<string, Set<CellResult>>();
+  for (const each of cells)
+    for (const { what } of caseFindings(each))
+      affected.set(what, (affected.get(what) ?? new Set<CellResult>()).add(each));
+  return [...affected].flatMap(([what, some]) =>
+    some.size > maxNamedCases
+      ? `Each of ${some.size} cases ${what}.`
+      : [...some].map((each) => `The ${caseNoun(each)} ${what}.`),
+  );
+}

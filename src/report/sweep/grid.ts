@@ -1,0 +1,113 @@
+/** Decides which cases of a sweep are compared with each other: those that differ in one option. */
+import type { CellResult } from '../../lab/result/result.js';
+import type { Block } from '../blocks.js';
+import { describeOthers, sampleOptions, sweptOptions, valuesOf, type SweptOption } from './swept-options.js';
+
+/** How the cases of a sweep relate to each other. */
+export interface SweepGrid {
+  /** The swept options, in the order in which they were listed. */
+  readonly options: readonly SweptOption[];
+  /** The first comparison gives the headline. There is none if the cases are ranked instead. */
+  readonly comparisons: readonly Comparison[];
+}
+
+/** A comparison along one option. */
+export interface Comparison {
+  readonly option: SweptOption;
+  readonly isLoad: boolean;
+  /** The value that the others are compared with, as a phrase such as `profile standard`. */
+  readonly reference: string;
+  /** Returns the case that has the reference value and otherwise equal options. That case may lack data. */
+  readonly referenceOf: (measured: CellResult) => CellResult | undefined;
+  /** Words the other options of a case. The text is empty if only one option is swept. */
+  readonly settingOf: (measured: CellResult) => string;
+}
+
+/** A sweep is about these options wherever they stand in its command. */
+const subjects = ['contention', 'system', 'profile'];
+
+/** @param planned All cases, including those without data, so that a failed case does not change what is compared. */
+export function sweepGridOf(planned: readonly CellResult[]): SweepGrid {
+  const options = inListedOrder(tellingOptions(planned), planned);
+  const named = subjects.flatMap((subject) => options.filter(({ name }) => name === subject));
+  const comparisons = (named.length > 0 ? named : options.slice(0, 1))
+    .flatMap((option) => comparisonAlong(option, options, planned) ?? [])
+    // A ranking along the only option compares like with like already, but does not say what a load costs.
+    .filter(({ isLoad }) => isLoad || options.length > 1);
+  return { options, comparisons };
+}
+
+/** Leaves out the seed and the size of the sample, unless only they tell two cases apart. */
+function tellingOptions(cells: readonly CellResult[]): SweptOption[] {
+  const all = sweptOptions(cells);
+  const essential = all.filter(({ name }) => !sampleOptions.has(name));
+  return areDistinct(cells, essential) ? essential : all;
+}
+
+function areDistinct(cells: readonly CellResult[], options: readonly SweptOption[]): boolean {
+  const keys = cells.map((each) => JSON.stringify(options.map(({ valueIn }) => valueIn(each))));
+  return new Set(keys).size === cells.length;
+}
+
+/** The option that was listed first changes least often from one case to the next. */
+function inListedOrder(options: readonly SweptOption[], cells: readonly CellResult[]): SweptOption[] {
+  const changes = ({ valueIn }: SweptOption): number =>
+    cells.map(valueIn).filter((value, at, values) => value !== values[at - 1]).length;
+  return options.toSorted((a, b) => changes(a) - changes(b));
+}
+
+/** Returns null unless each setting of the other options has exactly one case for each value of this one. */
+function comparisonAlong(
+  option: SweptOption,
+  options: readonly SweptOption[],
+  cells: readonly CellResult[],
+): Comparison | null {
+  const settingOf = (measured: CellResult): string => describeOthers(measured, options, option.name);
+  const values = valuesOf(option, cells);
+  const isGrid =
+    areDistinct(cells, options) && new Set(cells.map(settingOf)).size * values.length === cells.length;
+  if (!isGrid) return null;
+  const isLoad = option.name === 'contention';
+  const value = isLoad && values.includes('none') ? 'none' : values[0];
+  const references = cells.filter((each) => option.valueIn(each) === value);
+  const bySetting = new Map(references.map((each) => [settingOf(each), each]));
+  return {
+    option,
+    isLoad,
+    reference: option.describe(references[0] as CellResult),
+    referenceOf: (measured) => bySetting.get(settingOf(measured)),
+    settingOf,
+  };
+}
+
+/**
+ * Gives each swept option its own column, in tables whose rows begin with the name of one of these cases. The head of
+ * the names becomes the caption.
+ */
+export function withOptionColumns(
+  blocks: readonly Block[],
+  cells: readonly CellResult[],
+  { options, comparisons }: SweepGrid,
+): Block[] {
+  if (options.length < 2 || comparisons.length === 0) return [...blocks];
+  // A name that does not just list the options is a script's own, and warnings refer to it.
+  const keepsNames = cells.some(({ cell }) => cell.name.split(', ').length !== options.length);
+  const heads = [...(keepsNames ? ['case'] : []), ...options.map(({ label }) => label)];
+  const keys = new Map(
+    cells.map((each) => [
+      each.cell.name,
+      [...(keepsNames ? [each.cell.name] : []), ...options.map(({ valueIn }) => String(valueIn(each)))],
+    ]),
+  );
+  return blocks.map((block) => {
+    if (block.type !== 'table') return block;
+    const [caption = '', ...figures] = block.head;
+    return {
+      ...block,
+      caption,
+      keyColumns: heads.length,
+      head: [...heads, ...figures],
+      rows: block.rows.map(([name = '', ...row]) => [...(keys.get(name) ?? []), ...row]),
+    };
+  });
+}

@@ -1,0 +1,95 @@
+/** Builds the charts that compare the election latency of several cases. */
+import { latenciesOf, latencySummary } from '../../lab/result/latency.js';
+import type { CellResult } from '../../lab/result/result.js';
+import { medianInterval, minSamplesForP99 } from '../../lab/result/statistics.js';
+import { onPage, type Block } from '../blocks.js';
+import { noteOmittedFaults } from '../omitted-faults.js';
+import { cellCurves, formatLatency, rangesChart } from '../shared.js';
+import { counted, digits } from '../words.js';
+import { latencyPhases } from './pairs.js';
+import { caseColours, trendCharts } from './trends.js';
+
+/** Returns the line charts, the phases, the ranges and the distributions. A terminal shows only the ranges. */
+export function latencyCharts(cells: readonly CellResult[]): Block[] {
+  return [
+    ...latencyTrends(cells),
+    ...noteOmittedFaults([...meanPhases(cells), ...latencyRanges(cells)], cells),
+    ...onPage(...cellCurves(cells, [], caseColours(cells))),
+  ];
+}
+
+/** Charts the election latency and, with clients, the write outage against each swept number. */
+function latencyTrends(cells: readonly CellResult[]): Block[] {
+  const unelected = cells.reduce((sum, { summary }) => sum + summary.unelected, 0);
+  const lost =
+    unelected === 0
+      ? ''
+      : ` ∞ marks faults without a leader. The cases had ${counted(unelected, 'such fault')}.`;
+  const chartsOf = (
+    name: string,
+    summaryOf: typeof latencySummary,
+    samplesOf: (measured: CellResult) => readonly number[],
+    note: string,
+  ): Block[] => {
+    const hasP99 = cells.every((each) => (summaryOf(each)?.count ?? Infinity) >= minSamplesForP99);
+    return trendCharts(cells, {
+      name,
+      unit: 'ms',
+      centre: 'p50',
+      tail: hasP99 ? 'p99' : 'maximum',
+      note,
+      pointOf: (measured) => {
+        const summary = summaryOf(measured);
+        if (summary === null) return null;
+        const interval = medianInterval(samplesOf(measured));
+        const text = formatLatency(summary, interval?.map(digits).join('–'));
+        return { y: summary.p50, interval, tail: hasP99 ? summary.p99 : summary.max, text };
+      },
+    });
+  };
+  const outages = chartsOf(
+    'Client write outage',
+    ({ summary }) => summary.outageMs,
+    (measured) => latenciesOf(measured, 'outageMs').filter(Number.isFinite),
+    'Time from the fault until a write succeeds.',
+  );
+  return [
+    ...chartsOf(
+      'Election latency',
+      latencySummary,
+      latenciesOf,
+      `Time until a new leader is elected.${lost}`,
+    ),
+    ...noteOmittedFaults(outages, cells, 'outageMs'),
+  ];
+}
+
+/** Stacks the means of the phases, because medians do not add up. */
+function meanPhases(cells: readonly CellResult[]): Block[] {
+  const bars = cells.flatMap(({ cell, summary: { phases } }) =>
+    phases === null ? [] : [{ label: cell.name, sizes: latencyPhases.map((phase) => phases[phase].mean) }],
+  );
+  if (bars.length < 2) return [];
+  return [
+    {
+      type: 'bars',
+      title: 'Mean election latency by phase',
+      note: 'The left panel has the whole election of each case. The right panel enlarges the time after failure detection.',
+      x: 'ms',
+      parts: latencyPhases,
+      enlarged: 'after detection',
+      bars,
+    },
+  ];
+}
+
+function latencyRanges(cells: readonly CellResult[]): Block[] {
+  return rangesChart({
+    title: 'Election latency range',
+    note: 'One row per benchmark case, over the faults that a leader followed.',
+    x: 'ms',
+    rows: cells.flatMap(({ cell, summary: { electedMs, ideal } }) =>
+      electedMs === null ? [] : [{ label: cell.name, summary: electedMs, expected: ideal?.meanMs }],
+    ),
+  });
+}

@@ -1,0 +1,75 @@
+/** Decides what the samples of two cases show about their medians. Every headline of a sweep rests on this rule. */
+import { differenceOf, type Difference } from '../../lab/result/difference.js';
+import type { CellResult } from '../../lab/result/result.js';
+import type { Interval } from '../../lab/result/statistics.js';
+
+/** The figure by which the cases of a sweep are compared. */
+export interface SweepFigure {
+  readonly name: string;
+  readonly unit: string;
+  readonly better: 'lower' | 'higher';
+  /** Formats a median with its unit. */
+  readonly format: (median: number) => string;
+  /** The word before a median, such as `p50`. */
+  readonly label: string;
+  readonly samplesOf: (measured: CellResult) => readonly number[];
+}
+
+/** The difference of two medians. It is `unknown` if the samples show neither a difference nor a tie. */
+export interface MedianDifference extends Difference {
+  readonly verdict: 'different' | 'tie' | 'unknown';
+}
+
+/** The fewest samples per case that can show a difference. */
+export const minSamples = 3;
+
+/** Two medians are tied if the interval of their difference stays within this share of the first. */
+export const tieShare = 0.1;
+
+/** The cases of a sweep are interleaved, so the drift of the machine does not widen the interval. */
+export function compareMedians(
+  a: readonly number[],
+  b: readonly number[],
+  level: number,
+  { format }: SweepFigure,
+): MedianDifference {
+  const medians = differenceOf(a, b, 0.5, level);
+  const bounds = medians.interval ?? intervalFromMeans(a, b, level, medians);
+  if (bounds === null) {
+    const isEndless = !Number.isFinite(medians.difference) && Math.min(a.length, b.length) >= minSamples;
+    return { ...medians, verdict: isEndless ? 'different' : 'unknown' };
+  }
+  // Two faults without a leader have no difference, so that end of the interval is open.
+  const from = Number.isNaN(bounds[0]) ? -Infinity : bounds[0];
+  const to = Number.isNaN(bounds[1]) ? Infinity : bounds[1];
+  const isDifferent = (from > 0 || to < 0) && format(medians.a) !== format(medians.b);
+  const isTie = Math.max(-from, to) < tieShare * medians.a;
+  return { ...medians, interval: [from, to], verdict: isDifferent ? 'different' : isTie ? 'tie' : 'unknown' };
+}
+
+/** Medians need more samples than means for an interval, so the ratio of the geometric means stands in. */
+function intervalFromMeans(
+  a: readonly number[],
+  b: readonly number[],
+  level: number,
+  medians: Difference,
+): Interval | null {
+  const { interval } = differenceOf(a.map(Math.log), b.map(Math.log), 'mean', level);
+  if (interval === null || !interval.every(Number.isFinite)) return null;
+  return [
+    Math.min(medians.difference, medians.a * Math.expm1(interval[0])),
+    Math.max(medians.difference, medians.a * Math.expm1(interval[1])),
+  ];
+}
+
+/** Formats the ratio of two medians, or returns an empty string if it is not finite. */
+export function formatRatio(value: number, base: number): string {
+  const ratio = value / base;
+  if (!Number.isFinite(ratio) || !Number.isFinite(base)) return '';
+  return ratio > 0 && ratio < 0.1 ? ratio.toPrecision(2) : ratio.toFixed(2);
+}
+
+/** Formats the lowest and the highest value, such as `38 ms to 61 ms`, or one of them if they look equal. */
+export function formatRange(values: readonly number[], format: (value: number) => string): string {
+  return [...new Set([Math.min(...values), Math.max(...values)].map((value) => format(value)))].join(' to ');
+}

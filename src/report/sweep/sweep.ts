@@ -1,0 +1,116 @@
+/** The report for a parameter sweep: compares election latency across several benchmark cases. */
+import { latencySummary } from '../../lab/result/latency.js';
+import type { CellResult, Result } from '../../lab/result/result.js';
+import { minSamplesForP99 } from '../../lab/result/statistics.js';
+import { latencyInMs, listed } from '../../text/format.js';
+import { caseDetails } from '../bench.js';
+import { isChart, onPage, say, type Block, type Chart, type Report } from '../blocks.js';
+import { loadWarnings } from '../load-warnings.js';
+import { noteOmittedFaults } from '../omitted-faults.js';
+import { describeFault, conditions, describeExitNotice, titleOf, warnings } from '../setup/conditions.js';
+import { campaignDrift } from '../setup/drift.js';
+import { formatLatency, timesTable, unstableCases } from '../shared.js';
+import { loadEvidence } from '../stress-runs.js';
+import { counted } from '../words.js';
+import { sweepGridOf, withOptionColumns } from './grid.js';
+import { latencyCharts } from './latency-charts.js';
+import { latencyHeadline, latencyTables } from './latency-summary.js';
+import { caseColours } from './trends.js';
+
+/** With more cases, each gets only its tables and timelines, because drawing their charts would take minutes. */
+const maxChartedCases = 60;
+
+/** @param planned The cases of the result, and those that have no data. */
+export function sweepReport(result: Result, planned: readonly CellResult[]): Report {
+  const { cells } = result;
+  const faults = new Set(cells.map(({ cell }) => cell.fault));
+  const [fault = null] = faults.size === 1 ? faults : [];
+  const grid = sweepGridOf(planned);
+  const colours = caseColours(cells);
+  const outages = timesTable(
+    'Client write outage, ms',
+    cells.map(({ cell, summary }) => [cell.name, summary.outageMs]),
+  );
+  const rows = cells.map((of) => ({ of, latency: latencySummary(of) }));
+  return {
+    title: `${titleOf(fault)} (${counted(cells.length, 'benchmark case')})`,
+    cells,
+    blocks: [
+      ...warnings(result),
+      ...latencyHeadline(cells, grid),
+      ...loadWarnings(result),
+      ...unstableCases(cells),
+      ...casesWithoutLeader(cells),
+      ...longestTail(cells),
+      ...campaignDrift(cells),
+      say(
+        fault === null
+          ? `${faults.size} kinds of fault are injected. ${describeExitNotice(cells)}`.trim()
+          : describeFault(cells),
+      ),
+      ...latencyTables(cells, grid),
+      ...withOptionColumns(
+        [...noteOmittedFaults(outages, cells, 'outageMs'), ...incidentsTable(cells)],
+        cells,
+        grid,
+      ),
+      ...latencyCharts(cells),
+      ...onPage({ type: 'heading', text: 'Each case' }),
+      ...rows.map(({ of, latency }): Block => {
+        const { name } = of.cell;
+        return {
+          type: 'fold',
+          label: `${name}: ${latency === null ? 'no fault injected' : formatLatency(latency)}`,
+          blocks: [...caseDetails(of), ...loadEvidence(of)].flatMap((block): Block[] => {
+            if (!isChart(block)) return [block];
+            // The scatter plot of all elections would multiply the size of the page.
+            const isDrawn = cells.length <= maxChartedCases && block.type !== 'marks';
+            return isDrawn ? [chartOfCase(block, name, colours.get(of))] : [];
+          }),
+        };
+      }),
+      ...conditions(result),
+    ],
+  };
+}
+
+/** Names the case in one of its own charts, and gives its curve the colour that the case has on the rest of the page. */
+function chartOfCase(chart: Chart, name: string, colour: number | undefined): Chart {
+  const named = { ...chart, title: `${chart.title}, ${name}`, cases: [name] };
+  if (named.type !== 'lines') return named;
+  return {
+    ...named,
+    lines: named.lines.map((line) => ({ ...line, colour: line.origin === 'measured' ? colour : null })),
+  };
+}
+
+function casesWithoutLeader(cells: readonly CellResult[]): Block[] {
+  const names = cells
+    .filter(({ summary }) => summary.electedMs === null && summary.unelected > 0)
+    .map(({ cell }) => cell.name);
+  return names.length === 0 || names.length === cells.length
+    ? []
+    : [say(`No leader was elected with ${listed(names)}.`, 'warning')];
+}
+
+/** Message loss and split votes lengthen the tail long before they move the median. */
+const notableTailRatio = 2;
+
+/** Names the case with the longest tail, if the medians do not already tell that story. */
+function longestTail(cells: readonly CellResult[]): Block[] {
+  const summaries = cells.flatMap((each) => {
+    const summary = latencySummary(each);
+    return summary === null || summary.count < minSamplesForP99 ? [] : [{ ...summary, name: each.cell.name }];
+  });
+  const [longest] = summaries.toSorted((a, b) => b.p99 - a.p99);
+  if (cells.length < 2 || longest === undefined || longest.p99 <= notableTailRatio * longest.p50) return [];
+  return [say(`The p99 reaches ${latencyInMs(longest.p99)} (${longest.name}).`)];
+}
+
+/** Says in which cases a fault got no leader. */
+function incidentsTable(cells: readonly CellResult[]): Block[] {
+  const rows = cells
+    .filter(({ summary }) => summary.unelected > 0)
+    .map(({ cell, summary }) => [cell.name, String(summary.unelected)]);
+  return rows.length === 0 ? [] : [{ type: 'table', head: ['Incidents', 'faults without a leader'], rows }];
+}

@@ -1,0 +1,64 @@
+/** Finds the options that the cases of a sweep differ in, and words their values. */
+import type { Cell } from '../../lab/result/cell.js';
+import type { CellResult } from '../../lab/result/result.js';
+import { formatValue, jitterShareOf, optionWords, percent } from '../words.js';
+
+/** An option that a sweep varies. */
+export interface SweptOption {
+  readonly name: string;
+  readonly words: string;
+  /** The head of its column or the label of its axis, with the unit. */
+  readonly label: string;
+  /** Returns the value of a case. A number has the unit of the label. */
+  readonly valueIn: (measured: CellResult) => string | number;
+  /** Returns the value of a case as a phrase, such as `election timeout 150 ms`. */
+  readonly describe: (measured: CellResult) => string;
+}
+
+/** These options change the sample, and not what is measured. */
+export const sampleOptions: ReadonlySet<string> = new Set(['seed', 'elections', 'runs']);
+
+/** Returns the options that have more than one value among these cases. */
+export function sweptOptions(cells: readonly CellResult[]): SweptOption[] {
+  // `bench --system` does not record the system among the varied options.
+  const names = new Set(['system', ...Object.keys(cells[0]?.cell.varied ?? {})]);
+  return [...names]
+    .map((name) => {
+      if (name === 'system') return optionOf(name, ({ system }) => system?.name ?? null);
+      const option = optionOf(name, ({ varied }) => varied?.[name] ?? null);
+      if (name !== 'electionJitterMs') return option;
+      // A jitter that grows with the swept timeout is one setting.
+      const share = optionOf('electionJitter', ({ cluster }) => percent(jitterShareOf(cluster)));
+      return valuesOf(share, cells).length < valuesOf(option, cells).length ? share : option;
+    })
+    .filter((option) => valuesOf(option, cells).length > 1);
+}
+
+/** Returns the distinct values of an option, in the order of the cases. */
+export function valuesOf({ valueIn }: SweptOption, cells: readonly CellResult[]): (string | number)[] {
+  return [...new Set(cells.map(valueIn))];
+}
+
+/** Words the values that a case has for all options but one, such as `etcd, nodes 3`. */
+export function describeOthers(
+  measured: CellResult,
+  options: readonly SweptOption[],
+  except: string,
+): string {
+  return options.flatMap(({ name, describe }) => (name === except ? [] : describe(measured))).join(', ');
+}
+
+function optionOf(name: string, read: (cell: Cell) => string | number | boolean | null): SweptOption {
+  const { words, unit, factor } = optionWords(name);
+  const valueIn = ({ cell }: CellResult): string | number => {
+    // A case that sets no delay or loss has none.
+    const value = read(cell) ?? (/Delay$|Loss$/u.test(name) && unit !== '' ? 0 : null);
+    return typeof value === 'number' ? Number((factor * value).toPrecision(12)) : formatValue(value);
+  };
+  const describe = (measured: CellResult): string => {
+    const value = valueIn(measured);
+    if (typeof value === 'number') return `${words} ${value} ${unit}`.trimEnd();
+    return name === 'system' ? value : `${words} ${value}`;
+  };
+  return { name, words, label: unit === '' ? words : `${words}, ${unit}`, valueIn, describe };
+}

@@ -1,0 +1,180 @@
+/** Tests that the headline and the tables of a sweep compare only cases that differ in one option. */
+import test from 'ava';
+import type { Result } from '../../src/lab/result/result.js';
+import { renderPage } from '../../src/report/render/page.js';
+import { reportOf } from '../../src/report/report.js';
+import { cellOf, electionOf, needlessOf, resultOf, throughputOf, unwon } from './fixture.js';
+import { electionsWith, sweepOver, textOf, typicalElections } from './sweep-cases.js';
+
+const contention = ['none', 'burners:4x'];
+const electionTimeoutMs = [150, 300];
+const profile = ['standard', 'vanilla'] as const;
+const system = ['ours', 'etcd'];
+
+const headlineOf = (result: Result): string =>
+  /^(?:Election latency|Throughput): (.*)\.$/mu.exec(textOf(result))?.[1] ?? '';
+
+const cost =
+  'burners:4x raises the idle p50 by 60.0 ms with election timeout 150 ms and 30.0 ms with 300 ms; the vote phase grows most';
+
+for (const [what, lists, headline] of [
+  ['load and timeout', { contention, electionTimeoutMs }, cost],
+  [
+    'timeout and load, with the idle case last',
+    { electionTimeoutMs, contention: contention.toReversed() },
+    cost,
+  ],
+  [
+    'loads',
+    { contention: [...contention, 'burners:1x'] },
+    'burners:4x raises the idle p50 of 150 ms by 60.0 ms; the vote phase grows most, from a mean of 3.0 ms to 63.0 ms',
+  ],
+  [
+    'loads without an idle case',
+    { contention: ['burners:4x', 'burners:1x'] },
+    'burners:1x changes the p50 under burners:4x of 210 ms by −45.0 ms',
+  ],
+  [
+    'three options',
+    { nodes: [3, 5], contention, electionTimeoutMs },
+    'burners:4x raises the idle p50 by between 30.0 ms and 60.0 ms; the vote phase grows most',
+  ],
+  [
+    'timeouts and profiles',
+    { electionTimeoutMs, profile },
+    'profile vanilla has 1.20 times the p50 of profile standard at equal settings',
+  ],
+  [
+    'timeouts and systems',
+    { electionTimeoutMs, system },
+    'etcd has 1.20 times the p50 of ours at equal settings',
+  ],
+  [
+    'systems and loads',
+    { system, contention },
+    'burners:4x raises the idle p50 by 60.0 ms with ours and 60.0 ms with etcd',
+  ],
+  [
+    'timeouts and sizes',
+    { electionTimeoutMs, nodes: [3, 5] },
+    'election timeout 300 ms has 2.00 times the p50 of election timeout 150 ms at equal settings',
+  ],
+  [
+    'sizes and timeouts',
+    { nodes: [3, 5], electionTimeoutMs },
+    'p50 150 ms to 300 ms, and cases that differ only in nodes are tied within 10 %',
+  ],
+] as const)
+  test(`regression: the headline of a sweep of ${what} compares like with like`, (t) => {
+    const result = sweepOver(lists, typicalElections);
+    t.is(headlineOf(result), headline);
+    t.regex(textOf(result, 80), /^.+(?:\n.+)?\n\n/u);
+  });
+
+test('a sweep of systems under a load also compares the systems', (t) => {
+  t.regex(
+    textOf(sweepOver({ system, contention }, typicalElections)),
+    /^By system: etcd has 1\.14 to 1\.20 times the p50 of ours at equal settings\.$/mu,
+  );
+});
+
+test('cases that form no grid are ranked, and keep their names', (t) => {
+  const { cells } = sweepOver({ contention, electionTimeoutMs }, typicalElections);
+  for (const some of [cells.slice(1), cells.toSpliced(1, 2), [...cells, ...cells]])
+    t.regex(textOf(resultOf('bench', some)), /^Election latency: best p50 .*^Election latency, ms +p50/msu);
+});
+
+test('a reference without data is not replaced by another case', (t) => {
+  const result = sweepOver({ contention, electionTimeoutMs }, (values) =>
+    values.contention === 'none' && values.electionTimeoutMs === 150 ? [] : typicalElections(values),
+  );
+  t.regex(headlineOf(result), /by 30\.0 ms with election timeout 300 ms \(significant at 1 of 2 settings\)/u);
+  t.regex(textOf(result), /^burners:4x +150 +210 +\d+–\d+ +212 /mu);
+});
+
+const unstable: typeof typicalElections = (values) => [...typicalElections(values), needlessOf('link')];
+
+test('an unstable case shows the cost of a load, but no advantage of a profile', (t) => {
+  t.is(headlineOf(sweepOver({ contention, electionTimeoutMs }, unstable)), cost);
+  t.regex(
+    headlineOf(sweepOver({ profile, electionTimeoutMs }, unstable)),
+    /no case can be compared with its reference; 4 unstable cases/u,
+  );
+});
+
+test('regression: equal medians of few samples are no tie', (t) => {
+  for (const lists of [{ nodes: [3, 5] }, { contention }, { profile, electionTimeoutMs }]) {
+    for (const count of [2, 3, 7])
+      t.regex(headlineOf(sweepOver(lists, () => electionsWith({}, count, 15))), /too few samples/u);
+    t.regex(headlineOf(sweepOver(lists, () => electionsWith({}, 101, 15))), /\btied?\b/u);
+  }
+});
+
+const withLoad = (elections: ReturnType<typeof electionsWith>): Result =>
+  sweepOver({ contention }, (values) => (values.contention === 'none' ? electionsWith({}) : elections));
+
+test('the headline names the phase that a load lengthens, but none whose growth may be noise', (t) => {
+  for (const [phases, words] of [
+    [{ detect: 200, vote: 9 }, 'failure detection'],
+    [{ lostRounds: 50, vote: 9 }, 'failed rounds'],
+    [{ preVote: 50, establish: 500 }, 'pre-vote'],
+  ] as const)
+    t.true(headlineOf(withLoad(electionsWith(phases))).includes(`the ${words} phase grows most`), words);
+  const outliers = [...electionsWith({ vote: 23 }), ...electionsWith({ lostRounds: 900 }, 2)];
+  t.regex(headlineOf(withLoad(outliers)), /by 20\.\d ms$/u);
+});
+
+test('faults without a leader give a difference without an undefined figure', (t) => {
+  const lost = Array.from({ length: 25 }, () => electionOf(0, { ...unwon, outcome: 'nobody' }));
+  for (const losing of [
+    ['none', 'standard'],
+    ['burners:4x', 'vanilla'],
+    [...contention, ...profile],
+  ])
+    for (const lists of [{ contention }, { profile, electionTimeoutMs }]) {
+      const text = textOf(
+        sweepOver(lists, (values) => [
+          ...typicalElections(values),
+          ...(losing.includes(values.contention ?? values.profile ?? '') ? lost : []),
+        ]),
+      );
+      t.regex(text, /∞/u);
+      t.notRegex(text, /NaN|Infinity|undefined|\btied?\b/u);
+    }
+});
+
+test('regression: each swept option has a column, and each case one line with the ratio to its reference', async (t) => {
+  const result = sweepOver({ contention, electionTimeoutMs }, typicalElections);
+  const text = textOf(result, 80);
+  t.regex(text, /^Election latency, ms\ncontention +election/mu);
+  t.regex(
+    text,
+    /─\nnone +150 .* 1\.00 .*\nnone +300 .* 1\.00 .*\nburners:4x +150 .* 1\.40 .*\nburners:4x +300 .* 1\.10 .*\n/u,
+  );
+  t.regex(text, /^burners:4x +300 +\+30 \(\+28\S* to \+3\S+\) +vote \+30$/mu);
+  t.regex(textOf(result, 44), /^burners:4x +300 .* 332 +330$/mu, 'a table that is split repeats all options');
+  const page = await renderPage(reportOf(result));
+  t.regex(page, /<span class="interval">149–151<\/span>/u);
+  t.regex(page, /<span class="interval">\(\+28[^<]* to [^<]*\)<\/span>/u);
+});
+
+test("the table of a sweep keeps a script's own names beside the options", (t) => {
+  const { cells } = sweepOver({ profile, electionTimeoutMs }, typicalElections);
+  const named = cells.map((each, at) => ({ ...each, cell: { ...each.cell, name: `trial-${at}` } }));
+  t.regex(textOf(resultOf('bench', named)), /^trial-3 +vanilla +300 +360 /mu);
+});
+
+test('regression: a sweep of throughput compares like with like', (t) => {
+  const cells = [3, 5].flatMap((nodes) =>
+    [1, 64].map((clients) => {
+      const runs = [0.99, 1, 1.01].map((share) => throughputOf((share * 1500 * clients) / nodes));
+      const measured = cellOf({ writes: true }, [], [], runs);
+      return { ...measured, cell: { ...measured.cell, varied: { clients, nodes } } };
+    }),
+  );
+  t.is(
+    headlineOf(resultOf('bench', cells)),
+    'nodes 5 has 0.60 times the median of nodes 3 at equal settings',
+  );
+  t.regex(textOf(resultOf('bench', cells)), /^ *5 +64 +19,200 /mu);
+});
