@@ -97,3 +97,8 @@ export interface Cell {
 export function isLoadedBench({ contention, elections }: Pick<Cell, 'contention' | 'elections'>): boolean {
   return typeof contention === 'string' && typeof elections === 'number';
 }
+
+/** Whether the samples of a case are runs under a load, and not elections. */
+export function isStressCase(cell: Cell): boolean {
+  return typeof cell.contention === 'string' && !isLoadedBench(cell);
+}

@@ -13,7 +13,7 @@ type FieldsOf<T, Value> = { [K in keyof T]-?: NonNullable<T[K]> extends Value ? 
 type Field = Exclude<FieldsOf<Election, number>, 'run' | 'atMs'>;
 
 /** The figures that an election may lack. */
-export type OptionalField = { [F in Field]: undefined extends Election[F] ? F : never }[Field];
+type OptionalField = { [F in Field]: undefined extends Election[F] ? F : never }[Field];
 
 /** The figures whose statistics are in the summary of a case, under the same name. */
 export type SummarizedField = Field & FieldsOf<CellSummary, Summary>;
@@ -27,6 +27,16 @@ export type ComparedElectionFigure =
   | 'rounds'
   | 'splitVotes'
   | 'termSteps';
+
+/** How a comparison judges a figure. */
+export interface ComparisonRule {
+  /** The quality that a worse value costs, or null if the figure only shows where a difference comes from. */
+  readonly decides: Quality | null;
+  /** Set if the p50 and the p99 are compared beside the mean. */
+  readonly hasPercentiles?: true;
+  /** Set for a time from a fault, which does not double by chance as counts and maxima do. */
+  readonly isFailoverTime?: true;
+}
 
 /** One number of an election, and the outputs that show it. */
 export interface ElectionFigure {
@@ -45,14 +55,8 @@ export interface ElectionFigure {
   readonly needsPhases?: true;
   /** The mean of the analytical model that the report shows beside it. */
   readonly expected?: 'meanMs' | 'readyMeanMs' | 'knownMeanMs';
-  readonly compared?: {
+  readonly compared?: ComparisonRule & {
     readonly figure: ComparedElectionFigure;
-    /** The quality that a worse value costs, or null if the figure only shows where a difference comes from. */
-    readonly decides: Quality | null;
-    /** Set if the p50 and the p99 are compared beside the mean. */
-    readonly hasPercentiles?: true;
-    /** Set for a time from a fault, which does not double by chance as counts and maxima do. */
-    readonly isFailoverTime?: true;
     /** The field that stands in for an unknown value. */
     readonly fallback?: Field;
   };

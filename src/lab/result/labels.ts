@@ -1,6 +1,6 @@
 /** Labels the cases of a result for reports, comparisons and verdicts. No side effects. */
 import { effectiveOptions } from '../run/varied.js';
-import { isLoadedBench, type Cell } from './cell.js';
+import { isStressCase, type Cell } from './cell.js';
 import type { CellResult, Result } from './result.js';
 
 /**
@@ -82,7 +82,7 @@ function inferVaried(cells: readonly Cell[]): Cell['varied'][] {
 
 /** A case of a stress test begins with its load, as in the names that `stress` gives. */
 function describeOptions(cell: Cell, varied: Cell['varied'] = {}): string {
-  const isStress = typeof cell.contention === 'string' && !isLoadedBench(cell);
+  const isStress = isStressCase(cell);
   const options = Object.entries(varied)
     .filter(([option]) => !isStress || option !== 'contention')
     .map(([option, value]) => `${option} ${value ?? 'none'}`);

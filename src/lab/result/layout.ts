@@ -1,5 +1,5 @@
 /** Decides the kind of a run, which selects its report, its CSV and the limits that apply. No side effects. */
-import { isLoadedBench, type Cell } from './cell.js';
+import { isStressCase, type Cell } from './cell.js';
 import { raftFigure16, wideAreaSettings } from './published.js';
 import type { CellResult, Result } from './result.js';
 
@@ -12,7 +12,9 @@ const dynatuneCases = new Set(['like etcd', 'fixed', 'adaptive']);
 /** A script may give any label to any cases. The label counts if it fits them, and otherwise the cases decide. */
 export function layoutOf(result: Labelled): Result['experiment'] {
   if (fitsLabel(result)) return result.experiment;
-  return result.cells.every(isLoaded) && result.cells.some(isStressCase) ? 'stress' : 'bench';
+  return result.cells.every(isLoaded) && result.cells.some(({ cell }) => isStressCase(cell))
+    ? 'stress'
+    : 'bench';
 }
 
 /**
@@ -23,15 +25,15 @@ export function casesOutsideLayout(result: Labelled): CellResult[] {
   const layout = layoutOf(result);
   if (layout === 'stress') return result.cells.filter((each) => !isLoaded(each));
   return layout === 'bench'
-    ? result.cells.filter((each) => isStressCase(each) && each.cell.fault === null)
+    ? result.cells.filter(({ cell }) => isStressCase(cell) && cell.fault === null)
     : [];
 }
 
 function fitsLabel({ experiment, cells, advice = null }: Labelled): boolean {
-  const areElections = cells.every((each) => !isStressCase(each) && !each.cell.writes);
+  const areElections = cells.every(({ cell }) => !isStressCase(cell) && !cell.writes);
   switch (experiment) {
     case 'stress':
-      return cells.length === 0 || cells.some(isStressCase);
+      return cells.length === 0 || cells.some(({ cell }) => isStressCase(cell));
     case 'advise':
       return advice !== null || cells.every(({ cell }) => adviceSteps.has(cell.name));
     case 'ablate':
@@ -51,10 +53,6 @@ function fitsLabel({ experiment, cells, advice = null }: Labelled): boolean {
 
 function isLoaded({ cell }: CellResult): boolean {
   return typeof cell.contention === 'string';
-}
-
-function isStressCase(measured: CellResult): boolean {
-  return isLoaded(measured) && !isLoadedBench(measured.cell);
 }
 
 /** A result file may lack any part of a case. */

@@ -122,11 +122,6 @@ for (const target of ['the command', 'its process group'])
     t.deepEqual(readdirSync(job.folder), []);
   });
 
-/** Polls until the condition holds. The test's timeout bounds the wait. */
-async function until(holds: () => boolean): Promise<void> {
-  while (!holds()) await setTimeout(50, null, { ref: false });
-}
-
 /** The command has a listener for SIGCONT only during a turn. */
 function isInTurn(pid: number): boolean {
   const [, caught] = /^SigCgt:\s*(\w+)/mu.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];
@@ -146,7 +141,7 @@ for (const line of [
 ])
   test(`\`${line}\` goes on after a suspension, names it, and keeps it out of its figures`, async (t) => {
     const job = startJob(t, `${line} --nodes 3 --election-timeout 300`);
-    await until(() => (line.includes('--elections') ? existsSync(job.json) : isInTurn(job.pid)));
+    await eventually(async () => (line.includes('--elections') ? existsSync(job.json) : isInTurn(job.pid)));
     process.kill(-job.pid, 'SIGSTOP');
     await setTimeout(suspensionMs);
     process.kill(-job.pid, 'SIGCONT');
@@ -169,7 +164,7 @@ test('the pauses of a load are no suspension', async (t) => {
 for (const load of ['--contention disk:2', '--contention stop:10/100@n3 --system electorate'])
   test(`a killed \`bench ${load}\` leaves the elections of its first turn`, async (t) => {
     const job = startJob(t, `bench --nodes 3 --elections 100 ${load}`);
-    await until(() => existsSync(job.json));
+    await eventually(async () => existsSync(job.json));
     process.kill(job.pid, 'SIGKILL');
     await job.ended;
     const result = await readResult(job.json);
