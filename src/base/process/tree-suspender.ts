@@ -52,6 +52,11 @@ export class TreeSuspender {
     for (const root of this.#roots()) treeOf(root, stop, this.#table);
   }
 
+  /** Suspends a process of the current suspension once more, in case another sender has resumed it. */
+  suspendAgain(pid: number): void {
+    if (this.#stopped?.has(pid) === true) sendSignal(pid, 'SIGSTOP');
+  }
+
   resume(): void {
     const hung = new Set([...hangs].flat());
     // A root resumes last. Should this process die meanwhile, its watchdog finds the others through the root.

@@ -4,7 +4,7 @@ import type { NodeId } from '../../raft/brands.js';
 import type { RunningLoad } from '../running-load.js';
 import type { NodeProcesses } from './node-containers.js';
 
-/** Resolves after the first report. Another follows each election, exit and restart, until `end`. */
+/** Resolves after the first report. Another follows each election, exit, restart and end of a hang, until `end`. */
 export async function followProcesses(
   cluster: Cluster,
   first: NodeId,
@@ -18,7 +18,7 @@ export async function followProcesses(
   let reported = read();
   const unsubscribe = cluster.subscribe((event) => {
     if (event.type === 'elected' && event.term > leader.term) leader = { id: event.node, term: event.term };
-    else if (event.type !== 'exited' && event.type !== 'restarted') return;
+    else if (!['exited', 'restarted', 'resumed'].includes(event.type)) return;
     reported = reported.then(read);
     // `end` reports the failure.
     reported.catch(() => {});

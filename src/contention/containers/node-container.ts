@@ -52,6 +52,8 @@ export class NodeContainer implements AsyncDisposable {
 
   /** Sets the node's current process, or null while the node is down. */
   setProcess(pid: number | null): void {
+    // The end of a hang sends SIGCONT, which must not end a pause.
+    if (pid !== null) this.#suspender.suspendAgain(pid);
     if (pid === this.#pid) return;
     this.#pid = pid;
     if (pid === null) return;
