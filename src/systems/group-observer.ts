@@ -30,6 +30,9 @@ const spareConnections = 40;
 
 const retryMs = 25;
 
+/** If a poll of all members takes longer than this, those that said no are asked once more. */
+const maxDenialAgeMs = 25;
+
 /** The interval at which a resting leader is polled, because it may lose its leadership and win it back meanwhile. */
 const restPollMs = 100;
 
@@ -230,7 +233,11 @@ export class GroupObserver {
   }
 
   async #onlyLeader(ids: readonly string[], signal: AbortSignal): Promise<string | null> {
-    const replies = await this.pollAll(ids, signal);
+    const askedMs = sharedNowMs();
+    let replies = await this.pollAll(ids, signal);
+    // A leader that wakes from a pause still says yes, although a member that said no may have replaced it since.
+    if (sharedNowMs() - askedMs > maxDenialAgeMs && !replies.includes(null))
+      replies = await Promise.all(ids.map(async (id, at) => replies[at] || (await this.#leads(id, signal))));
     if (replies.includes(null)) return null;
     const leaders = ids.filter((_, at) => replies[at]);
     if (leaders.length === 1) return leaders[0] as string;

@@ -1,4 +1,5 @@
 /** Tests the group observer on stub groups, and the options that are rejected before anything starts. */
+import { setTimeout } from 'node:timers/promises';
 import test from 'ava';
 import { sharedNowMs } from '../../src/base/time/clock.js';
 import { measureSystems } from '../../src/systems/measure.js';
@@ -106,4 +107,21 @@ test('regression: a leader that does not reply during its rest does not prolong 
   t.is(await new GroupObserver({ leads, write: async () => {} }).settle(['a'], 350, signal), 'a');
   t.false(hasTimedOut);
   t.is(signals.length, 43, 'only the final check follows a poll that is outstanding');
+});
+
+test('regression: a leader that is replaced while its reply is delayed does not pass for the only leader', async (t) => {
+  let isReplaced = false;
+  const leads = async (id: string): Promise<boolean> => {
+    if (id === 'b') return isReplaced;
+    if (isReplaced) return false;
+    await setTimeout(60);
+    isReplaced = true;
+    return true;
+  };
+  t.is(await new GroupObserver({ leads, write: async () => {} }).serving(['a', 'b'], signal), 'b');
+});
+
+test('a group whose replies are all slow has a leader', async (t) => {
+  const observer = new GroupObserver({ leads: (id) => setTimeout(60, id === 'a'), write: async () => {} });
+  t.is(await observer.settle(['a', 'b'], 1, signal), 'a');
 });
