@@ -11,7 +11,7 @@ import { encodingOf } from '../base/files/text-file.js';
 import { resolveCells } from '../lab/run/experiment.js';
 import type { Cell } from '../lab/result/cell.js';
 import { warn } from '../base/warn.js';
-import { refuseOption } from '../options/option-table.js';
+import { nearestName, refuseOption } from '../options/option-table.js';
 import { electorateFor, type SystemCommand } from './electorate.js';
 import { etcd } from './etcd.js';
 import { traceOf } from './failures.js';
@@ -47,7 +47,10 @@ export async function resolveSystemCases(
     const { name } = system;
     if (cell.fault === 'transfer' && system.canTransfer !== true)
       refuseOption('fault', cell.fault, `to be kill or hang for ${name}, which cannot transfer leadership`);
-    if (![...systems.values()].includes(system)) warnOfWrongValues(system);
+    if (![...systems.values()].includes(system)) {
+      warnOfWrongValues(system);
+      warnOfMisspelledKeys(system);
+    }
     const about = String(await callModule(name, signal, () => describe(system, cell)));
     const writes = writesOf(system);
     const { voters, electionTimeoutMs, heartbeatMs, seed } = cell.cluster;
@@ -71,12 +74,39 @@ function warnOfWrongValues({ name, writes, restartOnExit, startTimeoutMs }: Adap
     warn(
       `\`${property}\` of the adapter ${name} is ignored, because it must be ${rule}, got ${inspect(value)}`,
     );
-  if (typeof writes === 'string' && !['leader', 'none'].includes(writes))
+  if (typeof writes === 'string' && !optionalProperties.writes(writes))
     ignore('writes', writes, "'leader' or 'none', or left out if every member takes writes");
-  if (restartOnExit !== undefined && typeof restartOnExit !== 'boolean')
+  if (restartOnExit !== undefined && !isBoolean(restartOnExit))
     ignore('restartOnExit', restartOnExit, 'true or false');
   if (startTimeoutMs !== undefined && !isStartTimeout(startTimeoutMs))
     ignore('startTimeoutMs', startTimeoutMs, 'a number of ms above 0');
+}
+
+const isBoolean = (value: unknown): boolean => typeof value === 'boolean';
+
+/** The optional properties of an adapter, each with the test for its values. */
+const optionalProperties: Readonly<
+  Record<Exclude<keyof Adapter, 'name' | 'describe' | 'start'>, (value: unknown) => boolean>
+> = {
+  canTransfer: isBoolean,
+  waitsForTimeout: isBoolean,
+  writes: (value) => value === 'leader' || value === 'none',
+  restartOnExit: isBoolean,
+  startTimeoutMs: isStartTimeout,
+};
+
+/** An adapter may have data of its own, so a key counts only if both its name and its value fit a missing property. */
+function warnOfMisspelledKeys(system: Adapter): void {
+  const missing = Object.entries(optionalProperties).filter(([property]) => !(property in system));
+  // Unlike `Object.entries`, this calls no getter of the adapter.
+  for (const [key, { value }] of Object.entries(Object.getOwnPropertyDescriptors(system))) {
+    const likely = nearestName(
+      key,
+      missing.flatMap(([property, accepts]) => (accepts(value) ? property : [])),
+    );
+    if (likely !== undefined)
+      warn(`\`${key}\` of the adapter ${system.name} is ignored (did you mean \`${likely}\`?)`);
+  }
 }
 
 /** An adapter refuses its settings with a plain `Error`, whose stack trace would only distract. */
