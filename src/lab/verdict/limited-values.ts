@@ -15,7 +15,7 @@ export function limitedValue(measured: CellResult, limit: Limit): number {
     case 'latency': {
       const latencies = latenciesOf(measured);
       // A stress run injects no fault while it has no leader.
-      if (latencies.length === 0) return Infinity;
+      if (latencies.length === 0) return measured.cell.fault === null ? Number.NaN : Infinity;
       return limit.share === null
         ? latencies.reduce((sum, ms) => sum + ms, 0) / latencies.length
         : nearestRank(inOrder(latencies), limit.share);

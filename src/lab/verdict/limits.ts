@@ -1,7 +1,7 @@
 /** Parses `--fail-above`, and refuses a limit on a figure that the command will not measure. */
 import { checkValue, refuseOption } from '../../options/option-table.js';
 import { parseMs } from '../../options/units.js';
-import type { Cell } from '../result/cell.js';
+import { isStressCase, type Cell } from '../result/cell.js';
 import { runFigures, type RunFigure } from '../result/run-figures.js';
 
 /** The highest value of a figure that each case may have. */
@@ -53,7 +53,10 @@ export function parseLimits(
       continue;
     }
     for (const { word, limit } of parseList(text, option).toReversed()) {
-      const [rule] = cases.flatMap((options) => brokenRule(limit, command, options) ?? []);
+      // In a mixed result, a limit may fit the kind of the whole result or that of the case.
+      const [rule] = cases
+        .filter((options) => brokenRule(limit, command, options) !== null)
+        .flatMap((options) => brokenRule(limit, String(options['command'] ?? command), options) ?? []);
       if (rule !== undefined) refuseOption(option, word, rule);
       if (isLimited(kindOf(limit))) warn(word);
       else limits.unshift(limit);
@@ -65,6 +68,7 @@ export function parseLimits(
 /** Returns the options of a resolved case that decide which limits apply to it. */
 export function optionsOf(cell: Cell): Options {
   return {
+    command: isStressCase(cell) ? 'stress' : 'bench',
     writes: cell.writes !== null,
     fault: cell.fault ?? undefined,
     clients: cell.clients?.count ?? 0,

@@ -53,3 +53,26 @@ test('a mix of elections and stress runs keeps both under every label', (t) => {
     t.regex(csv, /\nidle,.*,140,.*\nburners:4x,.*,measured,/u, label);
   }
 });
+
+test('regression: a limit that each case of a mixed result measures applies under every label', (t) => {
+  const system = { name: 'lock', about: '1.0', askEveryMs: 5 };
+  const served = cellOf({ contention: 'burners:4x', clients: 1 }, [], [runOf()]);
+  const ofSystem = (measured: CellResult): CellResult => ({
+    ...measured,
+    cell: { ...measured.cell, system },
+  });
+  for (const label of labels) {
+    t.notThrows(() => checkResult(resultOf(label, [ofSystem(elections), served]), 'client-wait=1s'), label);
+    t.notThrows(
+      () => checkResult(resultOf(label, [elections, ofSystem(stressed)]), 'false-elections=0'),
+      label,
+    );
+  }
+});
+
+test('regression: a stress case without a fault has no election latency to exceed a limit', (t) => {
+  t.like(checkResult(resultOf('bench', [elections, stressed]), 'p50=1s'), {
+    passed: false,
+    message: '✗ Election latency p50 was not measured (burners:4x).',
+  });
+});
