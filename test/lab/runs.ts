@@ -1,5 +1,5 @@
 /** Hand-written contention runs: three nodes, T = 150, h = 30, measured from 1000 to 3000. */
-import type { KeptEvent } from '../../src/lab/analysis/recorder.js';
+import { Recorder, type KeptEvent } from '../../src/lab/analysis/recorder.js';
 import type { Slice, WatchedRun } from '../../src/lab/analysis/watched-run.js';
 import { resolveClusterOptions, type ClusterOptions } from '../../src/options/cluster-options.js';
 import type { NodeId } from '../../src/raft/brands.js';
@@ -75,10 +75,12 @@ export function runOf(
     readonly slices?: readonly Slice[];
   } = {},
 ): WatchedRun {
+  using recorder = new Recorder();
+  for (const event of [...election(500, n1, 1), ...events]) recorder.see(event);
   return {
     cluster: resolveClusterOptions({ nodes: 3, seed: 1, ...options }),
     measured: { fromMs: 1000, untilMs: 3000 },
-    events: [...election(500, n1, 1), ...events].toSorted((a, b) => a.atMs - b.atMs),
+    events: recorder.events,
     slices: (span) => all.filter(({ fromMs, untilMs }) => untilMs > span.fromMs && fromMs < span.untilMs),
     suspensions: [],
     cores: 2,

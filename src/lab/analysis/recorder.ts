@@ -92,7 +92,8 @@ export class Recorder implements Disposable {
     return this.events.filter(({ atMs }) => atMs >= fromMs);
   }
 
-  see(event: ClusterEvent): void {
+  see(reported: ClusterEvent): void {
+    const event = backdated(reported);
     if (event.type === 'clusterFailed') this.#failure.abort(new ElectorateError(event.type, event.reason));
     if (!isKept(event)) return;
     this.#isInOrder &&= (this.#events.at(-1)?.atMs ?? event.atMs) <= event.atMs;
@@ -137,6 +138,11 @@ export class Recorder implements Disposable {
     this.#frequent = kept.filter(isFrequent).length;
     this.#pruneThreshold = Math.max(minPruneThreshold, 2 * this.#frequent);
   }
+}
+
+/** Dates `exited` at the node's end. The event can come long after that, because it waits for the state machine. */
+export function backdated(event: ClusterEvent): ClusterEvent {
+  return event.type === 'exited' ? { ...event, atMs: event.closedAtMs } : event;
 }
 
 /**

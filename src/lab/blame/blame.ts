@@ -179,19 +179,14 @@ function endOf(
   return { cause, thread: id, words: `${id} was down` };
 }
 
-/** The event `exited` can come long after the node's end, because it waits for the state machine. */
-function endedMs(event: KeptEvent): number {
-  return event.type === 'exited' ? event.closedAtMs : event.atMs;
-}
-
 /** Returns a cause that explains the whole gap if the leader's thread exited during it. */
 function exitOf(run: WatchedRun, leader: NodeId, heard: Span): CandidateCause[] {
   const ended = run.events.find(
     (event) =>
       event.node === leader &&
       (event.type === 'crashed' || (event.type === 'exited' && !event.planned)) &&
-      endedMs(event) >= heard.fromMs &&
-      endedMs(event) <= heard.untilMs,
+      event.atMs >= heard.fromMs &&
+      event.atMs <= heard.untilMs,
   );
   if (ended === undefined) return [];
   const isCrashed = ended.type === 'crashed';
@@ -200,7 +195,7 @@ function exitOf(run: WatchedRun, leader: NodeId, heard: Span): CandidateCause[] 
       cause: isCrashed ? 'fault' : 'exited',
       thread: leader,
       forMs: lengthOf([heard]),
-      sinceMs: endedMs(ended),
+      sinceMs: ended.atMs,
       words: `the thread of ${leader} ${isCrashed ? 'was crashed by an injected fault' : 'had exited unexpectedly'}`,
     },
   ];

@@ -9,6 +9,7 @@ import type { Pressure } from '../../contention/pressure.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Heartbeats, NearMiss, OnTime } from '../blame/heartbeat-gaps.js';
 import { BusyTime } from '../analysis/busy-time.js';
+import { backdated } from '../analysis/recorder.js';
 import type { NodeSpan } from '../analysis/run-series.js';
 import type { Run } from '../result/run.js';
 
@@ -150,7 +151,7 @@ export class RunWatch {
       case 'hung':
       case 'restarted':
       case 'resumed':
-        this.#countDownTime(event, event.type === 'restarted' || event.type === 'resumed');
+        this.#countDownTime(backdated(event), event.type === 'restarted' || event.type === 'resumed');
         return;
       case 'invariantViolated':
         this.#violations += 1;

@@ -295,3 +295,17 @@ test('in a long run with one election per second, events are not rescanned for e
   // The window searched around an election is the same in both runs.
   t.true(many < 1.5 * few, `${few} times in two minutes, ${many} times in ten`);
 });
+
+for (const [what, nodes, others] of [
+  ['the leader', [n1], [suspects(1550, n2), ...election(1600, n2, 2, { known: [n3] })]],
+  ['a follower', [n3], [suspects(1550, n2), ...election(1600, n2, 2, { known: [n1] })]],
+  ['the quorum', [n2, n3], [steppedDown(1600, n1, 1)]],
+] as const)
+  test(`regression: the exit of ${what} counts from the node's end, however late its event comes`, (t) => {
+    const [prompt, late] = [1400, 2900].map((atMs) => {
+      const exits = nodes.map((id) => done(atMs, id, { type: 'exited', closedAtMs: 1400, planned: false }));
+      const run = runOf([...exits, ...others]);
+      return [find(run), withoutLeaderMs(run)];
+    });
+    t.deepEqual(late, prompt);
+  });
