@@ -50,7 +50,8 @@ export function addCommand(program: Command, spec: CommandSpec): Command {
   }
   addHelp(command, spec);
   command.exitOverride((error) => {
-    const hint = error.code === 'commander.unknownOption' ? ruleHint(command.args) : undefined;
+    const hint =
+      error.code === 'commander.unknownOption' ? (ruleHint(command.args) ?? htmlHint(command)) : undefined;
     if (hint !== undefined) process.stderr.write(stderrLine(hint));
     throw error;
   });
@@ -81,6 +82,13 @@ export function addCommand(program: Command, spec: CommandSpec): Command {
     }
   });
   return command;
+}
+
+/** Returns a hint if the arguments name the HTML report as `writeReport` does. */
+function htmlHint({ args, options }: Command): string | undefined {
+  const isMeant =
+    args.some((arg) => /^--html\b/u.test(arg)) && options.some(({ long }) => long === '--report');
+  return isMeant ? '(For an HTML report, write --report FILE)' : undefined;
 }
 
 /**

@@ -64,7 +64,8 @@ export async function runAndReport(
       ),
     );
   const signal = untilInterrupted();
-  const progress = showProgress(process.stderr);
+  let suspendedMs = 0;
+  const progress = showProgress(process.stderr, () => suspendedMs);
   // Completing the current run can take many seconds, in which the command must not look hung.
   if (process.stderr.isTTY)
     signal.addEventListener('abort', () => {
@@ -98,6 +99,11 @@ export async function runAndReport(
     },
     onResult: (soFar, { cell }) => {
       lastTurn = { cell, soFar };
+      // A simulation records no suspensions, and its result is too large to summarize after each turn.
+      if (cell.engine !== 'simulation')
+        suspendedMs = soFar()
+          .cells.flatMap(({ suspensionsMs = [] }) => suspensionsMs)
+          .reduce((sum, ms) => sum + ms, 0);
       return resultFile?.savePartial(soFar, cell.engine !== 'simulation');
     },
   })

@@ -89,3 +89,10 @@ test.serial('regression: the help of stress lists only the faults that stress ac
   const listed = /to the leader\):(.*?)\n\n/su.exec(stdout)?.[1]?.match(/[\w-]+/gu);
   t.is(listed?.join(' '), 'crash kill transfer shutdown hang isolate cut-out cut-in disk-stall');
 });
+
+test.serial('regression: --html suggests --report in the commands that have it', async (t) => {
+  for (const args of [['bench'], ['stress'], ['report', 'a.json']])
+    for (const flag of [['--html', 'a.html'], ['--html=a.html']])
+      t.regex((await inProcess([...args, ...flag])).stderr, /write --report FILE/u);
+  t.notRegex((await inProcess(['status', '--html'])).stderr, /--report/u);
+});

@@ -39,10 +39,14 @@ interface ProgressLine {
 /**
  * Shows a progress bar with the estimated time left. Without a terminal, prints a line for every 10% instead,
  * except during the first second, and whenever it has printed none for {@link maxQuietMs}.
+ * @param suspendedMs Returns how long the command has been suspended, which says nothing about its speed.
  */
-export function showProgress(stream: NodeJS.WriteStream): ProgressLine {
+export function showProgress(stream: NodeJS.WriteStream, suspendedMs: () => number = () => 0): ProgressLine {
   const startMs = performance.now();
-  const endOf = (share: number): number => startMs + (performance.now() - startMs) / share;
+  const endOf = (share: number): number => {
+    const fromMs = startMs + suspendedMs();
+    return fromMs + (performance.now() - fromMs) / share;
+  };
   if (!stream.isTTY) {
     let tenths = 0;
     let last = { share: 0, latest: (): string => 'starting' };
