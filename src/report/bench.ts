@@ -2,6 +2,7 @@
 import {
   isFaultInduced,
   isWon,
+  stallMs,
   type Election,
   type Mark,
   type Phases,
@@ -39,7 +40,6 @@ export function benchReport(result: Result, measured: CellResult): Report {
   const { cell, elections } = measured;
   const { system } = cell;
   const won = timedInOrder(elections);
-  const worst = won.at(-1);
   return {
     title: `${titleOf(cell.fault)}${system === undefined ? '' : `: ${system.name}`}`,
     cells: [measured],
@@ -50,18 +50,29 @@ export function benchReport(result: Result, measured: CellResult): Report {
       ...(expectsIdleMachine(measured) ? excludingStalls(measured) : []),
       ...campaignDrift([measured]),
       say(describeFault([measured])),
-      ...(worst === undefined || won.length < 2
-        ? []
-        : [
-            say(
-              `Slowest election (no. ${elections.indexOf(worst) + 1}): ${explain(worst, measured).sentence}`,
-            ),
-          ]),
+      ...slowestElection(measured, won),
       ...caseDetails(measured, won),
       ...loadEvidence(measured),
       ...conditions(result),
     ],
   };
+}
+
+/** Explains the last of `won`, under the number that `explain --election` takes. */
+function slowestElection(measured: CellResult, won: readonly TimedElection[]): Block[] {
+  const { cell, elections } = measured;
+  const [fastest, slowest] = [won[0], won.at(-1)];
+  if (fastest === undefined || slowest === undefined || won.length < 2) return [];
+  const among = elections.every(isFaultInduced) ? '' : ` of ${elections.length}, counting false elections`;
+  const { survivor = 0 } = slowest.lateMs;
+  // A paused voter leaves no event in the timeline, from which the explanation comes.
+  const isLongPause = survivor > Math.max(stallMs, (slowest.electedMs - fastest.electedMs) / 2);
+  const pause =
+    isLongPause && (cell.contention ?? 'none') !== 'none'
+      ? ` In that trial, a surviving node was paused for ${inMs(survivor)} under ${cell.contention}.`
+      : '';
+  const { sentence } = explain(slowest, measured);
+  return [say(`Slowest election (no. ${elections.indexOf(slowest) + 1}${among}): ${sentence}${pause}`)];
 }
 
 /** Returns the phases, the distribution and the slowest elections of one case. */
@@ -70,7 +81,7 @@ export function caseDetails(
   won: readonly TimedElection[] = timedInOrder(measured.elections),
 ): Block[] {
   const {
-    cell: { system },
+    cell: { system, engine },
     elections,
     summary,
   } = measured;
@@ -109,7 +120,7 @@ export function caseDetails(
     {
       type: 'marks',
       title: 'Every election',
-      note: 'In chronological order. A burst of slow elections suggests a busy machine.',
+      note: `In chronological order.${engine === 'simulation' ? '' : ' A burst of slow elections suggests a busy machine.'}`,
       x: 'election',
       y: 'election latency, ms',
       marks: marksOf(elections),

@@ -92,3 +92,19 @@ test('a comparison that passes says how large a regression its samples leave ope
     /not significantly worse, but the samples cannot rule out \d+ % higher election latency\./u,
   );
 });
+
+test('regression: a difference whose values vary between turns or cases has one row', (t) => {
+  const turns = ['a', 'b'].map((name) => benchOf({ name }));
+  const slower = turns.map((turn, at) => ({
+    ...turn,
+    cells: turn.cells.map((each) => ({ ...each, costs: { ...each.costs, message: [100 + at] } })),
+  }));
+  const [first, second] = [turns, slower].map((results) =>
+    resultOf(
+      'bench',
+      results.flatMap(({ cells }) => cells),
+    ),
+  ) as [Result, Result];
+  for (const rows of [setupDifferences(turns, slower), setupDifferences([first], [second])])
+    t.deepEqual(rows, [{ name: 'message latency', first: '0.10 ms', second: '100 ms; 101 ms' }]);
+});

@@ -36,7 +36,17 @@ type Facts = Readonly<Record<string, unknown>>;
 export function setupDifferences(a: readonly Result[], b: readonly Result[]): SetupDifference[] {
   const found = a.flatMap((first, turn) => differencesOfPair(first, b[turn] ?? first));
   // Remove duplicates, because most options are the same in every benchmark case and every turn.
-  return [...new Map(found.map((each) => [JSON.stringify(each), each])).values()];
+  const distinct = [...new Map(found.map((each) => [JSON.stringify(each), each])).values()];
+  return [...new Set(distinct.map(({ name }) => name))].map((name) => {
+    const rows = distinct.filter((each) => each.name === name);
+    return { name, first: valuesOf(rows, 'first'), second: valuesOf(rows, 'second') };
+  });
+}
+
+/** Lists the values of one side in the order of the turns and cases, or gives the value that they all share. */
+function valuesOf(rows: readonly SetupDifference[], side: 'first' | 'second'): string {
+  const values = rows.map((row) => row[side]);
+  return (new Set(values).size === 1 ? values.slice(0, 1) : values).join('; ');
 }
 
 function differencesOfPair(a: Result, b: Result): SetupDifference[] {

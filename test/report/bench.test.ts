@@ -1,0 +1,35 @@
+/** Tests what the report of a single case says about its slowest elections. */
+import test from 'ava';
+import type { Election } from '../../src/lab/result/election.js';
+import type { CellOptions } from '../../src/lab/run/cell-options.js';
+import { benchReport } from '../../src/report/bench.js';
+import { cellOf, electionOf, resultOf } from './fixture.js';
+
+function textOf(options: CellOptions, ...later: Election[]): string {
+  const measured = cellOf({ elections: 2, ...options }, [electionOf(140), ...later]);
+  return JSON.stringify(benchReport(resultOf('bench', [measured]), measured).blocks);
+}
+
+test('regression: the number of the slowest election says that it counts false elections', (t) => {
+  t.regex(textOf({}, electionOf(150)), /Slowest election \(no\. 2\)/u);
+  t.regex(
+    textOf({}, electionOf(5, { fault: null }), electionOf(150)),
+    /no\. 3 of 3, counting false elections/u,
+  );
+});
+
+for (const [contention, survivor, isNamed] of [
+  ['stop:900/2000@n3', 900, true],
+  ['hog:900/2000@n3', 900, true],
+  ['stop:20/2000@n3', 20, false],
+  ['none', 900, false],
+] as const)
+  test(`regression: the slowest election ${isNamed ? 'names a' : 'names no'} pause under ${contention}`, (t) => {
+    const text = textOf({ contention }, electionOf(950, { lateMs: { survivor } }));
+    t.is(text.includes('a surviving node was paused for'), isNamed);
+  });
+
+test('regression: the chart of a simulation does not blame a busy machine', (t) => {
+  t.regex(textOf({}), /suggests a busy machine/u);
+  t.notRegex(textOf({ engine: 'simulation' }), /busy machine/u);
+});
