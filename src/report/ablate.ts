@@ -10,7 +10,7 @@ import { inMs, listed } from '../text/format.js';
 import { say, type Block, type Report } from './blocks.js';
 import { noteOmittedFaults } from './omitted-faults.js';
 import { describeFault, conditions, warnings } from './setup/conditions.js';
-import { missingQuality } from './sweep/ranking.js';
+import { missingQuality } from './sweep/exclusions.js';
 import { byTime, unstableCases } from './shared.js';
 import { counted, formatDifference, digits } from './words.js';
 import { inTwoLines } from '../text/two-lines.js';

@@ -7,7 +7,8 @@ import { inMs, listed } from '../text/format.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
 import { conditions, describeExitNotice, warnings } from './setup/conditions.js';
 import { rangesChart } from './shared.js';
-import { differencesHeadline, differencesTable } from './sweep/differences.js';
+import { differencesHeadline } from './sweep/differences-headline.js';
+import { differencesTable } from './sweep/differences-table.js';
 import { sweepGridOf, withOptionColumns, type SweepGrid } from './sweep/grid.js';
 import type { SweepFigure } from './sweep/medians.js';
 import { rankingHeadline } from './sweep/ranking.js';
@@ -19,6 +20,7 @@ const writeThroughput: SweepFigure = {
   unit: 'writes/s',
   better: 'higher',
   format: (rate) => `${rounded(rate)} writes/s`,
+  digits: rounded,
   label: 'median',
   samplesOf: ({ throughput }) => throughput.map(({ writes }) => writes.perSecond),
 };
@@ -61,7 +63,7 @@ export function throughputReport(result: Result, planned: readonly CellResult[])
               ...figuresOf(reads),
             ]),
             note:
-              `${fewestRuns === 1 ? 'One run' : `Medians of ${fewestRuns} runs`}; latencies in ms. ` +
+              `${fewestRuns === 1 ? 'One run' : `Medians of ${fewestRuns} runs${fewestRuns === 2 ? ', which is the lower value in each column' : ''}`}; latencies in ms. ` +
               `${describeLoadModel(cells)} Reads are linearizable.`,
           },
         ],

@@ -110,14 +110,15 @@ export function jitterShareOf({
 }
 
 /** Formats a difference with its confidence interval, e.g. `+3.2 (+1.4 to +5.0)`. */
-export function formatDifference({ difference, interval }: Difference): string {
+export function formatDifference(
+  { difference, interval }: Difference,
+  format: (size: number) => string = digits,
+): string {
+  const signed = (value: number): string =>
+    value === 0 ? '0' : `${value < 0 ? '−' : '+'}${format(Math.abs(value))}`;
   return interval === null
     ? 'too few samples'
     : `${signed(difference)} (${interval.map(signed).join(' to ')})`;
-}
-
-function signed(ms: number): string {
-  return ms === 0 ? '0' : `${ms < 0 ? '−' : '+'}${digits(Math.abs(ms))}`;
 }
 
 /** Formats a fraction as a percentage, e.g. `3 %` or `0.4 %`. */

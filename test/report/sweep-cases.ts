@@ -9,6 +9,7 @@ export interface Values {
   readonly contention?: string;
   readonly system?: string;
   readonly profile?: 'standard' | 'vanilla';
+  readonly seed?: number;
   readonly nodes?: number;
   readonly electionTimeoutMs?: number;
 }

@@ -58,7 +58,11 @@ for (const [kind, measured, subtitle] of [
   ],
   ['a simulation', kinds.simulation, /electorate 1\.0\.0, simulated\. /u],
   ['a system', kinds.systemBench, /service 1, measured from outside.* requested election timeout \d+ ms/u],
-  ['a stress test', kinds.faultStress, /; 6 elections and 2 runs of 10 s\./u],
+  [
+    'a stress test',
+    kinds.faultStress,
+    /; 6 elections and 2 runs of 10 s\. Load: disk:5\. In disk:N, N counts ms/u,
+  ],
   [
     'throughput',
     cellOf({ writes: true }, [], [], [throughputOf(9)]),

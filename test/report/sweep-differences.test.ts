@@ -88,7 +88,7 @@ test('a reference without data is not replaced by another case', (t) => {
   const result = sweepOver({ contention, electionTimeoutMs }, (values) =>
     values.contention === 'none' && values.electionTimeoutMs === 150 ? [] : typicalElections(values),
   );
-  t.regex(headlineOf(result), /by 30\.0 ms with election timeout 300 ms \(significant at 1 of 2 settings\)/u);
+  t.regex(headlineOf(result), /by 30\.0 ms with election timeout 300 ms \(shown for 1 of 2 settings\)/u);
   t.regex(textOf(result), /^burners:4x +150 +210 +\d+–\d+ +212 /mu);
 });
 
@@ -98,7 +98,7 @@ test('an unstable case shows the cost of a load, but no advantage of a profile',
   t.is(headlineOf(sweepOver({ contention, electionTimeoutMs }, unstable)), cost);
   t.regex(
     headlineOf(sweepOver({ profile, electionTimeoutMs }, unstable)),
-    /no case can be compared with its reference; 4 unstable cases/u,
+    /no case can be compared; 4 unstable cases/u,
   );
 });
 
@@ -125,7 +125,7 @@ test('the headline names the phase that a load lengthens, but none whose growth 
 });
 
 test('faults without a leader give a difference without an undefined figure', (t) => {
-  const lost = Array.from({ length: 25 }, () => electionOf(0, { ...unwon, outcome: 'nobody' }));
+  const lost = Array.from({ length: 60 }, () => electionOf(0, { ...unwon, outcome: 'nobody' }));
   for (const losing of [
     ['none', 'standard'],
     ['burners:4x', 'vanilla'],
@@ -138,7 +138,7 @@ test('faults without a leader give a difference without an undefined figure', (t
           ...(losing.includes(values.contention ?? values.profile ?? '') ? lost : []),
         ]),
       );
-      t.regex(text, /∞/u);
+      t.regex(text, losing.length === 2 ? /^Election latency: most faults get no leader with /mu : /∞/u);
       t.notRegex(text, /NaN|Infinity|undefined|\btied?\b/u);
     }
 });
@@ -177,4 +177,54 @@ test('regression: a sweep of throughput compares like with like', (t) => {
     'nodes 5 has 0.60 times the median of nodes 3 at equal settings',
   );
   t.regex(textOf(resultOf('bench', cells)), /^ *5 +64 +19,200 /mu);
+});
+
+const unstableIf = (isUnstable: boolean) => (isUnstable ? [needlessOf('link')] : []);
+
+const misleading: Record<string, [...Parameters<typeof sweepOver>, RegExp]> = {
+  'the heaviest load has few samples': [
+    { contention: [...contention, 'burners:16x'] },
+    (values) => typicalElections(values).slice(0, values.contention === 'burners:16x' ? 2 : 21),
+    /^burners:4x raises .*; contention burners:16x may differ more/u,
+  ],
+  'the first value is unstable': [
+    { electionTimeoutMs: [20, 150, 300], nodes: [3, 5] },
+    (values) => [...typicalElections(values), ...unstableIf(values.electionTimeoutMs === 20)],
+    /2\.00 times the p50 of election timeout 150 ms.*; 2 unstable cases/u,
+  ],
+  'the only value that differs is unstable': [
+    { nodes: [3, 5, 7], profile },
+    ({ nodes, profile: name }) => [
+      ...electionsWith({ detect: nodes === 7 && name === 'vanilla' ? 900 : 136 }),
+      ...unstableIf(nodes === 7),
+    ],
+    /^p50 140 ms, with a tie in 2 of 3 comparisons with profile standard; 2 unstable/u,
+  ],
+  'the reference lies between two systems': [
+    { system: [...system, 'slow'], nodes: [3, 5] },
+    (values) => electionsWith({ detect: { etcd: 66, slow: 196 }[values.system ?? ''] ?? 96 }),
+    /^slow has 2\.00 times .*; etcd reaches 0\.70 times$/u,
+  ],
+  'the phase depends on the setting': [
+    { contention, nodes: [3, 5] },
+    (values) =>
+      electionsWith(values.contention === 'none' ? {} : values.nodes === 3 ? { vote: 60 } : { detect: 180 }),
+    /the vote or failure detection phase grows most$/u,
+  ],
+  'two phases grow alike': [
+    { contention },
+    (values) => electionsWith(values.contention === 'none' ? {} : { vote: 33, detect: 165.9 }),
+    /the vote or failure detection phase grows most$/u,
+  ],
+  'three samples happen to be close': [{ contention }, () => electionsWith({}, 3), /too few samples/u],
+};
+
+for (const [what, [lists, electionsOf, headline]] of Object.entries(misleading))
+  test(`regression: the headline of a sweep does not mislead if ${what}`, (t) => {
+    t.regex(headlineOf(sweepOver(lists, electionsOf)), headline);
+  });
+
+test('regression: a sweep states the effect of each option but the seed', (t) => {
+  const text = textOf(sweepOver({ seed: [1, 2], nodes: [3, 5], electionTimeoutMs }, typicalElections));
+  t.regex(text, /^Election latency: .* only in nodes .*\n\nBy election timeout: .* 2\.00 times .*\n\nFault/u);
 });

@@ -64,7 +64,7 @@ test('cases that the data show to be about equal are called a tie', (t) => {
       { writes: true, name: `case ${at}` },
       [],
       [],
-      [0.99, 1, 1.01].map((share) => throughputOf(share * rate)),
+      [0.97, 0.98, 0.99, 1, 1.01, 1.02].map((share) => throughputOf(share * rate)),
     ),
   );
   t.regex(textOf(resultOf('bench', rates)), /a tie of both cases/u);

@@ -132,7 +132,7 @@ function textMarkup(text: string): Markup[] {
 
 /** Keeps each interval, such as `137–145` or `(−2.1 to +5.0)`, on one line. */
 function intervalsMarkup(text: string): Markup {
-  const parts = text.split(/(\b\d[\d.,]*–[\d.,∞]+|\([+−0][\d.<∞]* to [+−0][\d.<∞]*\))/u);
+  const parts = text.split(/(\b\d[\d.,]*–[\d.,∞]+|\([+−0][\d.,<∞]* to [+−0][\d.,<∞]*\))/u);
   return markup`${parts.map((part, at) => (at % 2 === 0 ? markup`${part}` : markup`<span class="interval">${part}</span>`))}`;
 }
 

@@ -1,4 +1,5 @@
 /** Describes a measurement below the title of an exported chart, which is read without its report. */
+import { intensityScales } from '../../contention/intensity.js';
 import { measuredFaults } from '../../lab/result/latency.js';
 import { completedRuns } from '../../lab/result/loads.js';
 import { faults } from '../../lab/faults/faults.js';
@@ -26,7 +27,8 @@ export function subtitleOf(
   const setup = [
     `${describeSystems(cells, result.version)}, ${describeEngines(cells)}.`,
     `${describeFaults(cells)}; ${describeSamples(cells)}.`,
-    settingOf(cells, result.machine),
+    ...describeLoads(cells),
+    settingOf(cells, result.machine).replaceAll('`', ''),
     ...(cells.some(({ cell }) => cell.engine === 'threads') ? [describeMachine(result.machine)] : []),
   ];
   const findings = [
@@ -59,6 +61,15 @@ function describeFaults(cells: readonly CellResult[]): string {
   if (kinds.length > 1) return `Faults: ${listed(kinds.map((kind) => kind ?? 'none'))}`;
   if (fault === null) return 'No injected fault';
   return faults[fault].leader === 'none' ? 'Cold start' : `Fault: the leader ${faults[fault].verb}`;
+}
+
+/** Names the only load, and says what the number of a load such as `burners:4x` counts. */
+function describeLoads(cells: readonly CellResult[]): string[] {
+  const loads = [...new Set(cells.map(({ cell }) => cell.contention ?? 'none'))];
+  const units = loads
+    .flatMap((load) => intensityScales(['none', load]))
+    .map(({ pattern, unit }) => `In ${pattern}, N counts ${unit}.`);
+  return [...(loads.length === 1 && loads[0] !== 'none' ? [`Load: ${loads[0]}.`] : []), ...new Set(units)];
 }
 
 /** Counts the elections of each case, and the runs of a case that lasts for a fixed time. */

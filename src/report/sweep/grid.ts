@@ -1,6 +1,8 @@
 /** Decides which cases of a sweep are compared with each other: those that differ in one option. */
+import { latencySummary } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
 import type { Block } from '../blocks.js';
+import { exclusionsOf } from './exclusions.js';
 import { describeOthers, sampleOptions, sweptOptions, valuesOf, type SweptOption } from './swept-options.js';
 
 /** How the cases of a sweep relate to each other. */
@@ -26,15 +28,22 @@ export interface Comparison {
 /** A sweep is about these options wherever they stand in its command. */
 const subjects = ['contention', 'system', 'profile'];
 
-/** @param planned All cases, including those without data, so that a failed case does not change what is compared. */
+/** @param planned All cases, including those without data, so that a failed case does not break the grid. */
 export function sweepGridOf(planned: readonly CellResult[]): SweepGrid {
   const options = inListedOrder(tellingOptions(planned), planned);
   const named = subjects.flatMap((subject) => options.filter(({ name }) => name === subject));
-  const comparisons = (named.length > 0 ? named : options.slice(0, 1))
+  const others = options.filter(({ name }) => !subjects.includes(name) && !sampleOptions.has(name));
+  const comparisons = [...named, ...others]
     .flatMap((option) => comparisonAlong(option, options, planned) ?? [])
     // A ranking along the only option compares like with like already, but does not say what a load costs.
     .filter(({ isLoad }) => isLoad || options.length > 1);
   return { options, comparisons };
+}
+
+/** Whether a case has samples, and no finding excludes it. */
+export function isComparable(measured: CellResult, isAboutLoad: boolean): boolean {
+  const hasSamples = measured.throughput.length > 0 || latencySummary(measured) !== null;
+  return hasSamples && exclusionsOf(measured, isAboutLoad).length === 0;
 }
 
 /** Leaves out the seed and the size of the sample, unless only they tell two cases apart. */
@@ -68,7 +77,11 @@ function comparisonAlong(
     areDistinct(cells, options) && new Set(cells.map(settingOf)).size * values.length === cells.length;
   if (!isGrid) return null;
   const isLoad = option.name === 'contention';
-  const value = isLoad && values.includes('none') ? 'none' : values[0];
+  const usable = valuesOf(
+    option,
+    cells.filter((each) => isComparable(each, isLoad)),
+  );
+  const value = [...(isLoad ? ['none'] : []), ...values].find((each) => usable.includes(each)) ?? values[0];
   const references = cells.filter((each) => option.valueIn(each) === value);
   const bySetting = new Map(references.map((each) => [settingOf(each), each]));
   return {
@@ -91,7 +104,7 @@ export function withOptionColumns(
 ): Block[] {
   if (options.length < 2 || comparisons.length === 0) return [...blocks];
   // A name that does not just list the options is a script's own, and warnings refer to it.
-  const keepsNames = cells.some(({ cell }) => cell.name.split(', ').length !== options.length);
+  const keepsNames = cells.some(({ cell }) => cell.name.split(', ').length < options.length);
   const heads = [...(keepsNames ? ['case'] : []), ...options.map(({ label }) => label)];
   const keys = new Map(
     cells.map((each) => [

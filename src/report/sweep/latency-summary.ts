@@ -11,17 +11,20 @@ import {
   timesTable,
   withoutLatency,
 } from '../shared.js';
-import { differencesHeadline, differencesTable } from './differences.js';
-import { withOptionColumns, type Comparison, type SweepGrid } from './grid.js';
+import { digits } from '../words.js';
+import { differencesHeadline } from './differences-headline.js';
+import { differencesTable } from './differences-table.js';
+import { isComparable, withOptionColumns, type Comparison, type SweepGrid } from './grid.js';
 import { formatRatio, type SweepFigure } from './medians.js';
-import { exclusionsOf } from './pairs.js';
-import { missingQuality, rankingHeadline } from './ranking.js';
+import { exclusionsOf, missingQuality } from './exclusions.js';
+import { rankingHeadline } from './ranking.js';
 
 const electionLatency: SweepFigure = {
   name: 'Election latency',
   unit: 'ms',
   better: 'lower',
   format: latencyInMs,
+  digits,
   label: 'p50',
   samplesOf: latenciesOf,
 };
@@ -33,7 +36,7 @@ export function latencyHeadline(cells: readonly CellResult[], grid: SweepGrid): 
   if (first === undefined) return [say(withoutLatency(cells), 'answer')];
   const only = elected.length === 1 ? latencySummary(first) : null;
   if (only !== null) {
-    const findings = exclusionsOf(first, isAboutLoad(cells, grid));
+    const findings = exclusionsOf(first, isAboutLoad(grid));
     const figures = `${formatLatency(only)}${findings.length > 0 ? `, but un${missingQuality(findings)}` : ''}.`;
     return headlineBlocks(
       `Election latency with ${first.cell.name}: ${figures}`,
@@ -43,15 +46,11 @@ export function latencyHeadline(cells: readonly CellResult[], grid: SweepGrid): 
   }
   return grid.comparisons.length > 0
     ? differencesHeadline(cells, grid, electionLatency)
-    : rankingHeadline(elected, electionLatency, isAboutLoad(cells, grid));
+    : rankingHeadline(elected, electionLatency, isAboutLoad(grid));
 }
 
-function isAboutLoad(cells: readonly CellResult[], { options }: SweepGrid): boolean {
-  return isStressTest(cells) || options.map(({ name }) => name).join() === 'contention';
-}
-
-function isStressTest(cells: readonly CellResult[]): boolean {
-  return cells.some(({ cell }) => cell.runs !== null);
+function isAboutLoad({ options }: SweepGrid): boolean {
+  return options.map(({ name }) => name).join() === 'contention';
 }
 
 /** Builds the table of the differences, and the main table with the uncertainty and the ratio of each p50. */
@@ -65,7 +64,7 @@ export function latencyTables(cells: readonly CellResult[], grid: SweepGrid): Bl
     comparison === undefined
       ? lowestMedian(
           shown.map(({ of }) => of),
-          isAboutLoad(cells, grid),
+          isAboutLoad(grid),
         )
       : referenceMedian(comparison, grid);
   const [table] = timesTable(
@@ -75,7 +74,7 @@ export function latencyTables(cells: readonly CellResult[], grid: SweepGrid): Bl
   );
   if (table?.type !== 'table') return [];
   // The runs of a stress test hold as many elections as fit in their time.
-  const isTimed = isStressTest(cells);
+  const isTimed = cells.some(({ cell }) => cell.runs !== null);
   const head = [...table.head.toSpliced(2, 0, 'CI', 'ratio'), ...(isTimed ? ['elections'] : [])];
   const rows = shown.map(({ of, latency, interval }, at) => [
     ...(table.rows[at] ?? []).toSpliced(2, 0, interval, formatRatio(latency.p50, base.msFor(of))),
@@ -98,7 +97,7 @@ function referenceMedian({ reference, referenceOf, isLoad }: Comparison, { optio
     words: `the p50 of ${reference}${options.length > 1 ? ' at equal settings' : ''}`,
     msFor: (measured) => {
       const base = referenceOf(measured);
-      return base === undefined || exclusionsOf(base, isLoad).length > 0 ? Infinity : medianOf(base);
+      return base && isComparable(base, isLoad) && isComparable(measured, isLoad) ? medianOf(base) : Infinity;
     },
   };
 }

@@ -10,6 +10,8 @@ export interface SweepFigure {
   readonly better: 'lower' | 'higher';
   /** Formats a median with its unit. */
   readonly format: (median: number) => string;
+  /** Formats a figure for a table, without the unit. */
+  readonly digits: (value: number) => string;
   /** The word before a median, such as `p50`. */
   readonly label: string;
   readonly samplesOf: (measured: CellResult) => readonly number[];
@@ -18,6 +20,8 @@ export interface SweepFigure {
 /** The difference of two medians. It is `unknown` if the samples show neither a difference nor a tie. */
 export interface MedianDifference extends Difference {
   readonly verdict: 'different' | 'tie' | 'unknown';
+  /** Whether the samples are too few for an interval of the medians. They then show no tie. */
+  readonly isRough: boolean;
 }
 
 /** The fewest samples per case that can show a difference. */
@@ -34,17 +38,23 @@ export function compareMedians(
   { format }: SweepFigure,
 ): MedianDifference {
   const medians = differenceOf(a, b, 0.5, level);
+  const isRough = medians.interval === null;
   const bounds = medians.interval ?? intervalFromMeans(a, b, level, medians);
   if (bounds === null) {
     const isEndless = !Number.isFinite(medians.difference) && Math.min(a.length, b.length) >= minSamples;
-    return { ...medians, verdict: isEndless ? 'different' : 'unknown' };
+    return { ...medians, isRough, verdict: isEndless ? 'different' : 'unknown' };
   }
   // Two faults without a leader have no difference, so that end of the interval is open.
   const from = Number.isNaN(bounds[0]) ? -Infinity : bounds[0];
   const to = Number.isNaN(bounds[1]) ? Infinity : bounds[1];
   const isDifferent = (from > 0 || to < 0) && format(medians.a) !== format(medians.b);
-  const isTie = Math.max(-from, to) < tieShare * medians.a;
-  return { ...medians, interval: [from, to], verdict: isDifferent ? 'different' : isTie ? 'tie' : 'unknown' };
+  const isTie = !isRough && medians.a < Infinity && Math.max(-from, to) <= tieShare * medians.a;
+  return {
+    ...medians,
+    isRough,
+    interval: [from, to],
+    verdict: isDifferent ? 'different' : isTie ? 'tie' : 'unknown',
+  };
 }
 
 /** Medians need more samples than means for an interval, so the ratio of the geometric means stands in. */

@@ -3,8 +3,7 @@ import { differenceOf, type Difference } from '../../lab/result/difference.js';
 import type { Phases } from '../../lab/result/election.js';
 import { measuredFaults } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
-import { caseFindings, type MatchedRule } from '../../lab/verdict/findings.js';
-import type { Comparison } from './grid.js';
+import { isComparable, type Comparison } from './grid.js';
 import { compareMedians, type MedianDifference, type SweepFigure } from './medians.js';
 
 /** Two cases that differ in one option. */
@@ -19,26 +18,16 @@ export const pairsLevel = 0.95;
 /** The phases that add up to the election latency. */
 export const latencyPhases: readonly (keyof Phases)[] = ['detect', 'lostRounds', 'preVote', 'vote'];
 
-/**
- * Returns the findings that keep a case out of a headline. An unstable setting must not win. A load is no choice,
- * though, and the heaviest would be missing.
- */
-export function exclusionsOf(measured: CellResult, isAboutLoad: boolean): MatchedRule[] {
-  return caseFindings(measured, 'ranking').filter(({ type }) => !isAboutLoad || type !== 'unstable');
-}
-
 /** Returns the pairs in which both cases have samples, and no finding excludes either. */
 export function pairsOf(
   cells: readonly CellResult[],
   { option, isLoad, referenceOf }: Comparison,
   figure: SweepFigure,
 ): Pair[] {
-  const isUsable = (each: CellResult): boolean =>
-    figure.samplesOf(each).length > 0 && exclusionsOf(each, isLoad).length === 0;
   const pairs = cells.flatMap((measured) => {
     const reference = referenceOf(measured);
     if (reference === undefined || option.valueIn(reference) === option.valueIn(measured)) return [];
-    return isUsable(reference) && isUsable(measured) ? [{ reference, measured }] : [];
+    return isComparable(reference, isLoad) && isComparable(measured, isLoad) ? [{ reference, measured }] : [];
   });
   // One of many equal pairs would otherwise often differ by chance.
   const level = 1 - (1 - pairsLevel) / pairs.length;
@@ -48,25 +37,29 @@ export function pairsOf(
   }));
 }
 
-/**
- * Finds the phase whose mean grew most over these pairs.
- * @returns The phase and its means in each pair, or null if its growth is significant in none. Systems have no phases.
- */
-export function mostGrownPhase(
-  pairs: readonly Pair[],
-): { readonly phase: keyof Phases; readonly means: readonly Difference[] } | null {
-  const samples = pairs
-    .map(({ reference, measured }) => ({ a: phasesOf(reference), b: phasesOf(measured) }))
-    .filter(({ a, b }) => a.length > 0 && b.length > 0);
-  const level = 1 - (1 - pairsLevel) / latencyPhases.length;
-  const [most] = latencyPhases
-    .map((phase) => {
-      const msOf = (phases: Phases): number => phases[phase];
-      const means = samples.map(({ a, b }) => differenceOf(a.map(msOf), b.map(msOf), 'mean', level));
-      return { phase, means, growth: means.reduce((sum, { difference }) => sum + difference, 0) };
-    })
-    .toSorted((a, b) => b.growth - a.growth);
-  return most?.means.some(({ interval }) => interval !== null && interval[0] > 0) ? most : null;
+/** The means of the phase that grew most. */
+interface Growth extends Difference {
+  /** That phase, followed by the runner-up if the samples do not show which of the two grew more. */
+  readonly phases: readonly (keyof Phases)[];
+}
+
+/** Finds the phase whose mean grew most. Returns null if that growth is not significant, or for systems, which have no phases. */
+export function largestGrowth({ reference, measured }: Pair): Growth | null {
+  const [a, b] = [phasesOf(reference), phasesOf(measured)];
+  if (a.length === 0 || b.length === 0) return null;
+  const growthOf = (msOf: (phases: Phases) => number, level: number): Difference =>
+    differenceOf(a.map(msOf), b.map(msOf), 'mean', level);
+  const levelOfEach = 1 - (1 - pairsLevel) / latencyPhases.length;
+  const [first, second] = latencyPhases
+    .map((phase) => ({ phase, ...growthOf((phases) => phases[phase], levelOfEach) }))
+    .toSorted((one, other) => other.difference - one.difference);
+  if (first === undefined || second === undefined || !isPositive(first)) return null;
+  const lead = growthOf((phases) => phases[first.phase] - phases[second.phase], pairsLevel);
+  return { ...first, phases: isPositive(lead) ? [first.phase] : [first.phase, second.phase] };
+}
+
+function isPositive({ interval }: Difference): boolean {
+  return interval !== null && interval[0] > 0;
 }
 
 function phasesOf(measured: CellResult): Phases[] {

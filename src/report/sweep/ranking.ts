@@ -3,11 +3,11 @@ import { comparisonLevel } from '../../lab/comparison/compare.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';
 import type { MatchedRule } from '../../lab/verdict/findings.js';
-import { counted, listed } from '../../text/format.js';
+import { listed } from '../../text/format.js';
 import { say, type Block } from '../blocks.js';
 import { headlineBlocks } from '../shared.js';
 import { compareMedians, formatRange, formatRatio, minSamples, type SweepFigure } from './medians.js';
-import { exclusionsOf } from './pairs.js';
+import { describeExcluded, exclusionsOf, missingQuality } from './exclusions.js';
 
 /** One case, with the samples of the figure by which it is ranked. */
 interface Entry {
@@ -53,21 +53,6 @@ export function rankingHeadline(
       }
     : describeRanking(ranked, figure);
   return headlineBlocks(`${name}: ${full}${rest}.`, `${name}: ${brief}${rest}.`, omitted);
-}
-
-/** Names what the cases with these findings are not. */
-export function missingQuality(findings: readonly MatchedRule[]): 'stable' | 'sound' {
-  return findings.every(({ type }) => type === 'unstable') ? 'stable' : 'sound';
-}
-
-/** Returns a clause such as `; 1 unstable case is not ranked` for the findings of each case, or an empty string. */
-export function describeExcluded(
-  findings: readonly (readonly MatchedRule[])[],
-  verb: 'ranked' | 'compared',
-): string {
-  const count = findings.filter(({ length }) => length > 0).length;
-  if (count === 0) return '';
-  return `; ${counted(count, `un${missingQuality(findings.flat())} case`)} ${count === 1 ? 'is' : 'are'} not ${verb}`;
 }
 
 function rangeOf(entries: readonly Entry[], { label, format }: SweepFigure): string {
