@@ -1,4 +1,5 @@
 /** Decides which cases the headline of a sweep leaves out, and words that. */
+import { isStressCase } from '../../lab/result/cell.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { caseFindings, type MatchedRule } from '../../lab/verdict/findings.js';
 import { counted } from '../../text/format.js';
@@ -8,8 +9,7 @@ import { counted } from '../../text/format.js';
  * though, and the heaviest would be missing. A stress test is always about its load.
  */
 export function exclusionsOf(measured: CellResult, isAboutLoad: boolean): MatchedRule[] {
-  const { contention, runs } = measured.cell;
-  const keepsUnstable = isAboutLoad || (typeof contention === 'string' && runs !== null);
+  const keepsUnstable = isAboutLoad || isStressCase(measured.cell);
   return caseFindings(measured, 'ranking').filter(({ type }) => !keepsUnstable || type !== 'unstable');
 }
 
