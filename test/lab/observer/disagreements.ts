@@ -124,9 +124,9 @@ function checkLatency(
   check.near(`${cell.name}: the p50 in the summary`, summary.electedMs?.p50, medianOf(won));
   check.near(`${cell.name}: the maximum in the summary`, summary.electedMs?.max, Math.max(...won));
   if (scenario.command === 'stress' || result.cells.length > 1) {
-    // With a list of faults, the load and the fault have a column each.
-    const key = cell.name.replace(', fault ', ' ');
-    const row = new RegExp(`Election latency, ms [^─]*?p50 .*? ${key} ([\\d.∞]+)`, 'u');
+    // If both the load and the fault vary, each has its own column.
+    const key = cell.name.replace(', fault ', '(?:, fault)? ');
+    const row = new RegExp(`Election latency, ms [^─]*─+[^─]*? ${key} ([\\d.∞]+)`, 'u');
     check.says(`${cell.name}: the p50`, row, medianOf(all));
   } else {
     check.says('the p50', /Election latency: p50 ([\d.∞]+)/u, medianOf(all));
