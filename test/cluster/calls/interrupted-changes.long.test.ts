@@ -70,11 +70,12 @@ for (const [name, change] of Object.entries(changes))
             if (interruption === 'a stop') void cluster.stop();
             else caller.abort(new Error('enough'));
           });
-          await t.throwsAsync(
-            change.call(cluster, { signal: caller.signal }),
-            { message: /enough|stopped/u },
-            stage,
-          );
+          const call = change.call(cluster, { signal: caller.signal });
+          const [{ status }] = await Promise.allSettled([call]);
+          // On real threads, the event of the last stage can arrive after the call has resolved.
+          const mayFinish = interruption === 'a stop' && stage === change.at.at(-1);
+          if (status === 'rejected' || !mayFinish)
+            await t.throwsAsync(call, { message: /enough|stopped/u }, stage);
           unsubscribe();
           if (interruption === 'a stop') cluster = await cluster.stop().then(() => Cluster.start(options));
           else if (interruption === 'an abort and a failover') await cluster.restart('n1');
