@@ -19,6 +19,9 @@ export const knownCases: Readonly<Record<number, { readonly misses: string; read
     why: `${losesEntries} beside a hung node, which narrowly misses the limit of a short adaptive timeout`,
   },
   713_106_835: { misses: late, why: stalls },
+  1_724_164_547: { misses: late, why: stalls },
+  1_724_164_739: { misses: late, why: `${losesEntries}, and stalls for half of the time` },
+  1_724_165_456: { misses: late, why: stalls },
   533_233_359: {
     misses: 'healthy quorums that keep electing',
     why: 'the preferred node stalls for 90 % of the time and loses messages, and gets further tries as leader',
