@@ -9,7 +9,8 @@ import { conditions, describeExitNotice, warnings } from './setup/conditions.js'
 import { rangesChart } from './shared.js';
 import { differencesHeadline } from './sweep/differences-headline.js';
 import { differencesTable } from './sweep/differences-table.js';
-import { sweepGridOf, withOptionColumns, type SweepGrid } from './sweep/grid.js';
+import { sweepGridOf, type SweepGrid } from './sweep/grid.js';
+import { withOptionColumns } from './sweep/option-columns.js';
 import type { SweepFigure } from './sweep/medians.js';
 import { rankingHeadline } from './sweep/ranking.js';
 import { trendCharts } from './sweep/trends.js';

@@ -6,7 +6,7 @@ import { inTwoLines } from '../../text/two-lines.js';
 import { say, type Block } from '../blocks.js';
 import { percent, phaseWords } from '../words.js';
 import { describeExcluded, exclusionsOf } from './exclusions.js';
-import { isComparable, type Comparison, type SweepGrid } from './grid.js';
+import { isComparable, type SweepComparison, type SweepGrid } from './grid.js';
 import { formatRange, formatRatio, tieShare, type SweepFigure } from './medians.js';
 import { largestGrowth, pairsOf, type Pair } from './pairs.js';
 import { valuesOf } from './swept-options.js';
@@ -33,7 +33,7 @@ export function differencesHeadline(
 /** Returns several wordings, from the longest to the shortest. They are about the value that differs most. */
 function describeComparison(
   cells: readonly CellResult[],
-  comparison: Comparison,
+  comparison: SweepComparison,
   figure: SweepFigure,
 ): string[] {
   const { option, isLoad, settingOf } = comparison;
@@ -72,7 +72,7 @@ function isDifferent({ verdict }: Pair): boolean {
 /** @param pairs The significant differences that one value makes. There is at least one. */
 function describeRatio(
   pairs: readonly Pair[],
-  { option, reference, settingOf }: Comparison,
+  { option, reference, settingOf }: SweepComparison,
   { label }: SweepFigure,
   scope: string,
 ): string[] {
@@ -93,7 +93,7 @@ function describeRatio(
 /** @param pairs The significant differences that one load makes. There is at least one. */
 function describeCost(
   pairs: readonly Pair[],
-  { option, settingOf }: Comparison,
+  { option, settingOf }: SweepComparison,
   { label, format }: SweepFigure,
   scope: string,
 ): string[] {
@@ -140,7 +140,7 @@ function describePhase(pairs: readonly Pair[]): { readonly phase: string; readon
 function describeNoDifference(
   cells: readonly CellResult[],
   pairs: readonly Pair[],
-  comparison: Comparison,
+  comparison: SweepComparison,
   { label, format, samplesOf }: SweepFigure,
 ): string {
   const { option, isLoad, reference, settingOf } = comparison;

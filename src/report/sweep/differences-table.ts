@@ -2,7 +2,8 @@
 import type { CellResult } from '../../lab/result/result.js';
 import type { Block } from '../blocks.js';
 import { digits, formatDifference, percent, phaseWords } from '../words.js';
-import { withOptionColumns, type SweepGrid } from './grid.js';
+import type { SweepGrid } from './grid.js';
+import { withOptionColumns } from './option-columns.js';
 import type { SweepFigure } from './medians.js';
 import { largestGrowth, pairsLevel, pairsOf, type Pair } from './pairs.js';
 

@@ -1,7 +1,6 @@
 /** Decides which cases of a sweep are compared with each other: those that differ in one option. */
 import { latencySummary } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
-import type { Block } from '../blocks.js';
 import { exclusionsOf } from './exclusions.js';
 import { describeOthers, sampleOptions, sweptOptions, valuesOf, type SweptOption } from './swept-options.js';
 
@@ -10,11 +9,11 @@ export interface SweepGrid {
   /** The swept options, in the order in which they were listed. */
   readonly options: readonly SweptOption[];
   /** The first comparison gives the headline. There is none if the cases are ranked instead. */
-  readonly comparisons: readonly Comparison[];
+  readonly comparisons: readonly SweepComparison[];
 }
 
 /** A comparison along one option. */
-export interface Comparison {
+export interface SweepComparison {
   readonly option: SweptOption;
   readonly isLoad: boolean;
   /** The value that the others are compared with, as a phrase such as `profile standard`. */
@@ -70,7 +69,7 @@ function comparisonAlong(
   option: SweptOption,
   options: readonly SweptOption[],
   cells: readonly CellResult[],
-): Comparison | null {
+): SweepComparison | null {
   const settingOf = (measured: CellResult): string => describeOthers(measured, options, option.name);
   const values = valuesOf(option, cells);
   const isGrid =
@@ -91,36 +90,4 @@ function comparisonAlong(
     referenceOf: (measured) => bySetting.get(settingOf(measured)),
     settingOf,
   };
-}
-
-/**
- * Gives each swept option its own column, in tables whose rows begin with the name of one of these cases. The head of
- * the names becomes the caption.
- */
-export function withOptionColumns(
-  blocks: readonly Block[],
-  cells: readonly CellResult[],
-  { options, comparisons }: SweepGrid,
-): Block[] {
-  if (options.length < 2 || comparisons.length === 0) return [...blocks];
-  // A name that does not just list the options is a script's own, and warnings refer to it.
-  const keepsNames = cells.some(({ cell }) => cell.name.split(', ').length < options.length);
-  const heads = [...(keepsNames ? ['case'] : []), ...options.map(({ label }) => label)];
-  const keys = new Map(
-    cells.map((each) => [
-      each.cell.name,
-      [...(keepsNames ? [each.cell.name] : []), ...options.map(({ valueIn }) => String(valueIn(each)))],
-    ]),
-  );
-  return blocks.map((block) => {
-    if (block.type !== 'table') return block;
-    const [caption = '', ...figures] = block.head;
-    return {
-      ...block,
-      caption,
-      keyColumns: heads.length,
-      head: [...heads, ...figures],
-      rows: block.rows.map(([name = '', ...row]) => [...(keys.get(name) ?? []), ...row]),
-    };
-  });
 }

@@ -14,7 +14,8 @@ import {
 import { digits } from '../words.js';
 import { differencesHeadline } from './differences-headline.js';
 import { differencesTable } from './differences-table.js';
-import { isComparable, withOptionColumns, type Comparison, type SweepGrid } from './grid.js';
+import { isComparable, type SweepComparison, type SweepGrid } from './grid.js';
+import { withOptionColumns } from './option-columns.js';
 import { formatRatio, type SweepFigure } from './medians.js';
 import { exclusionsOf, missingQuality } from './exclusions.js';
 import { rankingHeadline } from './ranking.js';
@@ -92,7 +93,10 @@ interface RatioBase {
   readonly msFor: (measured: CellResult) => number;
 }
 
-function referenceMedian({ reference, referenceOf, isLoad }: Comparison, { options }: SweepGrid): RatioBase {
+function referenceMedian(
+  { reference, referenceOf, isLoad }: SweepComparison,
+  { options }: SweepGrid,
+): RatioBase {
   return {
     words: `the p50 of ${reference}${options.length > 1 ? ' at equal settings' : ''}`,
     msFor: (measured) => {

@@ -3,7 +3,7 @@ import { differenceOf, type Difference } from '../../lab/result/difference.js';
 import type { Phases } from '../../lab/result/election.js';
 import { measuredFaults } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
-import { isComparable, type Comparison } from './grid.js';
+import { isComparable, type SweepComparison } from './grid.js';
 import { compareMedians, type MedianDifference, type SweepFigure } from './medians.js';
 
 /** Two cases that differ in one option. */
@@ -21,7 +21,7 @@ export const latencyPhases: readonly (keyof Phases)[] = ['detect', 'lostRounds',
 /** Returns the pairs in which both cases have samples, and no finding excludes either. */
 export function pairsOf(
   cells: readonly CellResult[],
-  { option, isLoad, referenceOf }: Comparison,
+  { option, isLoad, referenceOf }: SweepComparison,
   figure: SweepFigure,
 ): Pair[] {
   const pairs = cells.flatMap((measured) => {
