@@ -14,6 +14,7 @@ export const commits = {
   '0.5.0': '45807b49',
   '0.6.0': 'c175a1af',
   '0.7.0': 'e0e348af',
+  '0.8.0': '4cf90294',
 } as const;
 
 export type Release = keyof typeof commits;
