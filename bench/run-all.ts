@@ -12,7 +12,6 @@ import { isSmoke } from './support/harness.js';
 const notBenchmarks = new Set(['run-all.js', 'baseline.js']);
 /** Benchmarks whose full run takes longer than ten minutes. */
 const slow = new Set([
-  'busy-false-elections.js',
   'cpu-limit.js',
   'cpu-starvation.js',
   'killed-leader.js',
@@ -30,7 +29,6 @@ const slow = new Set([
  * busy machine.
  */
 const alone = new Set([
-  'busy-false-elections.js',
   'client-cross-check.js',
   'load-cross-check.js',
   'overload.js',
@@ -42,7 +40,6 @@ const alone = new Set([
   'cpu-starvation.js',
   'starved-replicas.js',
   'thread-pool.js',
-  'threads-command.js',
 ]);
 const folder = fileURLToPath(new URL('.', import.meta.url));
 const benches = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
