@@ -33,13 +33,14 @@ part_of() {
     test/tools/*) echo long-install ;;
     test/apps/zookeeper.*) echo long-other ;;
     test/apps/* | test/runner/*) echo long-apps ;;
-    test/cluster/* | test/machine/*) echo long-cluster ;;
-    test/core-simulator/*) echo long-simulator ;;
+    test/cluster/* | test/runtime/machine/*) echo long-cluster ;;
+    test/lab/core-simulator/*) echo long-simulator ;;
     test/lab/observer/*) echo long-observer ;;
+    test/lab/contention/* | test/lab/systems/*) echo long-other ;;
     test/lab/*) echo long-lab ;;
     test/operator/* | test/released/* | test/replica/operations/*) echo long-operations ;;
     test/replica/*) echo long-replica ;;
-    test/data-dir/* | test/storage/*) echo long-storage ;;
+    test/runtime/data-dir/* | test/runtime/storage/*) echo long-storage ;;
     *) echo long-other ;;
   esac
 }

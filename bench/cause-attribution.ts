@@ -6,11 +6,11 @@
  * Arguments select the kinds of contention whose names contain them. Run this on an idle machine, because
  * other programs cause false elections too, and those count as unexpected.
  */
-import { fixedDelay } from '../src/options/delay.js';
+import { fixedDelay } from '../src/base/options/delay.js';
 import { messageOf } from '../src/base/errors.js';
 import type { BlameCause, Election } from '../src/lab/result/election.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
-import type { ClusterOptions } from '../src/options/cluster-options.js';
+import type { ClusterOptions } from '../src/base/options/cluster-options.js';
 import { causeWords } from '../src/report/words.js';
 import { checkTarget, printHeader, size } from './support/harness.js';
 import {

@@ -12,7 +12,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import type { Cluster } from '../src/cluster/cluster.js';
-import type { ClusterOptions } from '../src/options/cluster-options.js';
+import type { ClusterOptions } from '../src/base/options/cluster-options.js';
 import { startMeter, type Counts } from './support/cost-meter.js';
 
 /** The mean cost of one operation. `functions` counts those that run in at least every second operation, on average. */

@@ -4,7 +4,7 @@
  * mitigation in turn. A full run takes 15 minutes.
  */
 import { runExperiment } from '../src/lab/run/experiment.js';
-import type { ClusterOptions } from '../src/options/cluster-options.js';
+import type { ClusterOptions } from '../src/base/options/cluster-options.js';
 import { checkTarget, printHeader, size, printReport } from './support/harness.js';
 
 printHeader('Elections under CPU starvation: five nodes, disk store, by T');

@@ -13,7 +13,7 @@ import { promisify } from 'node:util';
 import { onExit } from 'signal-exit';
 import type { ThreadTimes } from '../src/base/cpu/readings.js';
 import { Cluster } from '../src/cluster/cluster.js';
-import { burnInProcesses } from '../src/contention/burners.js';
+import { burnInProcesses } from '../src/lab/contention/burners.js';
 import { median, summarize } from '../src/lab/result/statistics.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { after, callAgain } from '../src/lab/run/throughput.js';

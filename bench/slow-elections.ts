@@ -9,7 +9,7 @@
 import { seedOf } from '../src/base/random-streams.js';
 import type { NodeId } from '../src/raft/brands.js';
 import { standardRules, vanillaRules, type Rules } from '../src/raft/options.js';
-import type { WorldObserver } from '../src/core-simulator/observer.js';
+import type { WorldObserver } from '../src/lab/core-simulator/observer.js';
 import { describeCase, drawCase, type Case } from './support/election-cases.js';
 import { Trial } from './support/election-trial.js';
 import { checkTarget, figure, printHeader } from './support/harness.js';

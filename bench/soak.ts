@@ -8,14 +8,14 @@ import { setTimeout } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Cluster } from '../src/cluster/cluster.js';
-import { readContention } from '../src/contention/contentions.js';
-import { startContention } from '../src/contention/start-contention.js';
+import { readContention } from '../src/lab/contention/contentions.js';
+import { startContention } from '../src/lab/contention/start-contention.js';
 import { ElectorateError } from '../src/base/errors.js';
 import { faults } from '../src/lab/faults/faults.js';
 import { InjectedSettings } from '../src/lab/faults/injected-settings.js';
 import { settle } from '../src/lab/faults/settle.js';
 import type { NodeId } from '../src/raft/brands.js';
-import type { LogEntry } from '../src/client/remote-node.js';
+import type { LogEntry } from '../src/runtime/client/remote-node.js';
 import { createRandom, drawBetween, drawUint32 } from '../src/raft/random.js';
 import { checkTarget, printHeader, isSmoke } from './support/harness.js';
 import {

@@ -6,7 +6,7 @@
 import { execFileSync } from 'node:child_process';
 import { median } from '../src/lab/result/statistics.js';
 import { after, callAgain } from '../src/lab/run/throughput.js';
-import { measureWarmNodes } from '../src/supervision/warm-up/measured.js';
+import { measureWarmNodes } from '../src/runtime/supervision/warm-up/measured.js';
 import type BusyMachine from './support/busy-machine.js';
 import { figure, inTurns, libraryOf, otherBuild, ownBuild, printHeader, size } from './support/harness.js';
 

@@ -3,11 +3,11 @@
  * has. Both loads take the same CPU time, so a difference is time spent waiting for the pool. They take turns on
  * one cluster.
  */
-import { measureWarmNodes } from '../src/supervision/warm-up/measured.js';
+import { measureWarmNodes } from '../src/runtime/supervision/warm-up/measured.js';
 import { Cluster } from '../src/cluster/cluster.js';
-import { burnInThreads } from '../src/contention/burners.js';
-import type { RunningLoad } from '../src/contention/running-load.js';
-import { fillThreadPool } from '../src/contention/thread-pool.js';
+import { burnInThreads } from '../src/lab/contention/burners.js';
+import type { RunningLoad } from '../src/lab/contention/running-load.js';
+import { fillThreadPool } from '../src/lab/contention/thread-pool.js';
 import { median } from '../src/lab/result/statistics.js';
 import { checkTarget, figure, printHeader, size } from './support/harness.js';
 

@@ -13,7 +13,7 @@ import type { CellOptions } from '../src/lab/run/cell-options.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import type { CellResult } from '../src/lab/result/result.js';
 import { kolmogorovSmirnov, summarize } from '../src/lab/result/statistics.js';
-import type { ClusterOptions } from '../src/options/cluster-options.js';
+import type { ClusterOptions } from '../src/base/options/cluster-options.js';
 import { checkMedians, faultCases, runTrials } from './support/fault-trials.js';
 import { checkTarget, printHeader, figure, ownBuild, size } from './support/harness.js';
 

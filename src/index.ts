@@ -26,39 +26,39 @@
  * `Replica` elects a leader among the processes of a service. `electorate/lab` benchmarks elections. Failures are
  * reported as an `ElectorateError` with a stable `code`.
  */
-export type { Burden, BurdenInput, WriteDelay } from './actor/burden.js';
-export type { NodeEvent, NodeStatus } from './actor/node-ports.js';
+export type { Burden, BurdenInput, WriteDelay } from './runtime/actor/burden.js';
+export type { NodeEvent, NodeStatus } from './runtime/actor/node-ports.js';
 export { Cluster, type ProposeOptions } from './cluster/cluster.js';
 export type { LogOptions, NodeHandle, NodeProposeOptions, ReadOptions } from './cluster/node-handle.js';
 export type { CampaignResult } from './cluster/campaign.js';
 export type { EventOf, WaitForOptions } from './cluster/wait-for.js';
 export type { StartOptions } from './cluster/start.js';
-export type { CallOptions } from './client/call-options.js';
-export type { ClusterEvent, Direction, SupervisorEvent } from './supervision/events.js';
-export type { Leader } from './supervision/leader-view.js';
+export type { CallOptions } from './runtime/client/call-options.js';
+export type { ClusterEvent, Direction, SupervisorEvent } from './runtime/supervision/events.js';
+export type { Leader } from './runtime/supervision/leader-view.js';
 export type { Fault } from './cluster/fault-methods.js';
-export type { LinkPolicy, LinkPolicyInput } from './supervision/routing/link.js';
-export type { MessageKind } from './supervision/routing/message-kind.js';
-export type { RouterMetrics } from './supervision/routing/router-metrics.js';
+export type { LinkPolicy, LinkPolicyInput } from './runtime/supervision/routing/link.js';
+export type { MessageKind } from './runtime/supervision/routing/message-kind.js';
+export type { RouterMetrics } from './runtime/supervision/routing/router-metrics.js';
 export type { ClusterNode, ClusterStatus } from './cluster/supervisor-api.js';
-export type { SupervisedNode } from './supervision/supervised.js';
-export type { Answered, Applied, Committed, LogEntry } from './client/remote-node.js';
-export type { Delay } from './options/delay.js';
+export type { SupervisedNode } from './runtime/supervision/supervised.js';
+export type { Answered, Applied, Committed, LogEntry } from './runtime/client/remote-node.js';
+export type { Delay } from './base/options/delay.js';
 export { ElectorateError, type ErrorCode, type ErrorDetails } from './base/errors.js';
 export type {
   ClusterOptions,
   Profile,
   ResolvedClusterOptions,
   RestartLimits,
-} from './options/cluster-options.js';
+} from './base/options/cluster-options.js';
 export type { LogIndex, NodeId, Term } from './raft/brands.js';
 export type { JsonData, JsonValue } from './base/json-value.js';
-export type { Mandate } from './lease/service-lease.js';
+export type { Mandate } from './runtime/lease/service-lease.js';
 export type { ReplicaOptions, TlsOptions, TlsSource } from './replica/options.js';
 export type { CertificateStatus } from './replica/renewal.js';
 export { Replica } from './replica/replica.js';
-export type { WorkStatus } from './supervision/events.js';
+export type { WorkStatus } from './runtime/supervision/events.js';
 export type { ReplicaStatus } from './replica/status.js';
-export type { StateMachine } from './machine/state-machine.js';
+export type { StateMachine } from './runtime/machine/state-machine.js';
 export type { Ticket } from './raft/log.js';
 export type { AdaptiveTimeout, Rules } from './raft/options.js';

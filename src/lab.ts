@@ -14,9 +14,9 @@
  * for (const { cell, summary } of result.cells) console.log(cell.name, summary.electedMs?.p50);
  * ```
  */
-import { checked } from './options/arguments.js';
-import * as burners from './contention/burners.js';
-import * as recording from './live/record.js';
+import { checked } from './base/options/arguments.js';
+import * as burners from './lab/contention/burners.js';
+import * as recording from './report/live/record.js';
 import * as comparison from './lab/comparison/compare.js';
 import * as explanation from './lab/analysis/explain.js';
 import * as ablation from './lab/experiments/ablate.js';
@@ -27,12 +27,12 @@ import * as stressTest from './lab/experiments/stress.js';
 import * as results from './lab/result/read.js';
 import * as experiment from './lab/run/experiment.js';
 import { warningOfFailures } from './lab/run/failure-warnings.js';
-import * as output from './output/write-report.js';
+import * as output from './report/output/write-report.js';
 import * as verdict from './lab/verdict/check-result.js';
-import { namesSystem, stressSystems } from './systems/stress/stress.js';
+import { namesSystem, stressSystems } from './lab/systems/stress/stress.js';
 
-export type { ReportOptions } from './output/write-report.js';
-export type { Recording } from './live/record.js';
+export type { ReportOptions } from './report/output/write-report.js';
+export type { Recording } from './report/live/record.js';
 export type { RecordedElection } from './lab/analysis/election-history.js';
 export type { Election } from './lab/result/election.js';
 export type { CellResult, Result } from './lab/result/result.js';

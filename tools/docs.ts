@@ -5,9 +5,9 @@
  * - Tables, between `<!-- table:NAME -->` and `<!-- /table:NAME -->`.
  */
 import { readdirSync } from 'node:fs';
-import { contentions } from '../src/contention/kinds.js';
+import { contentions } from '../src/lab/contention/kinds.js';
 import { remedyTables } from './remedies.js';
-import { layers } from './layers.js';
+import { folders, layers } from './layers.js';
 
 const root = new URL('../../', import.meta.url);
 export const docs: URL = new URL('docs/', root);
@@ -33,8 +33,12 @@ export const tables: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     Object.entries(remedyTables).map(([name, [head = [], ...rows]]) => [name, markdownTable(head, rows)]),
   ),
-  rooms: markdownTable(
-    ['Folder', 'Job', 'Imports'],
+  folders: markdownTable(
+    ['Folder', 'Job'],
+    Object.entries(folders).map(([name, job]) => [code(name), job]),
+  ),
+  layers: markdownTable(
+    ['Layer', 'Job', 'Imports'],
     Object.entries(layers).map(([name, { job, imports }]) => [code(name), job, imports.map(code).join(', ')]),
   ),
 };

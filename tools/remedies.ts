@@ -2,11 +2,11 @@
  * The tables of docs/troubleshooting.md. They are keyed by the program's own types, so a new refusal, wait
  * or event does not compile until it has a remedy here. The doc comments of `ErrorCode` hold the remedies for errors.
  */
-import type { ClusterEvent } from '../src/supervision/events.js';
+import type { ClusterEvent } from '../src/runtime/supervision/events.js';
 import type { ErrorCode } from '../src/base/errors.js';
-import { endReasons, type EndReason } from '../src/lease/shared-lease.js';
-import type { Refusal } from '../src/network/refusal.js';
-import { waits } from '../src/text/waits.js';
+import { endReasons, type EndReason } from '../src/runtime/lease/shared-lease.js';
+import type { Refusal } from '../src/runtime/network/refusal.js';
+import { waits } from '../src/base/text/waits.js';
 
 type Row = readonly [meaning: string, remedy: string];
 

@@ -5,7 +5,7 @@
 import { fileURLToPath } from 'node:url';
 import { workerData } from 'node:worker_threads';
 import { packageFiles } from '../src/base/package-files.js';
-import { compileWithCache } from '../src/supervision/warm-up/code-cache.js';
+import { compileWithCache } from '../src/runtime/supervision/warm-up/code-cache.js';
 
 const path = fileURLToPath(packageFiles.raftNode());
 const { bun, deno } = process.versions;

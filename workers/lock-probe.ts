@@ -1,7 +1,7 @@
 /** Entry point of a thread that replies whether any of the given stores is locked. */
 import { parentPort, workerData } from 'node:worker_threads';
 import '../src/base/process/linked-coverage.js';
-import { isStoreLocked } from '../src/storage/lock-probe.js';
+import { isStoreLocked } from '../src/runtime/storage/lock-probe.js';
 
 const { paths } = workerData as { readonly paths: readonly string[] };
 parentPort?.postMessage((await Promise.all(paths.map(isStoreLocked))).includes(true));

@@ -9,12 +9,12 @@
  * ```
  *
  * The actor handles one input at a time, so the vote, heartbeat and timer handlers need no mutex. Read on in
- * `src/actor/mailbox-loop.ts`, which is that loop, and in `src/raft/step.ts`, which is the protocol.
- * `src/actor/actor.ts` connects the ports, timers and store to the mailbox.
+ * `src/runtime/actor/mailbox-loop.ts`, which is that loop, and in `src/raft/step.ts`, which is the protocol.
+ * `src/runtime/actor/actor.ts` connects the ports, timers and store to the mailbox.
  */
 import { workerData } from 'node:worker_threads';
 import { runThread } from '../src/base/process/launch.js';
-import { runNode } from '../src/supervision/run-node.js';
+import { runNode } from '../src/runtime/supervision/run-node.js';
 
 // `workerData` is a `NodeInit` with the node's ports and options. `runNode` starts the actor, and warms up its code.
 runThread(() => runNode(workerData, workerData.code));

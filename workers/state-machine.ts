@@ -2,10 +2,10 @@
 import { workerData } from 'node:worker_threads';
 import { runThread } from '../src/base/process/launch.js';
 import { userFramesOf } from '../src/base/stack-text.js';
-import { loadClass } from '../src/machine/load-class.js';
-import type { ExitCall, MachineInit } from '../src/machine/machine-worker.js';
-import { SafePoint, type SafePointInit } from '../src/machine/safe-point.js';
-import { serveMachine } from '../src/machine/serve-machine.js';
+import { loadClass } from '../src/runtime/machine/load-class.js';
+import type { ExitCall, MachineInit } from '../src/runtime/machine/machine-worker.js';
+import { SafePoint, type SafePointInit } from '../src/runtime/machine/safe-point.js';
+import { serveMachine } from '../src/runtime/machine/serve-machine.js';
 
 const init = workerData as MachineInit & { readonly safePoint: SafePointInit };
 const safePoint = new SafePoint(init.safePoint, init.port);

@@ -3,7 +3,7 @@
  * cleans them up.
  */
 import '../src/base/process/linked-coverage.js';
-import { serveAsParent } from '../src/systems/parent.js';
+import { serveAsParent } from '../src/lab/systems/parent.js';
 
 await serveAsParent(process.argv[2] ?? '');
 // Exit explicitly: a daemon that left its process group may still hold a pipe open.

@@ -8,7 +8,7 @@
 import { openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { measureWarmNodes } from '../../src/supervision/warm-up/measured.js';
+import { measureWarmNodes } from '../../src/runtime/supervision/warm-up/measured.js';
 import { sharedNowMs } from '../../src/base/time/clock.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { checkTarget, figure, printHeader, size } from '../support/harness.js';

@@ -8,8 +8,8 @@
  * excludes the wait for the transfer. The share can exceed 100 %, because a client in the new leader saves a round trip.
  */
 import { Watchdog } from '../../src/cluster/watchdog.js';
-import { refusalOf } from '../../src/contention/cgroup/hold-in-cgroup.js';
-import { holdInQuota } from '../../src/contention/cgroup/quota.js';
+import { refusalOf } from '../../src/lab/contention/cgroup/hold-in-cgroup.js';
+import { holdInQuota } from '../../src/lab/contention/cgroup/quota.js';
 import { checkTarget, figure, printHeader, size } from '../support/harness.js';
 import { ReplicaGroup } from '../support/replica-group.js';
 import { ForkedReplica } from '../support/replica-process.js';

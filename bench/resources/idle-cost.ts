@@ -4,9 +4,9 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { MessageChannel, Worker } from 'node:worker_threads';
-import { measureWarmNodes } from '../../src/supervision/warm-up/measured.js';
+import { measureWarmNodes } from '../../src/runtime/supervision/warm-up/measured.js';
 import { idleTickMsFor } from '../../src/base/time/clock.js';
-import { coreOptions } from '../../src/options/core-options.js';
+import { coreOptions } from '../../src/base/options/core-options.js';
 import { summarize, type Summary } from '../../src/lab/result/statistics.js';
 import { Cluster } from '../../src/cluster/cluster.js';
 import type { NodeData } from '../support/bare-idle-thread.js';

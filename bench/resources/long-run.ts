@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { settle } from '../../src/lab/faults/settle.js';
 import { summarize } from '../../src/lab/result/statistics.js';
-import type ReplicatedMap from '../../src/machine/map.js';
+import type ReplicatedMap from '../../src/runtime/machine/map.js';
 import { checkTarget, printHeader, figure, size } from '../support/harness.js';
 
 const clients = 64;

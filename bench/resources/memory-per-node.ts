@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { linearRegression } from 'simple-statistics';
-import { measureWarmNodes } from '../../src/supervision/warm-up/measured.js';
+import { measureWarmNodes } from '../../src/runtime/supervision/warm-up/measured.js';
 import { settle } from '../../src/lab/faults/settle.js';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { checkTarget, printHeader, figure, isSmoke } from '../support/harness.js';

@@ -6,9 +6,9 @@ import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { segmentBytes } from '../../src/base/limits.js';
-import { initialHardState } from '../../src/storage/store.js';
-import { LogWriter } from '../../src/storage/wal/log-writer.js';
-import { storeFormat } from '../../src/storage/wal/records.js';
+import { initialHardState } from '../../src/runtime/storage/store.js';
+import { LogWriter } from '../../src/runtime/storage/wal/log-writer.js';
+import { storeFormat } from '../../src/runtime/storage/wal/records.js';
 
 /** Creates a log in a new folder, and returns the function that appends to it. The log ends with the caller's thread. */
 export async function openBareLog(logFolder: string): Promise<(json: string) => Promise<void>> {

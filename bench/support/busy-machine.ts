@@ -1,5 +1,5 @@
 /** A state machine whose next command a query makes slow. A local query reaches one node, so the others stay fast. */
-import type { StateMachine } from '../../src/machine/state-machine.js';
+import type { StateMachine } from '../../src/runtime/machine/state-machine.js';
 
 export default class BusyMachine implements StateMachine<null, void, number, void> {
   #nextApplyMs = 0;

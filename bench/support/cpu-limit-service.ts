@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sharedNowMs } from '../../src/base/time/clock.js';
-import type ReplicatedMap from '../../src/machine/map.js';
+import type ReplicatedMap from '../../src/runtime/machine/map.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import type * as Library from '../../src/replica/replica.js';
 import { sendReport, serveCalls } from './replica-child.js';

@@ -9,12 +9,12 @@ import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { PackedList } from '../../src/base/packed-list.js';
 import { allowedCpusOf } from '../../src/base/process/process-tree.js';
-import { measureWarmNodes } from '../../src/supervision/warm-up/measured.js';
+import { measureWarmNodes } from '../../src/runtime/supervision/warm-up/measured.js';
 import { sharedNowMs } from '../../src/base/time/clock.js';
 import { Cluster } from '../../src/cluster/cluster.js';
-import type { LinkPolicy } from '../../src/supervision/routing/link.js';
-import type { NeighbourLoad } from '../../src/contention/neighbour.js';
-import type { RunningLoad } from '../../src/contention/running-load.js';
+import type { LinkPolicy } from '../../src/runtime/supervision/routing/link.js';
+import type { NeighbourLoad } from '../../src/lab/contention/neighbour.js';
+import type { RunningLoad } from '../../src/lab/contention/running-load.js';
 import { watchThreads } from '../../src/lab/run/contended-run.js';
 import type { Election } from '../../src/lab/result/election.js';
 import { findElections } from '../../src/lab/analysis/find-elections.js';
@@ -22,7 +22,7 @@ import { Recorder } from '../../src/lab/analysis/recorder.js';
 import { settle } from '../../src/lab/faults/settle.js';
 import { slicesOf, suspensionsOf } from '../../src/lab/blame/slices.js';
 import type { WatchedRun } from '../../src/lab/analysis/watched-run.js';
-import type { ClusterOptions } from '../../src/options/cluster-options.js';
+import type { ClusterOptions } from '../../src/base/options/cluster-options.js';
 
 measureWarmNodes();
 

@@ -1,6 +1,6 @@
 /** Draws the cases of `late-messages.ts`: a cluster, a follower that lacks entries, and a delay for each kind of message. */
 import { streamOf } from '../../src/base/random-streams.js';
-import type { MessageKind } from '../../src/supervision/routing/message-kind.js';
+import type { MessageKind } from '../../src/runtime/supervision/routing/message-kind.js';
 import { drawBetween, drawUint32, happens, type RandomState } from '../../src/raft/random.js';
 import { T } from './partial-cases.js';
 

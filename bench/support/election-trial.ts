@@ -1,15 +1,15 @@
 /** One run of a case of `slow-elections.ts` in virtual time, with the actions that faults are made of. */
 import { streamOf } from '../../src/base/random-streams.js';
-import { coreOptions } from '../../src/options/core-options.js';
-import { fixedDelay } from '../../src/options/delay.js';
+import { coreOptions } from '../../src/base/options/core-options.js';
+import { fixedDelay } from '../../src/base/options/delay.js';
 import type { NodeId } from '../../src/raft/brands.js';
 import type { Outcome } from '../../src/raft/effects.js';
 import type { Rules } from '../../src/raft/options.js';
 import { drawBetween, type RandomState } from '../../src/raft/random.js';
-import { drawInt } from '../../src/core-simulator/checks/faults.js';
-import { internId } from '../../src/core-simulator/intern.js';
-import type { WorldObserver } from '../../src/core-simulator/observer.js';
-import type { World } from '../../src/core-simulator/world.js';
+import { drawInt } from '../../src/lab/core-simulator/checks/faults.js';
+import { internId } from '../../src/lab/core-simulator/intern.js';
+import type { WorldObserver } from '../../src/lab/core-simulator/observer.js';
+import type { World } from '../../src/lab/core-simulator/world.js';
 
 /** The cluster and the network of a case. */
 export interface Setup {

@@ -5,7 +5,7 @@ import { faultNames, type FaultName } from '../../src/lab/faults/names.js';
 import type { CellResult } from '../../src/lab/result/result.js';
 import { median } from '../../src/lab/result/statistics.js';
 import type { CellOptions } from '../../src/lab/run/cell-options.js';
-import type { ClusterOptions } from '../../src/options/cluster-options.js';
+import type { ClusterOptions } from '../../src/base/options/cluster-options.js';
 import { figure, isSmoke, size } from './harness.js';
 
 /** The measurements of one case. */

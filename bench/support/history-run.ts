@@ -1,5 +1,5 @@
 /** One cluster of `partial-failures.ts --histories` in virtual time, with clients that keep writing and reading. */
-import type { World } from '../../src/core-simulator/world.js';
+import type { World } from '../../src/lab/core-simulator/world.js';
 import type { NodeId } from '../../src/raft/brands.js';
 import { standardRules } from '../../src/raft/options.js';
 import { Trial } from './election-trial.js';

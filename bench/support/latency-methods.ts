@@ -2,7 +2,7 @@
  * Determines the time from a leader crash to the next leader's first commit by four methods, which must
  * agree.
  */
-import { fixedDelay } from '../../src/options/delay.js';
+import { fixedDelay } from '../../src/base/options/delay.js';
 import { runExperiment } from '../../src/lab/run/experiment.js';
 import { median } from '../../src/lab/result/statistics.js';
 import { crashLeaders } from './user-script.js';

@@ -2,9 +2,9 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import type { Watchdog } from '../../src/cluster/watchdog.js';
-import { holdInCgroup, type HeldGroup } from '../../src/contention/cgroup/hold-in-cgroup.js';
+import { holdInCgroup, type HeldGroup } from '../../src/lab/contention/cgroup/hold-in-cgroup.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
-import { Loopback } from '../../src/systems/loopback.js';
+import { Loopback } from '../../src/lab/systems/loopback.js';
 import type { Calls } from './cpu-limit-service.js';
 import { libraryOf } from './harness.js';
 import { ReplicaGroup } from './replica-group.js';

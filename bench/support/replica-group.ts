@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ReplicaOptions } from '../../src/replica/options.js';
-import { Loopback } from '../../src/systems/loopback.js';
+import { Loopback } from '../../src/lab/systems/loopback.js';
 import type { Callable, ForkedReplica } from './replica-process.js';
 
 /** A replica's job has begun or ended, on the clock that all processes share. */

@@ -1,7 +1,7 @@
 /** A replica process of `slow-leader.ts`: `slow-leader-service.js OPTIONS`, with the options as JSON. */
 import { once } from 'node:events';
 import { sharedNowMs } from '../../src/base/time/clock.js';
-import { burnInProcesses } from '../../src/contention/burners.js';
+import { burnInProcesses } from '../../src/lab/contention/burners.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { Replica } from '../../src/replica/replica.js';
 import { sendReport, serveCalls } from './replica-child.js';

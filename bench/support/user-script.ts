@@ -4,7 +4,7 @@
  */
 import { setTimeout } from 'node:timers/promises';
 import { Cluster } from '../../src/cluster/cluster.js';
-import type { ClusterOptions } from '../../src/options/cluster-options.js';
+import type { ClusterOptions } from '../../src/base/options/cluster-options.js';
 
 /**
  * Crashes the leader of one cluster `count` times.

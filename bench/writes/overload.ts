@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util';
 import type { Calls } from '../../src/lab/result/result.js';
 import { after, callAgain, callSteadily } from '../../src/lab/run/throughput.js';
 import type { Replica } from '../../src/replica/replica.js';
-import { Loopback } from '../../src/systems/loopback.js';
+import { Loopback } from '../../src/lab/systems/loopback.js';
 import { checkTarget, figure, libraryOf, printHeader, size } from '../support/harness.js';
 
 type Library = typeof import('../../src/cluster/cluster.js') & typeof import('../../src/replica/replica.js');

@@ -44,9 +44,9 @@ export const packageFiles = {
     return new URL('../cluster/simulator/simulation.js', import.meta.url);
   },
   editHooks(): URL {
-    return new URL('../machine/edit-hooks.js', import.meta.url);
+    return new URL('../runtime/machine/edit-hooks.js', import.meta.url);
   },
   typescriptHooks(): URL {
-    return new URL('../machine/typescript-hooks.js', import.meta.url);
+    return new URL('../runtime/machine/typescript-hooks.js', import.meta.url);
   },
 };

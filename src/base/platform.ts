@@ -47,7 +47,7 @@ export interface Platform extends EventLoop {
   /** Returns the operating system's id of this thread, or null if it has none. */
   osThreadId(): number | null;
   cpus(): number;
-  /** Only in a replica's service: returns the time between two batches of requests (`client/batch-pace.ts`). */
+  /** Only in a replica's service: returns the time between two batches of requests (`runtime/client/batch-pace.ts`). */
   readonly batchIntervals?: () => BatchIntervals;
   /** A `'script'` channel carries events or control calls. In virtual time it has no delay. */
   createChannel(purpose?: 'script'): MessageChannel;

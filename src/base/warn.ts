@@ -1,5 +1,5 @@
 /** Emits the package's process warnings. */
-import { briefText } from '../text/plain-text.js';
+import { briefText } from './text/plain-text.js';
 
 const maxWarningLength = 2_000;
 

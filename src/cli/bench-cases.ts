@@ -1,9 +1,9 @@
 /** Completes the cases of `bench --contention`, which a script spells out one by one. */
-import { readContention } from '../contention/contentions.js';
-import { refuseBareLevels } from '../contention/scenarios.js';
+import { readContention } from '../lab/contention/contentions.js';
+import { refuseBareLevels } from '../lab/contention/scenarios.js';
 import { defaultElections, placedFor } from '../lab/run/cell.js';
-import type { ClusterOptions } from '../options/cluster-options.js';
-import { refuseOption } from '../options/option-table.js';
+import type { ClusterOptions } from '../base/options/cluster-options.js';
+import { refuseOption } from '../base/options/option-table.js';
 import type { Options } from './command.js';
 
 /**

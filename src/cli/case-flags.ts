@@ -1,7 +1,7 @@
 /** Parses the flags of a benchmark case that have a notation of their own, such as `uniform:30:40`. */
-import type { Delay } from '../options/delay.js';
-import { refuseOption } from '../options/option-table.js';
-import { parseMs } from '../options/units.js';
+import type { Delay } from '../base/options/delay.js';
+import { refuseOption } from '../base/options/option-table.js';
+import { parseMs } from '../base/options/units.js';
 import type { Options } from './command.js';
 import { parseAssignments, parseRange } from './flag-values.js';
 

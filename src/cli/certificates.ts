@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { makeFolder } from '../base/files/files.js';
 import { readSmallText } from '../base/files/text-file.js';
-import type { Authority } from '../network/tls/certificates.js';
-import { checkCredentials, tidyPem } from '../network/tls/credentials.js';
-import { refuseOption, resolveOptions } from '../options/option-table.js';
-import { resolveMembers } from '../options/members.js';
+import type { Authority } from '../runtime/network/tls/certificates.js';
+import { checkCredentials, tidyPem } from '../runtime/network/tls/credentials.js';
+import { refuseOption, resolveOptions } from '../base/options/option-table.js';
+import { resolveMembers } from '../base/options/members.js';
 import { certificateStatus } from '../replica/renewal.js';
 import type { CommandSpec } from './command.js';
 
@@ -60,7 +60,7 @@ export const certificates: CommandSpec = {
     if (taken !== undefined) refuseOption('out', out, `to be a folder without an existing ${taken}.pem`);
 
     // Imported lazily, because the certificate library is larger than the rest of the program.
-    const { makeAuthority, makeCredentials } = await import('../network/tls/certificates.js');
+    const { makeAuthority, makeCredentials } = await import('../runtime/network/tls/certificates.js');
     // The CA must outlive short-lived certificates, so that they can be renewed.
     const authority = found ?? (await makeAuthority(group, Math.max(days, table.days.default)));
     const texts = new Map<string, string>();

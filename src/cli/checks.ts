@@ -14,30 +14,30 @@ import {
   unreadable,
   type Shape,
 } from '../lab/result/shape.js';
-import { refuseOption, resolveOptions } from '../options/option-table.js';
+import { refuseOption, resolveOptions } from '../base/options/option-table.js';
 import { standardRules, vanillaRules } from '../raft/options.js';
 import { say } from '../report/blocks.js';
 import { explorationReport, failureBlocks, historiesReport, partitionsReport } from '../report/histories.js';
-import { defaultBounds, exploreInParts } from '../core-simulator/checks/exploration/explore.js';
-import { traceHistory } from '../core-simulator/checks/shrink.js';
+import { defaultBounds, exploreInParts } from '../lab/core-simulator/checks/exploration/explore.js';
+import { traceHistory } from '../lab/core-simulator/checks/shrink.js';
 import {
   mergeHistories,
   runHistories,
   shardOf,
   reportFailure,
   type HistoriesResult,
-} from '../core-simulator/checks/histories.js';
-import { planHistory, type HistorySettings } from '../core-simulator/checks/history.js';
-import { judgeInParts, type JudgedPartition } from '../core-simulator/verdicts.js';
+} from '../lab/core-simulator/checks/histories.js';
+import { planHistory, type HistorySettings } from '../lab/core-simulator/checks/history.js';
+import { judgeInParts, type JudgedPartition } from '../lab/core-simulator/verdicts.js';
 import { isRecord } from '../base/guards.js';
-import { counted } from '../text/format.js';
+import { counted } from '../base/text/format.js';
 import type { CommandSpec } from './command.js';
 import { untilInterrupted } from './exit.js';
-import { reserveStreams } from '../output/destination.js';
-import { writeResult } from '../output/files.js';
+import { reserveStreams } from '../report/output/destination.js';
+import { writeResult } from '../report/output/files.js';
 import { outputTable, resolveOutputs } from './output/flags.js';
 import { maxQuietMs, print, showProgress } from './output/terminal.js';
-import { situations } from '../core-simulator/situations.js';
+import { situations } from '../lab/core-simulator/situations.js';
 
 const count = (flag: string, [least, most]: readonly [number, number], defaultValue: number, about: string) =>
   ({

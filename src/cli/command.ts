@@ -5,7 +5,12 @@
 import { Option, type Command } from 'commander';
 import { ElectorateError } from '../base/errors.js';
 import { maxCells } from '../base/limits.js';
-import { optionLines, refuseOption, type OptionLine, type OptionTable } from '../options/option-table.js';
+import {
+  optionLines,
+  refuseOption,
+  type OptionLine,
+  type OptionTable,
+} from '../base/options/option-table.js';
 import { stderrLine } from './exit.js';
 import { parseFlagValue } from './flag-values.js';
 import { addHelp, type HelpSpec } from './help.js';

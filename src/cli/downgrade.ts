@@ -14,7 +14,7 @@ export const downgrade: CommandSpec = {
   run: async (_, named) => {
     const folders = dataFoldersAmong(named);
     // Imported lazily, because the module loads LevelDB.
-    const { downgradeKeepingOwner, findStoppedStores } = await import('../data-dir/downgrade.js');
+    const { downgradeKeepingOwner, findStoppedStores } = await import('../runtime/data-dir/downgrade.js');
     // Check all folders before the first one changes.
     const stores = new Map<string, readonly string[]>();
     for (const folder of folders) stores.set(folder, await findStoppedStores(folder));

@@ -1,5 +1,5 @@
 /** The benchmark commands. Each runs an experiment from `src/lab` and reports its result in the same way. */
-import { contentions } from '../contention/kinds.js';
+import { contentions } from '../lab/contention/kinds.js';
 import { ablate } from '../lab/experiments/ablate.js';
 import { adviseOptionTable, adviseTimeouts } from '../lab/experiments/advise.js';
 import { cellOptionTable } from '../lab/run/cell-options.js';
@@ -13,10 +13,10 @@ import { runFigures } from '../lab/result/run-figures.js';
 import type { Result } from '../lab/result/result.js';
 import { stressCells, stressOptionTable } from '../lab/experiments/stress.js';
 import { optionsOf, parseLimits } from '../lab/verdict/limits.js';
-import type { OptionSpec, OptionTable } from '../options/option-table.js';
-import { clusterOptionTable } from '../options/cluster-options.js';
-import { measureSystems } from '../systems/measure.js';
-import { namesSystem, stressSystems } from '../systems/stress/stress.js';
+import type { OptionSpec, OptionTable } from '../base/options/option-table.js';
+import { clusterOptionTable } from '../base/options/cluster-options.js';
+import { measureSystems } from '../lab/systems/measure.js';
+import { namesSystem, stressSystems } from '../lab/systems/stress/stress.js';
 import { benchCases } from './bench-cases.js';
 import { parseCaseFlags } from './case-flags.js';
 import type { CommandSpec, Options } from './command.js';

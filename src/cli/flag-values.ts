@@ -3,8 +3,8 @@
  * documentation.
  */
 import { ElectorateError } from '../base/errors.js';
-import { refuseOption, type OptionSpec } from '../options/option-table.js';
-import { parseMs, parseQuantity, timeUnits, type Units } from '../options/units.js';
+import { refuseOption, type OptionSpec } from '../base/options/option-table.js';
+import { parseMs, parseQuantity, timeUnits, type Units } from '../base/options/units.js';
 import { isJitterShare } from './jitter-flag.js';
 
 /**

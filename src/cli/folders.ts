@@ -1,8 +1,8 @@
 /** The data folders that a command takes as its arguments. */
 import { basename, resolve } from 'node:path';
 import { isSystemFile } from '../base/files/system-files.js';
-import { holdsIdentity } from '../data-dir/identity.js';
-import { refuseOption } from '../options/option-table.js';
+import { holdsIdentity } from '../runtime/data-dir/identity.js';
+import { refuseOption } from '../base/options/option-table.js';
 
 /** @throws {ElectorateError} `invalidOption` if a folder is named twice */
 export function dataFoldersAmong(named: readonly string[]): readonly string[] {

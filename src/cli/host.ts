@@ -1,9 +1,9 @@
 /** `electorate host`: runs nodes on this machine for remote clusters. */
 import { once } from 'node:events';
-import { checkAddress } from '../options/address.js';
+import { checkAddress } from '../base/options/address.js';
 import { openHost } from '../cluster/hosts/host.js';
-import { readCertificate } from '../network/tls/credentials.js';
-import { resolveOptions } from '../options/option-table.js';
+import { readCertificate } from '../runtime/network/tls/credentials.js';
+import { resolveOptions } from '../base/options/option-table.js';
 import type { CommandSpec } from './command.js';
 import { untilInterrupted } from './exit.js';
 

@@ -1,6 +1,6 @@
 /** Lets `--election-jitter` be a percentage of the election timeout, so that it follows a sweep of timeouts. */
-import { coreTable } from '../options/core-options.js';
-import { refuseOption } from '../options/option-table.js';
+import { coreTable } from '../base/options/core-options.js';
+import { refuseOption } from '../base/options/option-table.js';
 
 type Flags = Readonly<Record<string, unknown>>;
 

@@ -1,5 +1,5 @@
 /** The flag `--fail-above`. */
-import type { OptionSpec } from '../options/option-table.js';
+import type { OptionSpec } from '../base/options/option-table.js';
 
 /** The flag's entry in a command's options. The command must list the flag as `cumulative`. */
 export const limitsOption = (examples: string): OptionSpec => ({

@@ -4,7 +4,7 @@ import { judgeResult } from '../lab/verdict/check-result.js';
 import type { Limit } from '../lab/verdict/limits.js';
 import { say, type Report } from '../report/blocks.js';
 import { reportOf } from '../report/report.js';
-import { ResultOutputs } from '../output/result-outputs.js';
+import { ResultOutputs } from '../report/output/result-outputs.js';
 import { print, repeatHeadline } from './output/terminal.js';
 
 /** The paths of the outputs, or null for one that is not wanted. */

@@ -2,12 +2,12 @@
  * `electorate recover`: makes one replica the only member of a group that has permanently lost its majority.
  */
 import { ElectorateError } from '../base/errors.js';
-import { resolveOptions } from '../options/option-table.js';
+import { resolveOptions } from '../base/options/option-table.js';
 import { isQuorum } from '../raft/ballot.js';
 import { configurationInForce, lastPositionOf } from '../raft/log.js';
 import type { Recovery } from '../replica/recovery.js';
 import type { StoppedFolder } from '../replica/stopped-folder.js';
-import { listed } from '../text/format.js';
+import { listed } from '../base/text/format.js';
 import type { CommandSpec } from './command.js';
 import { dataFoldersAmong } from './folders.js';
 

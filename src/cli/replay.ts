@@ -1,13 +1,13 @@
 /** `electorate replay`: opens a recording in a browser, or exports its last election as an animated SVG. */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { refuseOption, resolveOptions } from '../options/option-table.js';
-import { animateElection } from '../live/animation.js';
-import { ClusterTimeline } from '../live/browser/timeline.js';
-import { readRecording } from '../live/recording.js';
+import { refuseOption, resolveOptions } from '../base/options/option-table.js';
+import { animateElection } from '../report/live/animation.js';
+import { ClusterTimeline } from '../report/live/browser/timeline.js';
+import { readRecording } from '../report/live/recording.js';
 import type { CommandSpec } from './command.js';
-import { openBrowser } from '../live/open-browser.js';
-import { checkOutput, outputPath, writePage } from '../output/files.js';
+import { openBrowser } from '../report/live/open-browser.js';
+import { checkOutput, outputPath, writePage } from '../report/output/files.js';
 import { outputTable } from './output/flags.js';
 
 const replayTable = {

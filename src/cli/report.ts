@@ -3,13 +3,13 @@ import { layoutOf } from '../lab/result/layout.js';
 import { readResult } from '../lab/result/read.js';
 import { restoreResult } from '../lab/result/restore.js';
 import { optionsOf, parseLimits } from '../lab/verdict/limits.js';
-import { refuseOption } from '../options/option-table.js';
+import { refuseOption } from '../base/options/option-table.js';
 import { reportOf } from '../report/report.js';
 import type { CommandSpec } from './command.js';
 import { stderrLine } from './exit.js';
 import { limitsOption } from './limits-flag.js';
-import { identityOf, reserveStreams } from '../output/destination.js';
-import { outputPath } from '../output/files.js';
+import { identityOf, reserveStreams } from '../report/output/destination.js';
+import { outputPath } from '../report/output/files.js';
 import { csvOption, outputTable, resolveOutputs } from './output/flags.js';
 import { presentResult } from './present-result.js';
 

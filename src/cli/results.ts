@@ -5,7 +5,7 @@ import type { Election } from '../lab/result/election.js';
 import { withLabels } from '../lab/result/labels.js';
 import { readResult } from '../lab/result/read.js';
 import type { CellResult, Result } from '../lab/result/result.js';
-import { checkValue, refuseOption, resolveOptions } from '../options/option-table.js';
+import { checkValue, refuseOption, resolveOptions } from '../base/options/option-table.js';
 import { say } from '../report/blocks.js';
 import { setupDifferences } from '../report/setup/setup-differences.js';
 import { comparisonReport, verdictOf } from '../report/compare.js';

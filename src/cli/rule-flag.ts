@@ -1,6 +1,6 @@
 /** The flag `--rule`, which sets or sweeps single protocol rules. */
-import { coreTable } from '../options/core-options.js';
-import { nearestName, refuseOption, type OptionSpec } from '../options/option-table.js';
+import { coreTable } from '../base/options/core-options.js';
+import { nearestName, refuseOption, type OptionSpec } from '../base/options/option-table.js';
 import { parseFlagValue } from './flag-values.js';
 
 /** The flag's entry in a command's options. The command must list the flag as `cumulative`. */

@@ -1,9 +1,9 @@
 /** Says before a measurement which contentions it will skip, and prints a command that works on this machine. */
 import { basename, delimiter, dirname } from 'node:path';
-import { onEveryLeader, whyUnavailable } from '../contention/availability.js';
-import { canonicalText } from '../contention/scenarios.js';
+import { onEveryLeader, whyUnavailable } from '../lab/contention/availability.js';
+import { canonicalText } from '../lab/contention/scenarios.js';
 import type { Cell } from '../lab/result/cell.js';
-import { listed } from '../text/format.js';
+import { listed } from '../base/text/format.js';
 import { stderrLine } from './exit.js';
 
 /**

@@ -1,13 +1,13 @@
 /** `electorate status`: shows the leader and the health of a running replica group. */
-import { checkAddress } from '../options/address.js';
-import { readCertificate } from '../network/tls/credentials.js';
-import { refuseOption, resolveOptions } from '../options/option-table.js';
+import { checkAddress } from '../base/options/address.js';
+import { readCertificate } from '../runtime/network/tls/credentials.js';
+import { refuseOption, resolveOptions } from '../base/options/option-table.js';
 import { warningDays } from '../replica/renewal.js';
 import { fetchGroupStatus, type Member, type GroupStatus } from '../replica/health/group-status.js';
 import { say, type Block } from '../report/blocks.js';
 import { renderText } from '../report/render/text.js';
 import type { CommandSpec } from './command.js';
-import { describeUnfitness } from '../text/unfitness.js';
+import { describeUnfitness } from '../base/text/unfitness.js';
 
 const table = {
   certificate: {

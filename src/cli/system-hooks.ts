@@ -2,10 +2,10 @@
 import { ElectorateError } from '../base/errors.js';
 import type { Result } from '../lab/result/result.js';
 import { InvariantError } from '../raft/invariant.js';
-import type { SystemHooks } from '../systems/adapter.js';
-import { isBuiltIn } from '../systems/cases.js';
-import { describeThrown } from '../systems/failures.js';
-import { listed } from '../text/format.js';
+import type { SystemHooks } from '../lab/systems/adapter.js';
+import { isBuiltIn } from '../lab/systems/cases.js';
+import { describeThrown } from '../lab/systems/failures.js';
+import { listed } from '../base/text/format.js';
 import type { Options } from './command.js';
 import { stderrLine, uncaught } from './exit.js';
 import { eraseLine } from './output/terminal.js';

@@ -7,20 +7,20 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ReadStream, WriteStream } from 'node:tty';
 import { styleText } from 'node:util';
 import { createLogUpdate } from '../base/libraries/log-update.cjs';
-import type { NodeStatus } from '../actor/node-ports.js';
+import type { NodeStatus } from '../runtime/actor/node-ports.js';
 import type { Cluster } from '../cluster/cluster.js';
-import type { SupervisedNode } from '../supervision/supervised.js';
+import type { SupervisedNode } from '../runtime/supervision/supervised.js';
 import { messageOf } from '../base/errors.js';
 import type { Block } from '../report/blocks.js';
-import { unusedName, actions } from '../live/browser/actions.js';
+import { unusedName, actions } from '../report/live/browser/actions.js';
 import { renderText } from '../report/render/text.js';
-import { describeUnfitness } from '../text/unfitness.js';
+import { describeUnfitness } from '../base/text/unfitness.js';
 import { wrap } from '../report/render/wrap.js';
-import { callCluster } from '../live/calls.js';
+import { callCluster } from '../report/live/calls.js';
 import { Interrupted } from './exit.js';
-import { timeWidth } from '../live/event-text.js';
-import { logEvents } from '../live/log-events.js';
-import { clockOf } from '../live/watch-elections.js';
+import { timeWidth } from '../report/live/event-text.js';
+import { logEvents } from '../report/live/log-events.js';
+import { clockOf } from '../report/live/watch-elections.js';
 
 /** The minimum time between redraws. Without events, the view is refreshed every `idleMs`. */
 const frameMs = 50;

@@ -1,12 +1,12 @@
 /** Makes a node campaign, and follows its events to the end of the round. */
 import { ElectorateError } from '../base/errors.js';
-import { refuseOption } from '../options/option-table.js';
+import { refuseOption } from '../base/options/option-table.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { Phase, RoundLossReason } from '../raft/events.js';
 import type { RefusalReason, Round } from '../raft/messages.js';
-import type { CallOptions } from '../client/call-options.js';
-import { nodeDown } from '../client/remote-node.js';
-import type { ClusterEvent } from '../supervision/events.js';
+import type { CallOptions } from '../runtime/client/call-options.js';
+import { nodeDown } from '../runtime/client/remote-node.js';
+import type { ClusterEvent } from '../runtime/supervision/events.js';
 import type { ClusterClient } from './cluster-client.js';
 
 /** How the round that {@link Cluster.campaign} started has ended. */

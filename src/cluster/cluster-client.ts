@@ -2,24 +2,24 @@
  * What a `Cluster` keeps in the caller's thread: its supervisor thread, and its view of the nodes, the members and
  * the injected faults.
  */
-import type { NodeStatus } from '../actor/node-ports.js';
+import type { NodeStatus } from '../runtime/actor/node-ports.js';
 import { ElectorateError } from '../base/errors.js';
 import type { Cancel } from '../base/time/event-loop.js';
 import { PendingCalls } from '../base/pending-calls.js';
-import type { ResolvedClusterOptions } from '../options/cluster-options.js';
+import type { ResolvedClusterOptions } from '../base/options/cluster-options.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
 import { unreachable } from '../raft/invariant.js';
-import { limitedCall, type LimitedWork } from '../client/limited-call.js';
-import type { CallOptions } from '../client/call-options.js';
-import { Conditions } from '../client/conditions.js';
-import { Nodes } from '../client/nodes.js';
-import { nodeDown } from '../client/remote-node.js';
-import { SupervisorThread, type SupervisorCall } from '../client/supervisor-thread.js';
-import { Warnings } from '../client/warnings.js';
-import { createCodeCache, type CodeCache } from '../supervision/warm-up/code-cache.js';
-import { removeTemporary, type DataDir } from '../data-dir/data-dir.js';
-import { newGroup } from '../data-dir/identity.js';
-import { measuresWarmNodes } from '../supervision/warm-up/measured.js';
+import { limitedCall, type LimitedWork } from '../runtime/client/limited-call.js';
+import type { CallOptions } from '../runtime/client/call-options.js';
+import { Conditions } from '../runtime/client/conditions.js';
+import { Nodes } from '../runtime/client/nodes.js';
+import { nodeDown } from '../runtime/client/remote-node.js';
+import { SupervisorThread, type SupervisorCall } from '../runtime/client/supervisor-thread.js';
+import { Warnings } from '../runtime/client/warnings.js';
+import { createCodeCache, type CodeCache } from '../runtime/supervision/warm-up/code-cache.js';
+import { removeTemporary, type DataDir } from '../runtime/data-dir/data-dir.js';
+import { newGroup } from '../runtime/data-dir/identity.js';
+import { measuresWarmNodes } from '../runtime/supervision/warm-up/measured.js';
 import type { Engine } from './engine.js';
 import { Membership } from './membership.js';
 import type { FromClusterSupervisor, ClusterNode, ClusterStatus, SupervisorInit } from './supervisor-api.js';

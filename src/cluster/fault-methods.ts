@@ -1,13 +1,13 @@
 /** The methods of `Cluster` that inject and undo faults. They validate values and call the supervisor thread. */
 import { inspect } from 'node:util';
-import { resolveBurden, type BurdenInput } from '../actor/burden.js';
+import { resolveBurden, type BurdenInput } from '../runtime/actor/burden.js';
 import { warn } from '../base/warn.js';
-import { resolveDelay, type Delay } from '../options/delay.js';
-import { checkValue, refuseOption } from '../options/option-table.js';
+import { resolveDelay, type Delay } from '../base/options/delay.js';
+import { checkValue, refuseOption } from '../base/options/option-table.js';
 import { asNodeId } from '../raft/brands.js';
-import type { CallOptions } from '../client/call-options.js';
-import type { Direction } from '../supervision/events.js';
-import { resolveLinkPolicy, type LinkPolicyInput } from '../supervision/routing/link.js';
+import type { CallOptions } from '../runtime/client/call-options.js';
+import type { Direction } from '../runtime/supervision/events.js';
+import { resolveLinkPolicy, type LinkPolicyInput } from '../runtime/supervision/routing/link.js';
 import type { ClusterClient } from './cluster-client.js';
 import type { Injection } from './supervisor-api.js';
 import type { LinkEnd } from './supervisor/link-faults.js';

@@ -6,16 +6,16 @@
 import { inspect } from 'node:util';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { warn } from '../base/warn.js';
-import { resolveMembers } from '../options/members.js';
-import { refuseOption } from '../options/option-table.js';
+import { resolveMembers } from '../base/options/members.js';
+import { refuseOption } from '../base/options/option-table.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
 import type { Members } from '../raft/configuration.js';
-import type { CallOptions } from '../client/call-options.js';
-import { followLeader } from '../client/follow-leader.js';
-import type { Nodes } from '../client/nodes.js';
-import type { RemoteNode } from '../client/remote-node.js';
-import type { SupervisorCall } from '../client/supervisor-thread.js';
-import { briefText } from '../text/plain-text.js';
+import type { CallOptions } from '../runtime/client/call-options.js';
+import { followLeader } from '../runtime/client/follow-leader.js';
+import type { Nodes } from '../runtime/client/nodes.js';
+import type { RemoteNode } from '../runtime/client/remote-node.js';
+import type { SupervisorCall } from '../runtime/client/supervisor-thread.js';
+import { briefText } from '../base/text/plain-text.js';
 import type { Supervisor } from './supervisor/supervisor.js';
 
 type Call = <T>(invoke: SupervisorCall<T, Supervisor>) => Promise<T>;

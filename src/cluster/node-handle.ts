@@ -1,19 +1,19 @@
 /** The public handle to one node of a cluster. */
-import type { NodeStatus } from '../actor/node-ports.js';
+import type { NodeStatus } from '../runtime/actor/node-ports.js';
 import { maxLogPage } from '../base/limits.js';
-import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../machine/state-machine.js';
-import { checkMethods } from '../options/arguments.js';
-import { toJson } from '../options/json.js';
-import { checkValue } from '../options/option-table.js';
+import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../runtime/machine/state-machine.js';
+import { checkMethods } from '../base/options/arguments.js';
+import { toJson } from '../base/options/json.js';
+import { checkValue } from '../base/options/option-table.js';
 import { asLogIndex, type LogIndex, type NodeId } from '../raft/brands.js';
-import { limits, type CallOptions } from '../client/call-options.js';
+import { limits, type CallOptions } from '../runtime/client/call-options.js';
 import {
   notLeader,
   outcomeUnknown,
   type Answered,
   type Applied,
   type LogEntry,
-} from '../client/remote-node.js';
+} from '../runtime/client/remote-node.js';
 import type { ClusterClient } from './cluster-client.js';
 
 /** Options of {@link NodeHandle.log}. */

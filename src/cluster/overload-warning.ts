@@ -3,8 +3,8 @@
  * never elect a leader.
  */
 import { availableParallelism } from 'node:os';
-import type { ResolvedClusterOptions } from '../options/cluster-options.js';
-import { counted } from '../text/format.js';
+import type { ResolvedClusterOptions } from '../base/options/cluster-options.js';
+import { counted } from '../base/text/format.js';
 
 /** The CPU time that an idle node uses per heartbeat, in ms. Measured with 5 to 51 nodes. */
 const heartbeatCostMs = 0.7;

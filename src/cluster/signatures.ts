@@ -1,6 +1,6 @@
 /** The arguments that the methods of a cluster accept. */
-import type { Signature } from '../options/arguments.js';
-import { limits } from '../client/call-options.js';
+import type { Signature } from '../base/options/arguments.js';
+import { limits } from '../runtime/client/call-options.js';
 
 const undoneBy = (call: string): Record<string, string> => ({
   forMs: `call \`cluster.sleep(ms)\` and then \`cluster.${call}\``,

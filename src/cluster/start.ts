@@ -12,17 +12,17 @@ import {
   resolveClusterOptions,
   type ClusterOptions,
   type ResolvedClusterOptions,
-} from '../options/cluster-options.js';
-import { refuseOption } from '../options/option-table.js';
-import { checkRuntime } from '../client/check-runtime.js';
-import { limitedCall } from '../client/limited-call.js';
-import { checkListener } from '../client/nodes.js';
-import { adoptLastBenchmark } from '../data-dir/benchmark-folders.js';
-import { makeTemporaryDataDir, openDataDir, type DataDir } from '../data-dir/data-dir.js';
-import type { ClusterEvent } from '../supervision/events.js';
-import { checkNiceness } from '../supervision/priority.js';
+} from '../base/options/cluster-options.js';
+import { refuseOption } from '../base/options/option-table.js';
+import { checkRuntime } from '../runtime/client/check-runtime.js';
+import { limitedCall } from '../runtime/client/limited-call.js';
+import { checkListener } from '../runtime/client/nodes.js';
+import { adoptLastBenchmark } from '../runtime/data-dir/benchmark-folders.js';
+import { makeTemporaryDataDir, openDataDir, type DataDir } from '../runtime/data-dir/data-dir.js';
+import type { ClusterEvent } from '../runtime/supervision/events.js';
+import { checkNiceness } from '../runtime/supervision/priority.js';
 import { ClusterClient, type Internals } from './cluster-client.js';
-import { warnOfIdleOptions } from '../options/idle-options.js';
+import { warnOfIdleOptions } from '../base/options/idle-options.js';
 import { threadsEngine, type Engine } from './engine.js';
 import { overloadWarning } from './overload-warning.js';
 

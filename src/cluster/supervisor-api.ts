@@ -1,15 +1,15 @@
 /** The data that passes between the main thread and the supervisor thread. */
 import type { MessagePort } from 'node:worker_threads';
-import type { NodeStatus } from '../actor/node-ports.js';
-import type { ResolvedClusterOptions } from '../options/cluster-options.js';
+import type { NodeStatus } from '../runtime/actor/node-ports.js';
+import type { ResolvedClusterOptions } from '../base/options/cluster-options.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { Role } from '../raft/events.js';
-import type { Leader } from '../supervision/leader-view.js';
-import type { FromSupervisor, SupervisedNode } from '../supervision/supervised.js';
-import type { CodeCache } from '../supervision/warm-up/code-cache.js';
-import type { Starts } from '../data-dir/identity.js';
-import type { NodeFaultType } from '../supervision/node-faults.js';
-import type { RouterMetrics } from '../supervision/routing/router-metrics.js';
+import type { Leader } from '../runtime/supervision/leader-view.js';
+import type { FromSupervisor, SupervisedNode } from '../runtime/supervision/supervised.js';
+import type { CodeCache } from '../runtime/supervision/warm-up/code-cache.js';
+import type { Starts } from '../runtime/data-dir/identity.js';
+import type { NodeFaultType } from '../runtime/supervision/node-faults.js';
+import type { RouterMetrics } from '../runtime/supervision/routing/router-metrics.js';
 
 /** The `workerData` of the supervisor thread. */
 export interface SupervisorInit {

@@ -1,14 +1,14 @@
 /** Leadership transfers of a cluster. */
 import { ElectorateError } from '../base/errors.js';
 import { timeLimit } from '../base/pending-calls.js';
-import type { ResolvedClusterOptions } from '../options/cluster-options.js';
+import type { ResolvedClusterOptions } from '../base/options/cluster-options.js';
 import type { NodeId } from '../raft/brands.js';
 import { longestTimeout } from '../raft/options.js';
-import type { CallOptions } from '../client/call-options.js';
-import { followLeader, transferFrom } from '../client/follow-leader.js';
-import type { Nodes } from '../client/nodes.js';
-import { transferFailed } from '../client/remote-node.js';
-import type { Leader } from '../supervision/leader-view.js';
+import type { CallOptions } from '../runtime/client/call-options.js';
+import { followLeader, transferFrom } from '../runtime/client/follow-leader.js';
+import type { Nodes } from '../runtime/client/nodes.js';
+import { transferFailed } from '../runtime/client/remote-node.js';
+import type { Leader } from '../runtime/supervision/leader-view.js';
 
 /** Transfers leadership to `wanted`, or with null to the best successor. Resolves with the new leader. */
 export async function transfer(nodes: Nodes, wanted: NodeId | null, options: CallOptions): Promise<Leader> {

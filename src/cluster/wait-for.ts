@@ -2,12 +2,12 @@
 import { types } from 'node:util';
 import { siteOf, traced } from '../base/call-site.js';
 import { ElectorateError } from '../base/errors.js';
-import { isNodeId } from '../options/members.js';
-import { nearestName, refuseOption } from '../options/option-table.js';
-import type { CallOptions } from '../client/call-options.js';
-import { checkListener } from '../client/nodes.js';
-import { eventTypes } from '../supervision/event-types.js';
-import type { ClusterEvent } from '../supervision/events.js';
+import { isNodeId } from '../base/options/members.js';
+import { nearestName, refuseOption } from '../base/options/option-table.js';
+import type { CallOptions } from '../runtime/client/call-options.js';
+import { checkListener } from '../runtime/client/nodes.js';
+import { eventTypes } from '../runtime/supervision/event-types.js';
+import type { ClusterEvent } from '../runtime/supervision/events.js';
 import type { ClusterClient } from './cluster-client.js';
 import { withDefaultTimeout } from './waits.js';
 

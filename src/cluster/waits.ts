@@ -1,13 +1,13 @@
 /** The waits of a script for a time and for a settled cluster. */
-import type { NodeStatus } from '../actor/node-ports.js';
+import type { NodeStatus } from '../runtime/actor/node-ports.js';
 import { ElectorateError } from '../base/errors.js';
 import type { NodeId } from '../raft/brands.js';
 import { otherMembers } from '../raft/configuration.js';
 import { settlingOf } from '../raft/settled.js';
-import type { CallOptions } from '../client/call-options.js';
-import { setDeadline } from '../client/deadlines.js';
-import type { Leader } from '../supervision/leader-view.js';
-import { listed } from '../text/format.js';
+import type { CallOptions } from '../runtime/client/call-options.js';
+import { setDeadline } from '../runtime/client/deadlines.js';
+import type { Leader } from '../runtime/supervision/leader-view.js';
+import { listed } from '../base/text/format.js';
 import type { ClusterClient } from './cluster-client.js';
 
 /** The longest pause between two looks at a cluster that has not settled, in ms. */

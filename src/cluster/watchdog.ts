@@ -1,5 +1,5 @@
 /**
- * The handle of the watchdog process, whose code is in `contention/guard.ts`. It outlives the thread that started
+ * The handle of the watchdog process, whose code is in `lab/contention/guard.ts`. It outlives the thread that started
  * it, even after `kill -9`, and then cleans up that thread's processes, cgroups and temporary folders.
  */
 import { spawn, type ChildProcess } from 'node:child_process';

@@ -1,5 +1,5 @@
 /**
- * The timing options and protocol switches of the core. `src/options/core-options.ts` resolves and
+ * The timing options and protocol switches of the core. `src/base/options/core-options.ts` resolves and
  * validates them. Throughout `src/raft`, T is the election timeout, R the election jitter and h the heartbeat
  * interval.
  */

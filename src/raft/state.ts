@@ -284,7 +284,7 @@ interface OpenGap {
  * role !== 'follower'  implies  votedFor === id
  * ```
  *
- * `core-simulator/checks/node-invariants.ts` checks these and more.
+ * `lab/core-simulator/checks/node-invariants.ts` checks these and more.
  */
 export interface RaftState {
   // Figure 2: persistent state on all servers.

@@ -10,7 +10,7 @@
  * | … 2. the log contains the previous entry | `checkLog` | `follower.ts` |
  * | … 3 and 4. delete conflicts, append | `appendEntries` | `follower.ts` |
  * | … 5. set the commit index | `followLeaderCommit` | `follower.ts` |
- * | All servers: apply committed entries | the driver, `Applier` | `actor/apply/applier.ts` |
+ * | All servers: apply committed entries | the driver, `Applier` | `runtime/actor/apply/applier.ts` |
  * | All servers: adopt a higher term | `adoptTerm` | `roles.ts` |
  * | Followers: the election timeout elapses | `handleElectionTimeout` | `election.ts` |
  * | Candidates: start an election | `becomeCandidate` | `roles.ts` |
@@ -28,7 +28,7 @@
  *
  * | SOFAJRaft | Code | File |
  * | --- | --- | --- |
- * | `writeLock` | one turn at a time, `MailboxLoop` | `actor/mailbox-loop.ts` |
+ * | `writeLock` | one turn at a time, `MailboxLoop` | `runtime/actor/mailbox-loop.ts` |
  * | `preVote` | `openPreVote` | `roles.ts` |
  * | `electSelf` | `becomeCandidate` | `roles.ts` |
  * | `electionTimer`, `voteTimer` | `handleElectionTimeout`, `handleVoteTimeout` | `election.ts` |

@@ -4,14 +4,14 @@
  */
 import { runningTimeout } from '../base/time/ticker.js';
 import { warn } from '../base/warn.js';
-import type { CallOptions } from '../client/call-options.js';
-import { followLeader } from '../client/follow-leader.js';
-import type { Nodes } from '../client/nodes.js';
-import type { RemoteNode } from '../client/remote-node.js';
+import type { CallOptions } from '../runtime/client/call-options.js';
+import { followLeader } from '../runtime/client/follow-leader.js';
+import type { Nodes } from '../runtime/client/nodes.js';
+import type { RemoteNode } from '../runtime/client/remote-node.js';
 import { ElectorateError } from '../base/errors.js';
 import { realSleep } from '../base/time/real-timers.js';
-import { areSeparateGroups, belongsToGroup, type Applicant } from '../network/admission.js';
-import { refuseOption } from '../options/option-table.js';
+import { areSeparateGroups, belongsToGroup, type Applicant } from '../runtime/network/admission.js';
+import { refuseOption } from '../base/options/option-table.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
 import {
   hasPlaces,
@@ -22,7 +22,7 @@ import {
   type Configuration,
   type Members,
 } from '../raft/configuration.js';
-import { whichGroup } from '../text/folder-advice.js';
+import { whichGroup } from '../base/text/folder-advice.js';
 import { describeTwoGroups } from './health/two-groups.js';
 
 /** How long to retry reaching a new replica if the call has no signal, and the retry interval, in ms. */

@@ -1,7 +1,7 @@
 /** The supervisor thread's end of the port that carries events and warnings to a replica's main thread. */
 import type { MessagePort } from 'node:worker_threads';
 import { sharedNowMs } from '../base/time/clock.js';
-import type { SupervisorEvent, SupervisorObservation } from '../supervision/events.js';
+import type { SupervisorEvent, SupervisorObservation } from '../runtime/supervision/events.js';
 import type { FromReplica } from './supervisor-messages.js';
 
 export class EventPort {

@@ -6,12 +6,12 @@ import {
   machineId,
   type ExitSocketRequest,
   type ExitSocketSupport,
-} from '../network/exit-socket/handshake.js';
-import { ExitWatcher } from '../network/exit-socket/watcher.js';
-import type { Hello } from '../network/hello.js';
-import type { Keyring } from '../network/tls/keyring.js';
-import type { Network } from '../network/network.js';
-import { parseAddress } from '../options/address.js';
+} from '../runtime/network/exit-socket/handshake.js';
+import { ExitWatcher } from '../runtime/network/exit-socket/watcher.js';
+import type { Hello } from '../runtime/network/hello.js';
+import type { Keyring } from '../runtime/network/tls/keyring.js';
+import type { Network } from '../runtime/network/network.js';
+import { parseAddress } from '../base/options/address.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import { isVoter } from '../raft/configuration.js';
 import type { EventPort } from './event-port.js';

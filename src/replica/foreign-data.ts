@@ -2,15 +2,15 @@
  * Validates port messages from other processes: requests for the local node, and replies and events from
  * remote nodes. The threads behind the ports trust their input.
  */
-import { replyWidth, requestWidths, type Reply, type Requests } from '../actor/node-ports.js';
-import { isNodeEvent, leaderEvents } from '../supervision/leader-view.js';
+import { replyWidth, requestWidths, type Reply, type Requests } from '../runtime/actor/node-ports.js';
+import { isNodeEvent, leaderEvents } from '../runtime/supervision/leader-view.js';
 import { payloadAt } from '../base/flat-entries.js';
-import type { PortName } from '../network/frames.js';
-import { isNodeId, resolveMembers } from '../options/members.js';
+import type { PortName } from '../runtime/network/frames.js';
+import { isNodeId, resolveMembers } from '../base/options/members.js';
 import type { NodeId } from '../raft/brands.js';
 import type { Members } from '../raft/configuration.js';
 import { isCount, isRecord } from '../base/guards.js';
-import { isConfiguration, isEntry } from '../storage/parse-stored.js';
+import { isConfiguration, isEntry } from '../runtime/storage/parse-stored.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 

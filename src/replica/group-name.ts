@@ -1,6 +1,6 @@
 /** Checks that the name of a group fits into the HTTP header in which replicas introduce themselves. */
 import { warn } from '../base/warn.js';
-import { refuseOption } from '../options/option-table.js';
+import { refuseOption } from '../base/options/option-table.js';
 
 /** The size of the rest of a handshake, in bytes. It depends on the id, the address and the state of the replica. */
 const otherBytes = { min: 500, max: 2_000 };

@@ -7,11 +7,11 @@ import { inspect, isDeepStrictEqual } from 'node:util';
 import { isError } from '../base/errors.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
 import { realImmediate } from '../base/time/real-timers.js';
-import type { Mandate, ServiceLease } from '../lease/service-lease.js';
+import type { Mandate, ServiceLease } from '../runtime/lease/service-lease.js';
 import type { Term } from '../raft/brands.js';
 import type { Service } from '../raft/inputs.js';
-import type { WorkStatus } from '../supervision/events.js';
-import { briefText } from '../text/plain-text.js';
+import type { WorkStatus } from '../runtime/supervision/events.js';
+import { briefText } from '../base/text/plain-text.js';
 import { describeCancellation, isCancellation, wrapsReason } from './cancellation.js';
 import { noWork, unwillingReasons } from './health/work-status.js';
 

@@ -1,6 +1,6 @@
 /** Warns when `members` mixes loopback and external addresses. */
 import { warn } from '../base/warn.js';
-import { isLoopback, type Address } from '../options/address.js';
+import { isLoopback, type Address } from '../base/options/address.js';
 
 /**
  * Emits a process warning. The mix is allowed, because all replicas may run on one machine or be reached

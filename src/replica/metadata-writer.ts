@@ -2,8 +2,8 @@
  * Writes a replica's metadata file in the background. Callers never wait for the disk, and changes made
  * during a write are batched into the next one.
  */
-import { recordReplica, recordReplicaInPool } from '../data-dir/data-dir.js';
-import type { ReplicaRecord } from '../data-dir/identity.js';
+import { recordReplica, recordReplicaInPool } from '../runtime/data-dir/data-dir.js';
+import type { ReplicaRecord } from '../runtime/data-dir/identity.js';
 import { fullDiskRetryMs, termRecordDelayMs } from '../base/limits.js';
 
 export class MetadataWriter {

@@ -3,19 +3,24 @@
  * node.
  */
 import { types } from 'node:util';
-import { warnOfIdleOptions } from '../options/idle-options.js';
-import { certifiesHost, checkCredentials, tidyPem, type Credentials } from '../network/tls/credentials.js';
-import { describeCertificate, wildcardHint } from '../network/refusal.js';
-import { checkAddress, isLoopback, type Address } from '../options/address.js';
-import { checkNames, refuseOption, resolveOptions, type OptionsOf } from '../options/option-table.js';
+import { warnOfIdleOptions } from '../base/options/idle-options.js';
+import {
+  certifiesHost,
+  checkCredentials,
+  tidyPem,
+  type Credentials,
+} from '../runtime/network/tls/credentials.js';
+import { describeCertificate, wildcardHint } from '../runtime/network/refusal.js';
+import { checkAddress, isLoopback, type Address } from '../base/options/address.js';
+import { checkNames, refuseOption, resolveOptions, type OptionsOf } from '../base/options/option-table.js';
 import {
   optionsWhere,
   resolveClusterOptions,
   type ClusterOptions,
   type RefusedByReplica,
   type ResolvedClusterOptions,
-} from '../options/cluster-options.js';
-import { resolveMembers } from '../options/members.js';
+} from '../base/options/cluster-options.js';
+import { resolveMembers } from '../base/options/members.js';
 import type { NodeId } from '../raft/brands.js';
 import { checkGroupName } from './group-name.js';
 import { warnOfLoopback } from './loopback.js';

@@ -3,13 +3,13 @@
  * local or remote, and the services of other replicas use the ports of the local node.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import type { NodeEvents, NodeStatus } from '../actor/node-ports.js';
+import type { NodeEvents, NodeStatus } from '../runtime/actor/node-ports.js';
 import type { BatchIntervals } from '../base/platform.js';
-import { drain } from '../supervision/drain.js';
-import { leaderEvents } from '../supervision/leader-view.js';
-import type { NodeIncarnation } from '../supervision/node-thread.js';
-import type { InboundConnection } from '../network/peer-server.js';
-import type { Frame, PortName } from '../network/frames.js';
+import { drain } from '../runtime/supervision/drain.js';
+import { leaderEvents } from '../runtime/supervision/leader-view.js';
+import type { NodeIncarnation } from '../runtime/supervision/node-thread.js';
+import type { InboundConnection } from '../runtime/network/peer-server.js';
+import type { Frame, PortName } from '../runtime/network/frames.js';
 import type { NodeId } from '../raft/brands.js';
 import { checkReply, checkRequest } from './foreign-data.js';
 import type { FromReplica } from './supervisor-messages.js';

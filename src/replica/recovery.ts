@@ -7,10 +7,10 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { runningTimeout } from '../base/time/ticker.js';
-import { checkAddress } from '../options/address.js';
-import { recordReplica, storePathOf } from '../data-dir/data-dir.js';
-import { restoreOwner } from '../data-dir/ownership.js';
-import { refuseOption } from '../options/option-table.js';
+import { checkAddress } from '../base/options/address.js';
+import { recordReplica, storePathOf } from '../runtime/data-dir/data-dir.js';
+import { restoreOwner } from '../runtime/data-dir/ownership.js';
+import { refuseOption } from '../base/options/option-table.js';
 import { asLogIndex, asTerm, type NodeId } from '../raft/brands.js';
 import {
   otherMembers,
@@ -19,10 +19,10 @@ import {
   type ExcludedMember,
 } from '../raft/configuration.js';
 import { configurationInForce, isOlder, lastIndexOf, lastPositionOf } from '../raft/log.js';
-import { openDiskStore } from '../storage/disk-store.js';
-import { downgradeStore } from '../storage/downgrade.js';
-import { openFailure } from '../storage/open-failure.js';
-import { ownerOf, type Store } from '../storage/store.js';
+import { openDiskStore } from '../runtime/storage/disk-store.js';
+import { downgradeStore } from '../runtime/storage/downgrade.js';
+import { openFailure } from '../runtime/storage/open-failure.js';
+import { ownerOf, type Store } from '../runtime/storage/store.js';
 import { firstTermAt } from './joining/first-term.js';
 import { outlineOf, type StoppedFolder } from './stopped-folder.js';
 

@@ -4,12 +4,12 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { runningTimeout } from '../base/time/ticker.js';
-import type { CertificateObservation } from '../supervision/events.js';
+import type { CertificateObservation } from '../runtime/supervision/events.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { callerEventLoop } from '../base/time/clock.js';
 import { heldEventLoop } from '../base/time/held-timers.js';
 import { realDateNow, realTimeout } from '../base/time/real-timers.js';
-import type { Credentials } from '../network/tls/credentials.js';
+import type { Credentials } from '../runtime/network/tls/credentials.js';
 import {
   readCredentials,
   type ReplicaOptions,
@@ -131,7 +131,7 @@ export async function withFirstCertificate(given: ReplicaOptions): Promise<Repli
  */
 export async function checkCertificate(credentials: Credentials): Promise<Certificate> {
   // Imported lazily, so that replicas without TLS do not load it.
-  const { verifyCertificate: rehearse } = await import('../network/tls/verify-certificate.js');
+  const { verifyCertificate: rehearse } = await import('../runtime/network/tls/verify-certificate.js');
   return { credentials, endMs: await rehearse(credentials) };
 }
 

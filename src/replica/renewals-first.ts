@@ -1,7 +1,7 @@
 /** Lets the renewal of the leader lease go before the clients' requests while a CPU quota throttles the replica. */
 import { sharedNowMs } from '../base/time/clock.js';
 import type { BatchIntervals } from '../base/platform.js';
-import type { SharedLease } from '../lease/shared-lease.js';
+import type { SharedLease } from '../runtime/lease/shared-lease.js';
 
 /** A renewal is late once only this share of a lease's length is left. With the defaults, a heartbeat is then overdue. */
 const lateShare = 0.5;

@@ -3,18 +3,18 @@
  */
 import { onAbort } from '../base/pending-calls.js';
 import { retryPause } from '../base/time/retry-pause.js';
-import { checkMethods } from '../options/arguments.js';
-import { limits, type CallOptions } from '../client/call-options.js';
-import type { ClusterEvent } from '../supervision/events.js';
-import type { Leader } from '../supervision/leader-view.js';
-import { limitedCall, type LimitedWork } from '../client/limited-call.js';
-import { checkListener } from '../client/nodes.js';
-import { notLeader, transferFailed, type Applied } from '../client/remote-node.js';
+import { checkMethods } from '../base/options/arguments.js';
+import { limits, type CallOptions } from '../runtime/client/call-options.js';
+import type { ClusterEvent } from '../runtime/supervision/events.js';
+import type { Leader } from '../runtime/supervision/leader-view.js';
+import { limitedCall, type LimitedWork } from '../runtime/client/limited-call.js';
+import { checkListener } from '../runtime/client/nodes.js';
+import { notLeader, transferFailed, type Applied } from '../runtime/client/remote-node.js';
 import { recognizeCopies } from '../base/errors.js';
-import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../machine/state-machine.js';
-import type { Applicant } from '../network/admission.js';
+import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../runtime/machine/state-machine.js';
+import type { Applicant } from '../runtime/network/admission.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
-import type { Mandate } from '../lease/service-lease.js';
+import type { Mandate } from '../runtime/lease/service-lease.js';
 import { changeMembers } from './change-members.js';
 import type { Work } from './leader-work.js';
 import { warnOfLoopback } from './loopback.js';

@@ -11,13 +11,13 @@ import {
   type NodeStatus,
   type Reply,
   type Requests,
-} from '../actor/node-ports.js';
+} from '../runtime/actor/node-ports.js';
 import { maxProposalsAtOnce } from '../base/limits.js';
 import type { BatchIntervals } from '../base/platform.js';
 import { nodeEventLoop } from '../base/time/clock.js';
 import type { EventLoop } from '../base/time/event-loop.js';
-import { BatchPace } from '../client/batch-pace.js';
-import type { PortName } from '../network/frames.js';
+import { BatchPace } from '../runtime/client/batch-pace.js';
+import type { PortName } from '../runtime/network/frames.js';
 import { bytesAt, FairQueue } from './fair-queue.js';
 
 type Port = Exclude<PortName, 'events'>;

@@ -1,16 +1,16 @@
 /** Describes the state of a replica, for `status()` and for the error of a call that was cut short. */
 import { timeLimit } from '../base/pending-calls.js';
-import type { NodeStatus } from '../actor/node-ports.js';
-import type { WorkStatus } from '../supervision/events.js';
-import type { Leader } from '../supervision/leader-view.js';
-import { describeStatus } from '../client/conditions.js';
-import { peekMs } from '../client/nodes.js';
-import type { SupervisedNode } from '../supervision/supervised.js';
-import type { LinkStatus } from '../network/peer.js';
+import type { NodeStatus } from '../runtime/actor/node-ports.js';
+import type { WorkStatus } from '../runtime/supervision/events.js';
+import type { Leader } from '../runtime/supervision/leader-view.js';
+import { describeStatus } from '../runtime/client/conditions.js';
+import { peekMs } from '../runtime/client/nodes.js';
+import type { SupervisedNode } from '../runtime/supervision/supervised.js';
+import type { LinkStatus } from '../runtime/network/peer.js';
 import type { NodeId } from '../raft/brands.js';
 import type { CertificateStatus } from './renewal.js';
 import type { ReplicaClient } from './replica-client.js';
-import { describeUnfitness } from '../text/unfitness.js';
+import { describeUnfitness } from '../base/text/unfitness.js';
 
 /** The state of a replica, as returned by {@link Replica.status}. */
 export interface ReplicaStatus {

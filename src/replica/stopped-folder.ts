@@ -1,13 +1,13 @@
 /** Reads the data folder of a stopped replica for a recovery, without changing it. */
-import { hasStore, storePathOf } from '../data-dir/data-dir.js';
-import { requireIdentity, type ReplicaRecord } from '../data-dir/identity.js';
+import { hasStore, storePathOf } from '../runtime/data-dir/data-dir.js';
+import { requireIdentity, type ReplicaRecord } from '../runtime/data-dir/identity.js';
 import { ElectorateError, type ErrorCode } from '../base/errors.js';
-import { refuseOption } from '../options/option-table.js';
+import { refuseOption } from '../base/options/option-table.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
 import { createLog, emptyBase, holds, type RaftLog } from '../raft/log.js';
-import { openFailure } from '../storage/open-failure.js';
-import { readStoppedStore } from '../storage/stopped-store.js';
-import { noOlderCopy, type StoredState } from '../storage/store.js';
+import { openFailure } from '../runtime/storage/open-failure.js';
+import { readStoppedStore } from '../runtime/storage/stopped-store.js';
+import { noOlderCopy, type StoredState } from '../runtime/storage/store.js';
 
 export interface StoppedFolder {
   readonly path: string;

@@ -1,15 +1,15 @@
 /** The messages between a replica's main thread and its supervisor thread. */
 import type { MessagePort } from 'node:worker_threads';
-import type { NodeFailure } from '../supervision/node-health.js';
-import type { FromSupervisor, SupervisedNode } from '../supervision/supervised.js';
-import type { ExitSocketOrder } from '../network/exit-socket/holder.js';
-import type { ExitSocketKind } from '../network/exit-socket/handshake.js';
-import type { LinkStatus } from '../network/peer.js';
+import type { NodeFailure } from '../runtime/supervision/node-health.js';
+import type { FromSupervisor, SupervisedNode } from '../runtime/supervision/supervised.js';
+import type { ExitSocketOrder } from '../runtime/network/exit-socket/holder.js';
+import type { ExitSocketKind } from '../runtime/network/exit-socket/handshake.js';
+import type { LinkStatus } from '../runtime/network/peer.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { ResolvedReplicaOptions } from './options.js';
 import type { CertificateStatus } from './renewal.js';
-import type { ClockOffsets } from '../lease/suspension.js';
-import type { EndReason } from '../lease/shared-lease.js';
+import type { ClockOffsets } from '../runtime/lease/suspension.js';
+import type { EndReason } from '../runtime/lease/shared-lease.js';
 
 /** `workerData` of the supervisor's thread. */
 export interface ReplicaInit {

@@ -6,14 +6,14 @@ import { isFaultInduced } from '../lab/result/election.js';
 import type { CellResult, JudgedSituation, Result } from '../lab/result/result.js';
 import { differenceOf, type Difference } from '../lab/result/difference.js';
 import { caseFindings } from '../lab/verdict/findings.js';
-import { inMs, listed } from '../text/format.js';
+import { inMs, listed } from '../base/text/format.js';
 import { say, type Block, type Report } from './blocks.js';
 import { noteOmittedFaults } from './omitted-faults.js';
 import { describeFault, conditions, warnings } from './setup/conditions.js';
 import { missingQuality } from './sweep/exclusions.js';
 import { byTime, unstableCases } from './shared.js';
 import { counted, formatDifference, digits } from './words.js';
-import { inTwoLines } from '../text/two-lines.js';
+import { inTwoLines } from '../base/text/two-lines.js';
 
 export function ablationReport(result: Result): Report {
   const { cells, complete } = result;

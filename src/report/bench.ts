@@ -17,7 +17,7 @@ import { latencySummary } from '../lab/result/latency.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { idealInput } from '../lab/result/summary.js';
 import { hasFinding } from '../lab/verdict/findings.js';
-import { inMs } from '../text/format.js';
+import { inMs } from '../base/text/format.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';
 import { noteOmittedFaults } from './omitted-faults.js';
 import { describeFault, conditions, expectsIdleMachine, titleOf, warnings } from './setup/conditions.js';
@@ -34,7 +34,7 @@ import {
   withoutLatency,
 } from './shared.js';
 import { counted, digits, markWords, percent, phaseWords } from './words.js';
-import { inTwoLines } from '../text/two-lines.js';
+import { inTwoLines } from '../base/text/two-lines.js';
 
 export function benchReport(result: Result, measured: CellResult): Report {
   const { cell, elections } = measured;

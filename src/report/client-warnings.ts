@@ -1,6 +1,6 @@
 /** Says what the latency of the writes hides: attempts that failed, and time that passed in the client itself. */
 import type { Run } from '../lab/result/run.js';
-import { inMs } from '../text/format.js';
+import { inMs } from '../base/text/format.js';
 import { say, type Block } from './blocks.js';
 import type { Contended } from './stress-cases.js';
 import { counted } from './words.js';

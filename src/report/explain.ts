@@ -7,7 +7,7 @@ import type { Election, Phases } from '../lab/result/election.js';
 import { explain } from '../lab/analysis/explain.js';
 import type { CellResult } from '../lab/result/result.js';
 import type { Step } from '../lab/analysis/steps.js';
-import { inMs, refusalClause } from '../text/format.js';
+import { inMs, refusalClause } from '../base/text/format.js';
 import type { RefusalReason } from '../raft/messages.js';
 import { say, type Block, type Report } from './blocks.js';
 import { causeWords, counted, latenessWords, markWords, phaseWords } from './words.js';

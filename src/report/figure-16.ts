@@ -6,7 +6,7 @@ import type { Cell } from '../lab/result/cell.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { differenceOf } from '../lab/result/difference.js';
 import { kolmogorovSmirnov, summarize } from '../lab/result/statistics.js';
-import { figure16 } from '../core-simulator/figure-16.js';
+import { figure16 } from '../lab/core-simulator/figure-16.js';
 import { aboutCases, onPage, say, type Block, type Line, type Report } from './blocks.js';
 import { noteOmittedFaults } from './omitted-faults.js';
 import { conditions, warnings } from './setup/conditions.js';

@@ -3,11 +3,11 @@
  * partitions.
  */
 import { median } from '../lab/result/statistics.js';
-import { counted, listed } from '../text/format.js';
-import type { ExplorationResult } from '../core-simulator/checks/exploration/explore.js';
-import { situations } from '../core-simulator/situations.js';
-import type { BrokenHistory, HistoriesResult } from '../core-simulator/checks/histories.js';
-import { comparedProfiles, type JudgedPartition } from '../core-simulator/verdicts.js';
+import { counted, listed } from '../base/text/format.js';
+import type { ExplorationResult } from '../lab/core-simulator/checks/exploration/explore.js';
+import { situations } from '../lab/core-simulator/situations.js';
+import type { BrokenHistory, HistoriesResult } from '../lab/core-simulator/checks/histories.js';
+import { comparedProfiles, type JudgedPartition } from '../lab/core-simulator/verdicts.js';
 import { say, type Block, type Report } from './blocks.js';
 import { digits } from './words.js';
 

@@ -4,7 +4,7 @@ import { stressRunsOf, whyNotTested } from '../lab/result/loads.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import type { Run } from '../lab/result/run.js';
 import { hasFinding } from '../lab/verdict/findings.js';
-import { listed } from '../text/format.js';
+import { listed } from '../base/text/format.js';
 import { say, type Block } from './blocks.js';
 import { judge, type Contended } from './stress-cases.js';
 import { leftLeaderNote } from './stress-loads.js';

@@ -3,7 +3,7 @@ import { isFaultInduced } from '../lab/result/election.js';
 import { recoveryTest } from '../lab/result/false-elections.js';
 import type { CellResult } from '../lab/result/result.js';
 import { awaitsWrites } from '../lab/verdict/unanswered.js';
-import { counted } from '../text/format.js';
+import { counted } from '../base/text/format.js';
 import { isChart, type Block } from './blocks.js';
 
 /** A time from a fault, by its name in the summary of a case. */

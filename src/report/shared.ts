@@ -10,12 +10,12 @@ import {
 import type { CellResult } from '../lab/result/result.js';
 import { medianInterval, minSamplesForP99, type Summary } from '../lab/result/statistics.js';
 import { hasFinding } from '../lab/verdict/findings.js';
-import { latencyInMs } from '../text/format.js';
+import { latencyInMs } from '../base/text/format.js';
 import { say, type Block, type Chart, type Line } from './blocks.js';
 import { noteOmittedFaults } from './omitted-faults.js';
 import { counted, digits } from './words.js';
 import { latenciesOf } from '../lab/result/latency.js';
-import { inTwoLines } from '../text/two-lines.js';
+import { inTwoLines } from '../base/text/two-lines.js';
 
 /** The minimum number of elections for a comparison with a published figure. */
 export const minSamplesToCompare = 30;

@@ -1,7 +1,7 @@
 /** Arranges the cases of a `stress` sweep by load and option value, and charts their false elections. */
 import { caseFindings } from '../lab/verdict/findings.js';
 import { reasonSuffix } from '../lab/verdict/words.js';
-import { formatRate } from '../text/format.js';
+import { formatRate } from '../base/text/format.js';
 import type { Block } from './blocks.js';
 import { areSystems, describeCount, worstFirst, type Contended } from './stress-cases.js';
 import { formatValue, optionWords } from './words.js';

@@ -2,7 +2,7 @@
 import type { CellResult } from '../lab/result/result.js';
 import type { Run } from '../lab/result/run.js';
 import { caseFindings } from '../lab/verdict/findings.js';
-import { inMs } from '../text/format.js';
+import { inMs } from '../base/text/format.js';
 import { onPage, say, type Block } from './blocks.js';
 import { describeCount, isTested, judge, type Contended } from './stress-cases.js';
 import { formatPercent } from './stress-table.js';

@@ -3,7 +3,7 @@ import { faults } from '../lab/faults/faults.js';
 import type { Calls, CellResult, CellSummary, Result, Throughput } from '../lab/result/result.js';
 import { median, medianInterval, summarize, type Summary } from '../lab/result/statistics.js';
 import { unplannedTerms } from '../lab/verdict/stability.js';
-import { inMs, listed } from '../text/format.js';
+import { inMs, listed } from '../base/text/format.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
 import { conditions, describeExitNotice, warnings } from './setup/conditions.js';
 import { rangesChart } from './shared.js';

@@ -6,7 +6,7 @@ import type { BlameCause, Election, Lateness, Mark, Phases } from '../lab/result
 import type { Cell } from '../lab/result/cell.js';
 import { losses } from '../lab/faults/losses.js';
 import type { Difference } from '../lab/result/difference.js';
-import { inMs } from '../text/format.js';
+import { inMs } from '../base/text/format.js';
 
 export const outcomeWords: Readonly<Record<Election['outcome'], string>> = {
   elected: 'new leader',
@@ -127,4 +127,4 @@ export function percent(share: number): string {
   return `${value.toFixed(value === 0 || value >= 1 ? 0 : value < 0.1 ? 2 : 1)} %`;
 }
 
-export { counted } from '../text/format.js';
+export { counted } from '../base/text/format.js';

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { temporaryFolder } from '../cluster/support.js';
-import { freePorts } from '../network/support.js';
+import { freePorts } from '../runtime/network/support.js';
 import { eachRunner, others, running, withProcesses } from './experiments.js';
 import { runProgram, writeProgram } from './program.js';
 import { Installation } from './project.js';

@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import ava from 'ava';
-import { freePorts } from '../network/support.js';
+import { freePorts } from '../runtime/network/support.js';
 import { testRequiring } from '../support/requirements.js';
 import { documentedCommand, documentedFile, Installation } from './project.js';
 import { newestNode, nodeBinary, toolsFolder } from './tools.js';

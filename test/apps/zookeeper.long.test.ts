@@ -2,7 +2,7 @@
 import { copyFileSync } from 'node:fs';
 import { readResult } from '../../src/lab.js';
 import { testRequiring } from '../support/requirements.js';
-import { folderFor, runnerOf } from '../systems/run-command.js';
+import { folderFor, runnerOf } from '../lab/systems/run-command.js';
 import { packageRoot } from './program.js';
 
 const [bench, stress] = [runnerOf('bench'), runnerOf('stress')];

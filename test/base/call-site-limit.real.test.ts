@@ -2,7 +2,7 @@
 import test from 'ava';
 import { stoppedClock } from '../support/stopped-clock.js';
 import { ElectorateError } from '../../src/base/errors.js';
-import { checked } from '../../src/options/arguments.js';
+import { checked } from '../../src/base/options/arguments.js';
 
 test("regression: beyond 200 calls a second, a refusal for overload gets no caller's line", async (t) => {
   const refuse = checked('propose', { parameters: [] }, () =>

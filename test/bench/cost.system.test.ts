@@ -21,7 +21,7 @@ test('the cost check fails if a turn of the mailbox loop gets ten more calls, or
 
   t.is(cost('--update').status, 0);
   edit(
-    'dist/src/actor/mailbox-loop.js',
+    'dist/src/runtime/actor/mailbox-loop.js',
     /^ +#turn\(.*\{$/mu,
     `$& function extra() {} ${'extra();'.repeat(10)}`,
   );
@@ -33,5 +33,5 @@ test('the cost check fails if a turn of the mailbox loop gets ten more calls, or
   t.regex(stdout, /^write: bytes fell by/mu);
   t.regex(stdout, /cost\.js --update/u);
   // No other function is named, because two runs count the same.
-  t.deepEqual([...new Set(stdout.match(/(?<=calls of ).*/gu))], ['actor/mailbox-loop extra']);
+  t.deepEqual([...new Set(stdout.match(/(?<=calls of ).*/gu))], ['runtime/actor/mailbox-loop extra']);
 });

@@ -9,9 +9,9 @@ import { pathToFileURL } from 'node:url';
 import { ForkedReplica } from '../../bench/support/replica-process.js';
 import { Cluster, Replica } from '../../src/index.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
-import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
+import { makeAuthority, makeCredentials } from '../../src/runtime/network/tls/certificates.js';
 import { eventually, followersOf, quick, Watch } from '../cluster/support.js';
-import { freePorts } from '../network/support.js';
+import { freePorts } from '../runtime/network/support.js';
 import { nextMandate } from '../replica/group.js';
 import { blockPool } from './pool-block.js';
 

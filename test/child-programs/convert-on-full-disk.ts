@@ -6,8 +6,8 @@
 import { cpSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ElectorateError } from '../../src/base/errors.js';
-import { openDiskStore } from '../../src/storage/disk-store.js';
-import { downgradeStore } from '../../src/storage/downgrade.js';
+import { openDiskStore } from '../../src/runtime/storage/disk-store.js';
+import { downgradeStore } from '../../src/runtime/storage/downgrade.js';
 
 const [direction, original = '', results = '', disk = ''] = process.argv.slice(2);
 const [path, filler] = [join(disk, 'a'), join(disk, 'filler')];

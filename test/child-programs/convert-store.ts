@@ -1,6 +1,6 @@
 /** `convert-store.js migrate|downgrade PATH` converts the store of replica `a` of `billing`, as a start or a downgrade does. */
-import { openDiskStore } from '../../src/storage/disk-store.js';
-import { downgradeStore } from '../../src/storage/downgrade.js';
+import { openDiskStore } from '../../src/runtime/storage/disk-store.js';
+import { downgradeStore } from '../../src/runtime/storage/downgrade.js';
 
 const [direction, path = ''] = process.argv.slice(2);
 

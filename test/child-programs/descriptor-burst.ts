@@ -7,7 +7,7 @@ import { devNull } from 'node:os';
 import { Cluster, Replica } from '../../src/index.js';
 import type Mortal from '../cluster/entries/mortal.js';
 import { eventually } from '../cluster/support.js';
-import { freePorts } from '../network/support.js';
+import { freePorts } from '../runtime/network/support.js';
 
 const [step, free, dataDir = ''] = process.argv.slice(2);
 const stateMachine = new URL('../cluster/entries/mortal.js', import.meta.url);

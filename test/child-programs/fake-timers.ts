@@ -6,7 +6,7 @@
 import { readFileSync, writeSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { mock } from 'node:test';
-import type ReplicatedMap from '../../src/machine/map.js';
+import type ReplicatedMap from '../../src/runtime/machine/map.js';
 
 const [library = '', order, folder = '', port] = process.argv.slice(2);
 const realSetTimeout = setTimeout;
@@ -51,7 +51,7 @@ const options = {
   windUpMs: 50,
 };
 const replica = await Replica.start<ReplicatedMap<number>>(options);
-const { machineClocks } = await import('../../src/lease/suspension.js');
+const { machineClocks } = await import('../../src/runtime/lease/suspension.js');
 await replica.waitForLeader();
 await replica.propose({ set: 'c', to: 3 });
 say(`replica reads ${JSON.stringify(await replica.read({ get: 'c' }))}`);

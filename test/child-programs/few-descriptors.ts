@@ -3,9 +3,9 @@
  * opens the copy again with all descriptors free, and prints the error's code and the number of entries.
  */
 import { closeSync, cpSync, openSync } from 'node:fs';
-import { openDiskStore } from '../../src/storage/disk-store.js';
-import { lockStore } from '../../src/storage/store-lock.js';
-import { ownerOf } from '../../src/storage/store.js';
+import { openDiskStore } from '../../src/runtime/storage/disk-store.js';
+import { lockStore } from '../../src/runtime/storage/store-lock.js';
+import { ownerOf } from '../../src/runtime/storage/store.js';
 
 const [original = ''] = process.argv.slice(2);
 const owner = ownerOf('group', 'n1');

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { segmentBytes } from '../../src/base/limits.js';
 import { Cluster } from '../../src/index.js';
-import { readLog } from '../../src/storage/wal/read-log.js';
+import { readLog } from '../../src/runtime/storage/wal/read-log.js';
 import { segmentsOf } from '../cluster/failures/log-files.js';
 import { eventually, Watch } from '../cluster/support.js';
 

@@ -6,7 +6,7 @@ import { rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { Replica } from '../../src/index.js';
-import { freePorts } from '../network/support.js';
+import { freePorts } from '../runtime/network/support.js';
 
 const [roomy = '', small = ''] = process.argv.slice(2);
 const [one, two] = await freePorts(2);

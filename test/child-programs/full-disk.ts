@@ -6,7 +6,7 @@ import { throws } from 'node:assert/strict';
 import { rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster, ElectorateError, Replica } from '../../src/index.js';
-import { freePorts } from '../network/support.js';
+import { freePorts } from '../runtime/network/support.js';
 
 const [kind, folder = ''] = process.argv.slice(2);
 const options = {

@@ -7,15 +7,15 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readContention } from '../../src/contention/contentions.js';
-import type { HeldProcess } from '../../src/contention/cgroup/hold-in-cgroup.js';
-import type { ExternalLoad } from '../../src/contention/load-generator.js';
+import { readContention } from '../../src/lab/contention/contentions.js';
+import type { HeldProcess } from '../../src/lab/contention/cgroup/hold-in-cgroup.js';
+import type { ExternalLoad } from '../../src/lab/contention/load-generator.js';
 import { Watchdog } from '../../src/cluster/watchdog.js';
 
 /** The child burns CPU, as do its two children, which notice its exit only while they run. */
 const burning = `
 await new Promise((resolve) => process.stdin.once('data', resolve));
-const { burnInProcesses } = await import('${new URL('../../src/contention/burners.js', import.meta.url).href}');
+const { burnInProcesses } = await import('${new URL('../../src/lab/contention/burners.js', import.meta.url).href}');
 await burnInProcesses(2, 0);
 console.log('burning');
 for (;;);`;

@@ -5,7 +5,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { PackedList } from '../../src/base/packed-list.js';
 import type { Cluster } from '../../src/cluster/cluster.js';
-import type { PressureSample } from '../../src/contention/pressure.js';
+import type { PressureSample } from '../../src/lab/contention/pressure.js';
 import { seriesOf } from '../../src/lab/analysis/run-series.js';
 import { blameFor } from '../../src/lab/blame/blame.js';
 import { heartbeatGapsOf } from '../../src/lab/blame/heartbeat-gaps.js';

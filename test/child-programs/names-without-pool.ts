@@ -6,7 +6,7 @@ import { createSocket } from 'node:dgram';
 import { lookup as systemLookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { lookup } from '../../src/network/addresses/lookup.js';
+import { lookup } from '../../src/runtime/network/addresses/lookup.js';
 import { eventually } from '../cluster/support.js';
 import { blockPool } from './pool-block.js';
 

@@ -6,7 +6,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { lookup } from '../../src/network/addresses/lookup.js';
+import { lookup } from '../../src/runtime/network/addresses/lookup.js';
 
 const hosts = process.argv[2] ?? '';
 const server = createSocket('udp4').bind(53, '127.0.0.1');

@@ -3,7 +3,7 @@ import { readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
 import { certificates } from '../../src/cli/certificates.js';
-import { readCertificate } from '../../src/network/tls/credentials.js';
+import { readCertificate } from '../../src/runtime/network/tls/credentials.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { inProcess, saveListeners } from './in-process.js';
 import { testRequiring } from '../support/requirements.js';

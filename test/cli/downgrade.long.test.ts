@@ -14,9 +14,9 @@ import {
 import { join } from 'node:path';
 import test from 'ava';
 import { Cluster } from '../../src/index.js';
-import { openDiskStore } from '../../src/storage/disk-store.js';
-import { isStoreLocked } from '../../src/storage/lock-probe.js';
-import { readStoppedStore } from '../../src/storage/stopped-store.js';
+import { openDiskStore } from '../../src/runtime/storage/disk-store.js';
+import { isStoreLocked } from '../../src/runtime/storage/lock-probe.js';
+import { readStoppedStore } from '../../src/runtime/storage/stopped-store.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { checksumsIn, copyReleased } from '../released/folders.js';
 import { testRequiring } from '../support/requirements.js';

@@ -2,7 +2,7 @@
 import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { writePage } from '../../src/output/files.js';
+import { writePage } from '../../src/report/output/files.js';
 import { resolveOutputs } from '../../src/cli/output/flags.js';
 import { testRequiring } from '../support/requirements.js';
 import { inProcess } from './in-process.js';

@@ -1,7 +1,7 @@
 /** Tests the parsing of flag values. */
 import test from 'ava';
 import { parseFlagValue } from '../../src/cli/flag-values.js';
-import type { OptionSpec } from '../../src/options/option-table.js';
+import type { OptionSpec } from '../../src/base/options/option-table.js';
 
 const specs = {
   '--duration <ms>': { type: 'number', min: 0, about: '' },

@@ -12,7 +12,7 @@ import { report } from '../../src/cli/report.js';
 import { results } from '../../src/cli/results.js';
 import { status } from '../../src/cli/status.js';
 import { up } from '../../src/cli/up.js';
-import { resolveClusterOptions } from '../../src/options/cluster-options.js';
+import { resolveClusterOptions } from '../../src/base/options/cluster-options.js';
 import { saveListeners } from './in-process.js';
 import { programWith } from './program-with.js';
 

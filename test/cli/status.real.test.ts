@@ -5,12 +5,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import test from 'ava';
-import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
+import { makeAuthority, makeCredentials } from '../../src/runtime/network/tls/certificates.js';
 import type { ReplicaHealth } from '../../src/replica/health/health.js';
 import { fetchGroupStatus, type GroupStatus } from '../../src/replica/health/group-status.js';
 import { manifest } from '../../src/base/version.js';
 import { eventually } from '../cluster/support.js';
-import { issue } from '../network/issuer.js';
+import { issue } from '../runtime/network/issuer.js';
 import { Group } from '../replica/group.js';
 import { inProcess } from './in-process.js';
 

@@ -6,10 +6,10 @@ import { Interrupted } from '../../src/cli/exit.js';
 import { showProgress } from '../../src/cli/output/terminal.js';
 import { showLive, type Terminal } from '../../src/cli/terminal-view.js';
 import type { Cluster } from '../../src/cluster/cluster.js';
-import type { ClusterEvent } from '../../src/supervision/events.js';
-import { resolveClusterOptions } from '../../src/options/cluster-options.js';
+import type { ClusterEvent } from '../../src/runtime/supervision/events.js';
+import { resolveClusterOptions } from '../../src/base/options/cluster-options.js';
 import { asNodeId, asTerm } from '../../src/raft/brands.js';
-import { fakeCluster } from '../live/fake-cluster.js';
+import { fakeCluster } from '../report/live/fake-cluster.js';
 
 /** Sets up a fake terminal that the test types into and reads, and a stub cluster that records its calls. */
 function setUp(): {

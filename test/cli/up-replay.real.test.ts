@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import { checkOutput } from '../../src/output/files.js';
+import { checkOutput } from '../../src/report/output/files.js';
 import { inProcess } from './in-process.js';
 import { brisk, folderOf } from './support.js';
 

@@ -5,10 +5,10 @@ import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
 import { printEvents } from '../../src/cli/up.js';
 import { Cluster, startWith } from '../../src/cluster/cluster.js';
-import { logEvents } from '../../src/live/log-events.js';
+import { logEvents } from '../../src/report/live/log-events.js';
 import { explode } from '../cluster/entries/bomb.js';
 import { quick } from '../cluster/support.js';
-import { fakeCluster } from '../live/fake-cluster.js';
+import { fakeCluster } from '../report/live/fake-cluster.js';
 
 const supervisor = new URL('../cluster/entries/supervisor.js', import.meta.url).href;
 

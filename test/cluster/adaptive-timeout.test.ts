@@ -3,7 +3,7 @@
  * minimum.
  */
 import test from 'ava';
-import { fixedDelay } from '../../src/options/delay.js';
+import { fixedDelay } from '../../src/base/options/delay.js';
 import { adaptive, floorMs, timeoutsOf } from './adaptive.js';
 import { calmCluster } from './calm.js';
 import { poll } from './support.js';

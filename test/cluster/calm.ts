@@ -1,8 +1,8 @@
 /** Gives a test a cluster without faults, in which every node follows one leader. */
 import test, { type ExecutionContext } from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
-import type { Leader } from '../../src/supervision/leader-view.js';
-import type { ClusterOptions } from '../../src/options/cluster-options.js';
+import type { Leader } from '../../src/runtime/supervision/leader-view.js';
+import type { ClusterOptions } from '../../src/base/options/cluster-options.js';
 import { fakeRealLimits } from './fake-limits.js';
 import { Watch } from './support.js';
 

@@ -7,7 +7,7 @@ import { readdir, rm } from 'node:fs/promises';
 import type { Worker } from 'node:worker_threads';
 import test from 'ava';
 import { Cluster, type ClusterOptions } from '../../src/index.js';
-import type ReplicatedMap from '../../src/machine/map.js';
+import type ReplicatedMap from '../../src/runtime/machine/map.js';
 import { calmCluster } from './calm.js';
 import { followersOf, patient, quick, temporaryFolder, timersLeft } from './support.js';
 

@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
-import type ReplicatedMap from '../../src/machine/map.js';
+import type ReplicatedMap from '../../src/runtime/machine/map.js';
 import type LargeResults from '../state-machines/large-results.js';
 import { Group } from '../replica/group.js';
 import { segmentsOf } from './failures/log-files.js';

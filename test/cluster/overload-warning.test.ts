@@ -1,7 +1,7 @@
 /** A cluster that has too many nodes for the available CPUs warns before it starts. */
 import test from 'ava';
 import { overloadWarning } from '../../src/cluster/overload-warning.js';
-import { resolveClusterOptions } from '../../src/options/cluster-options.js';
+import { resolveClusterOptions } from '../../src/base/options/cluster-options.js';
 
 for (const [nodes, electionTimeoutMs, isCrowded] of [
   [5, 150, false],

@@ -2,7 +2,7 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const actor: MutantsByFile = {
-  'actor/apply/snapshotter.ts': [
+  'runtime/actor/apply/snapshotter.ts': [
     ['a slow peer takes all memory of its leader', 'logBytes >= maxKeptBytes || ', ''],
     ['a large state is written down again and again', 'Math.max(snapshotBytes, stateBytes)', 'snapshotBytes'],
     ['small writes pay for the whole state', 'Math.min(stateBytes / 2, maxDeferredBytes)', '0'],
@@ -14,7 +14,7 @@ export const actor: MutantsByFile = {
       'await this.#store(snapshot, parts);\n    saved',
     ],
   ],
-  'actor/apply/applier.ts': [
+  'runtime/actor/apply/applier.ts': [
     ['a replay does not count as lag', 'if (toReplay > 0)', 'if (false)'],
     [
       '§6.4: a node serves a read before it has caught up',
@@ -23,7 +23,7 @@ export const actor: MutantsByFile = {
     ],
     ['readers wait for a node that has failed', 'return this.#failPending();', 'return;'],
   ],
-  'actor/mailbox.ts': [
+  'runtime/actor/mailbox.ts': [
     [
       'a read breaks up a write batch',
       'requests.push(...next.requests);\n      } else passed.push(next);',
@@ -96,7 +96,7 @@ export const actor: MutantsByFile = {
       'true',
     ],
   ],
-  'actor/lane-counter.ts': [
+  'runtime/actor/lane-counter.ts': [
     [
       'pitfall 29: an own expiry is dropped from a full lane',
       '!isDroppable(mail) || !this.#isFull(mail)',
@@ -116,7 +116,7 @@ export const actor: MutantsByFile = {
     ],
     ['backpressure: stale mail fills a whole lane', '<= 2 * this.#droppable', '<= this.#droppable'],
   ],
-  'actor/mail.ts': [
+  'runtime/actor/mail.ts': [
     [
       'every expiry overtakes',
       "mail.type === 'timer' && mail.expiry.timer === 'heartbeat'",
@@ -129,7 +129,7 @@ export const actor: MutantsByFile = {
     ['a reply is no contact', " || mail.message.type === 'appendEntriesReply'", ''],
     ['requests are never dropped', "mail.type === 'message' || isRequest(mail)", "mail.type === 'message'"],
   ],
-  'actor/interpreter.ts': [
+  'runtime/actor/interpreter.ts': [
     ['a page goes by places, not by indexes', 'Math.max(index, this.#flushed.base.index + 1)', 'index'],
     [
       'a page has no bound in bytes',
@@ -166,7 +166,7 @@ export const actor: MutantsByFile = {
     ['an idle replica ticks between heartbeats', '? 1.25 * heartbeatMs', '? 40'],
     ['a rest puts a suspicion off', ', electionTimeoutMs - stallGraceMs', ''],
   ],
-  'actor/timers.ts': [
+  'runtime/actor/timers.ts': [
     [
       'each heartbeat sets a timer anew',
       'this.#dueMs(effect) - spinMs - this.#earlyMs(effect) < this.#wakeMs',
@@ -180,11 +180,13 @@ export const actor: MutantsByFile = {
     ['timers of the loop pile up', '    this.#cancel();\n    this.#cancel = ', '    this.#cancel = '],
     ['a node spins for as long as it has stood still', 'deadlineMs + this.#clock.lostMs', 'deadlineMs'],
   ],
-  'actor/transport/parse-message.ts': [['the envelope is not checked', 'checkEnvelope(message) ?? ', '']],
-  'actor/transport/packed.ts': [
+  'runtime/actor/transport/parse-message.ts': [
+    ['the envelope is not checked', 'checkEnvelope(message) ?? ', ''],
+  ],
+  'runtime/actor/transport/packed.ts': [
     ['a short way: optional fields are lost', 'isHalted: list[19]', 'isHalted: undefined'],
   ],
-  'actor/transport/send-window.ts': [
+  'runtime/actor/transport/send-window.ts': [
     ['backpressure: a window has no limit', 'quota.used < this.#limits[lane]', 'true'],
     ['backpressure: a data window grows with its lane', 'Math.min(maxUnreadData, ', 'Math.max(0, '],
     ['backpressure: a lone unread message uses no quota', 'this.#single = first;', ''],
@@ -207,11 +209,11 @@ export const actor: MutantsByFile = {
       'window.admit(deliveries, 0)',
     ],
   ],
-  'actor/transport/direct-channel.ts': [
+  'runtime/actor/transport/direct-channel.ts': [
     ['backpressure: a direct channel is always empty', 'messages, this.#outgoing.inFlight', 'messages, 0'],
     ['backpressure: a batch leaves the gate as one message', 'leave(messages.length)', 'leave()'],
   ],
-  'actor/transport/transport.ts': [
+  'runtime/actor/transport/transport.ts': [
     ['backpressure: the port to the supervisor is always empty', 'gate.enter(messages.length);', ''],
     [
       'backpressure: a node never confirms a delivery',
@@ -219,7 +221,7 @@ export const actor: MutantsByFile = {
       'toNode.leave(0)',
     ],
   ],
-  'actor/reporter.ts': [
+  'runtime/actor/reporter.ts': [
     ['a short way: events are posted though nobody listens', '!this.hasListeners && ', 'false && '],
     [
       'a short way: nobody is told who leads',
@@ -227,7 +229,7 @@ export const actor: MutantsByFile = {
       '!this.hasListeners',
     ],
   ],
-  'actor/mailbox-loop.ts': [
+  'runtime/actor/mailbox-loop.ts': [
     ['pitfall 1: what has come since the expiry was offered waits', 'if (mailbox.needsDrain) drain();', ''],
     [
       'pitfall 11: the next input is taken while a write is under way',
@@ -241,7 +243,7 @@ export const actor: MutantsByFile = {
       'if (failure !== undefined) return null;',
     ],
   ],
-  'actor/actor.ts': [
+  'runtime/actor/actor.ts': [
     [
       'pitfall 1: an expiry goes before what waits in the port',
       'if (needsDrain(expiry.timer)) this.#drain();',

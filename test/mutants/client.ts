@@ -2,7 +2,7 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const client: MutantsByFile = {
-  'client/batch-pace.ts': [
+  'runtime/client/batch-pace.ts': [
     ['the timer of a held batch is never brought forward', ' && stream.timer.dueMs < dueMs + 1', ''],
     ['a late reply postpones a held batch', 'stream.timer.dueMs < dueMs + 1', 'stream.timer.dueMs === dueMs'],
     [
@@ -11,17 +11,17 @@ export const client: MutantsByFile = {
       'const returnMs = 0;',
     ],
   ],
-  'client/requests.ts': [
+  'runtime/client/requests.ts': [
     ["a reply does not shorten the wait of a caller's held batch", 'this.#pace?.settled(id);', ''],
   ],
-  'client/follow-leader.ts': [
+  'runtime/client/follow-leader.ts': [
     [
       'a membership change or transfer stays with a hung leader',
       'return (nodes.current?.term ?? 0) > term ? replaced : null;',
       'return null;',
     ],
   ],
-  'client/leader-calls.ts': [
+  'runtime/client/leader-calls.ts': [
     [
       'a failed majority makes the client forget its live leader',
       "if (error.code === 'nodeDown') this.#nodes.failures.checkQuorum();",

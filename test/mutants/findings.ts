@@ -85,13 +85,13 @@ export const findings: MutantsByFile = {
     ['the drift of a p50 has no cap', 'maxMedianDrift = 1 / 3', 'maxMedianDrift = Infinity'],
     ['a tiny p50 may drift by only a third', 'result.a, latencyNoiseMs', 'result.a, 0'],
   ],
-  'contention/cpu-use.ts': [
+  'lab/contention/cpu-use.ts': [
     ['a load with a lowered priority fills the CPUs', 'isLowered || ', ''],
     ['a load that leaves a CPU free fills the CPUs', ' || count < allowed.length', ''],
     ['other programs make up for a load that rests', 'isRunnable && ', ''],
     ['a load that waits beside idle CPUs fills them', ' && busyShare() >= fullShare', ''],
   ],
-  'contention/cpu-loads.ts': [
+  'lab/contention/cpu-loads.ts': [
     ['a load counts only if the nodes wait', 'waitEvidence(pressure, busy)', 'waitEvidence(pressure)'],
   ],
 };

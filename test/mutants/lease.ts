@@ -2,7 +2,7 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const lease: MutantsByFile = {
-  'lease/lease-manager.ts': [
+  'runtime/lease/lease-manager.ts': [
     ['every lapse of an unused lease causes an election', 'led.lapsedMs = nowMs', 'led.lapsedMs = -Infinity'],
     [
       'replicas: every follower lease lasts the timeout of the leader',
@@ -32,7 +32,7 @@ export const lease: MutantsByFile = {
       'true ?',
     ],
   ],
-  'lease/suspension.ts': [
+  'runtime/lease/suspension.ts': [
     ['replicas: a clock that is set is a suspension', 'sleptMs > marginMs', 'gainedMs > marginMs'],
     ['replicas: a suspension is not seen', 'Math.abs(gainedMs) <= marginMs', 'true'],
   ],

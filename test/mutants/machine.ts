@@ -2,7 +2,7 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const machine: MutantsByFile = {
-  'machine/sessions.ts': [
+  'runtime/machine/sessions.ts': [
     ['§6.3 a command is applied again', 'if (known !== undefined) return fromCached(known);', ''],
     [
       '§6.3 a command is applied again when its result is gone',
@@ -22,14 +22,14 @@ export const machine: MutantsByFile = {
     ],
     ['§6.3 sessions never expire', 'this.#sessions.size <= limit', 'true'],
   ],
-  'machine/machine-thread.ts': [
+  'runtime/machine/machine-thread.ts': [
     ['a used instance is restored', "message.type === 'restore' && this.#instance === 'used'", 'false'],
     ['a stuck query is retried at the next leader', 'json === running', 'false'],
   ],
-  'machine/machine-parent.ts': [
+  'runtime/machine/machine-parent.ts': [
     ['a thread is terminated before its safe point', 'await this.reachSafePoint();', ''],
   ],
-  'machine/safe-point.ts': [
+  'runtime/machine/safe-point.ts': [
     [
       'a call starts after the safe point was requested',
       'Atomics.load(this.#init.isRequested, 0) === 1',
@@ -37,8 +37,10 @@ export const machine: MutantsByFile = {
     ],
     ['an asynchronous call is a safe point', 'await this.#settled;', ''],
   ],
-  'machine/call-watch.ts': [['a queue of quick calls counts as stuck', 'count !== this.#count', 'false']],
-  'machine/outcomes.ts': [
+  'runtime/machine/call-watch.ts': [
+    ['a queue of quick calls counts as stuck', 'count !== this.#count', 'false'],
+  ],
+  'runtime/machine/outcomes.ts': [
     [
       'different outcomes are not noticed',
       'checksum === checksumOf(this.#sums, firstIndex, lastIndex)',
@@ -46,7 +48,7 @@ export const machine: MutantsByFile = {
     ],
     ['outcomes are compared across a snapshot', 'index === this.#lastIndex + 1', 'true'],
   ],
-  'machine/state-machine-host.ts': [
+  'runtime/machine/state-machine-host.ts': [
     ['an async restore is not awaited', 'await this.#machine?.restore(', 'void this.#machine?.restore('],
     ['an unknown command is skipped', "error.code === 'unknownCommand'", 'false'],
     ['§6.3 a snapshot forgets the sessions', 'JSON.stringify(this.#sessions.write())', "'[]'"],

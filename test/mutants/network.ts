@@ -2,7 +2,7 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const network: MutantsByFile = {
-  'network/network.ts': [
+  'runtime/network/network.ts': [
     ['identity rule 6: a connection outlives its store’s membership', 'isSuperseded(met, members)', 'false'],
     [
       'identity rule 6: the old store’s inbound connection stays',
@@ -16,7 +16,7 @@ export const network: MutantsByFile = {
       'false',
     ],
   ],
-  'network/exit-socket/watcher.ts': [
+  'runtime/network/exit-socket/watcher.ts': [
     ['exit socket: any close is an exit', '() => conclude(false)', '() => conclude(true)'],
     [
       'exit socket: a reset that arrives with data is an exit',
@@ -38,17 +38,19 @@ export const network: MutantsByFile = {
       '(!hasExited) return this.#forget(watch)',
     ],
   ],
-  'network/exit-socket/local-listener.ts': [
+  'runtime/network/exit-socket/local-listener.ts': [
     ['exit socket: any local process may open it', 'greeting.toString() === secret', 'greeting !== null'],
   ],
-  'network/exit-socket/tcp-holder.ts': [
+  'runtime/network/exit-socket/tcp-holder.ts': [
     ['exit socket: the holder ends it in order', 'socket.resetAndDestroy()', 'socket.destroy()'],
   ],
   'base/time/ticker.ts': [
     ['a starved thread drops its connections as quickly', 'nowMs - dueMs > lateMs', 'false'],
   ],
-  'network/peer-connection.ts': [['a late ping starts pacing', ' && this.#loadedPingMs !== null', '']],
-  'network/admission.ts': [
+  'runtime/network/peer-connection.ts': [
+    ['a late ping starts pacing', ' && this.#loadedPingMs !== null', ''],
+  ],
+  'runtime/network/admission.ts': [
     [
       'identity rule 6: an older store displaces a connected one',
       'isOlder(connected.configured, hello.configured)',
@@ -72,7 +74,7 @@ export const network: MutantsByFile = {
       'true',
     ],
   ],
-  'network/peer-history.ts': [
+  'runtime/network/peer-history.ts': [
     ['identity rule 6: addresses are remembered by name', ' && isSameStore(seen.store, store)', ''],
   ],
 };

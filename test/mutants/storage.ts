@@ -2,17 +2,17 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const storage: MutantsByFile = {
-  'storage/memory-store.ts': [
+  'runtime/storage/memory-store.ts': [
     ['a vote is journalled like a command', 'isDefault = hardState === null && ', 'isDefault = '],
     ['a truncation is journalled like a command', ' && truncateFrom === null && base', ' && base'],
     ['a session is journalled like a command', ' && objects.length === 0', ''],
   ],
-  'storage/disk-store.ts': [
+  'runtime/storage/disk-store.ts': [
     ['start marks: an older copy of a store opens', 'mark < (marks?.recorded ?? 0)', 'false'],
     ['a store is closed during a snapshot', 'saving.then(close)', 'close()'],
     ['a lost log is created again', '(founded || snapshot !== null)', 'false'],
   ],
-  'storage/wal/segment.ts': [
+  'runtime/storage/wal/segment.ts': [
     ['damage is taken for a torn end', 'at < bytes.length; at += 1', 'at < 0; at += 1'],
     ['a torn end is taken for damage', "return 'torn';", "return 'damaged';"],
     [
@@ -22,7 +22,7 @@ export const storage: MutantsByFile = {
     ],
     ['a value can imitate a record', 'seed >>> 0', '0'],
   ],
-  'storage/wal/log-writer.ts': [
+  'runtime/storage/wal/log-writer.ts': [
     ['a write is not flushed', '  fdatasyncSync(file);\n  segment.end = end;', '  segment.end = end;'],
     [
       'the name of a new segment is not flushed',
@@ -53,11 +53,11 @@ export const storage: MutantsByFile = {
     ['a crash leaves all writes unprotected', 'this.#recordEnd(false);', ''],
     ['a full segment stays open', 'closeSync(full.file);', ''],
   ],
-  'storage/wal/read-segment.ts': [
+  'runtime/storage/wal/read-segment.ts': [
     ['a damaged segment is read', " || rest === 'damaged'", ''],
     ['a truncation keeps its first entry', '>= (batch.truncateFrom', '> (batch.truncateFrom'],
   ],
-  'storage/wal/read-log.ts': [
+  'runtime/storage/wal/read-log.ts': [
     ['the last segment may be missing', "if (last.lastRecord === 'continued')", 'if (false)'],
     ['a full segment may be cut', "earlier.lastRecord !== 'continued'", 'false'],
     ['a crash within a rotation is taken for damage', '{ last: full,', '{ last: newest,'],
@@ -68,8 +68,10 @@ export const storage: MutantsByFile = {
     ['entries may have a gap', '!continues(entries, base)', 'false'],
     ['a log may end before its recorded end', 'known.offset <= last.end', 'true'],
   ],
-  'storage/open-here.ts': [['an inherited descriptor counts as a lock', '.some(isOfHolder)', '.length > 0']],
-  'storage/wal/records.ts': [
+  'runtime/storage/open-here.ts': [
+    ['an inherited descriptor counts as a lock', '.some(isOfHolder)', '.length > 0'],
+  ],
+  'runtime/storage/wal/records.ts': [
     ['start marks: a mark falls', 'Math.max(summary.mark, record.mark)', 'record.mark || summary.mark'],
     [
       'a write without entries frees live segments',
@@ -77,18 +79,18 @@ export const storage: MutantsByFile = {
       'record.highestIndex',
     ],
   ],
-  'storage/wal/create-log.ts': [
+  'runtime/storage/wal/create-log.ts': [
     ['the name of a new store is not flushed', '  flushFolder(dirname(path));\n', ''],
   ],
-  'storage/snapshot-file.ts': [
+  'runtime/storage/snapshot-file.ts': [
     ['a snapshot is renamed before it is flushed', '      fdatasyncSync(file);\n', ''],
     ['the name of a snapshot is not flushed', '      flushFolder(dirname(this.#path));\n', ''],
   ],
-  'storage/writer.ts': [['compaction frees no segment', 'request.record.base !== null', 'false']],
-  'storage/store-lock.ts': [
+  'runtime/storage/writer.ts': [['compaction frees no segment', 'request.record.base !== null', 'false']],
+  'runtime/storage/store-lock.ts': [
     ['a corrupt lock database is refused beside a good log', '!hasLog(path) && (founded', '(founded'],
   ],
-  'storage/format-1/journal.ts': [
+  'runtime/storage/format-1/journal.ts': [
     ['damage is taken for a torn write', 'at < journal.length; at += 1', 'at < 0; at += 1'],
     ['a torn write is taken for damage', '(type === full || type === first) && ', ''],
     ['damage in front of a long record is taken for a torn write', ' || type === first', ''],

@@ -2,7 +2,7 @@
  * The section "Backups" of docs/members.md. It makes only those old copies that the page says are detected.
  */
 import { cp } from 'node:fs/promises';
-import { findIdentity } from '../../src/data-dir/identity.js';
+import { findIdentity } from '../../src/runtime/data-dir/identity.js';
 import { addressesOf } from './group.js';
 import type { Host } from './host.js';
 import { growTo, join, leave, pickMember, replaceDisk } from './members.js';

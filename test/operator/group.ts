@@ -2,8 +2,8 @@
 import { EventEmitter } from 'node:events';
 import { join } from 'node:path';
 import type { ClusterEvent } from '../../src/index.js';
-import { makeCredentials, type Authority } from '../../src/network/tls/certificates.js';
-import { freePorts } from '../network/support.js';
+import { makeCredentials, type Authority } from '../../src/runtime/network/tls/certificates.js';
+import { freePorts } from '../runtime/network/support.js';
 import { History } from './history.js';
 import { Host } from './host.js';
 import type { Launch } from './service-process.js';

@@ -2,7 +2,7 @@
  * One data folder, with its name, its address, and the service manager that restarts its process after a
  * crash.
  */
-import { findIdentity } from '../../src/data-dir/identity.js';
+import { findIdentity } from '../../src/runtime/data-dir/identity.js';
 import type { ReplicaStatus } from '../../src/index.js';
 import type { History } from './history.js';
 import { ServiceProcess, type Launch, type OutcomeOf } from './service-process.js';

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { BroadcastChannel } from 'node:worker_threads';
-import type { StateMachine } from '../../src/machine/state-machine.js';
+import type { StateMachine } from '../../src/runtime/machine/state-machine.js';
 
 export interface Write {
   readonly value: string;

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { messageOf } from '../../src/base/errors.js';
-import { makeAuthority } from '../../src/network/tls/certificates.js';
+import { makeAuthority } from '../../src/runtime/network/tls/certificates.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { restoreBackup } from './backups.js';
 import { Dice } from './dice.js';

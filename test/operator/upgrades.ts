@@ -2,7 +2,7 @@
  * The procedures that restart one replica after the other: docs/upgrades.md, deploying.md and
  * security.md.
  */
-import { makeAuthority } from '../../src/network/tls/certificates.js';
+import { makeAuthority } from '../../src/runtime/network/tls/certificates.js';
 import { groupName } from './group.js';
 import type { Host } from './host.js';
 import { growTo, join, pickMember, removeAndStop, transferLeadership } from './members.js';

@@ -1,5 +1,5 @@
 /** Builds the options, log entries and initial state of a Raft core under test. */
-import { coreOptions } from '../../src/options/core-options.js';
+import { coreOptions } from '../../src/base/options/core-options.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import type { Configuration } from '../../src/raft/configuration.js';
 import type { JsonValue } from '../../src/base/json-value.js';

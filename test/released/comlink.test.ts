@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { MessageChannel } from 'node:worker_threads';
 import test from 'ava';
-import { serveCalls, callsTo } from '../../src/actor/remote-calls.js';
+import { serveCalls, callsTo } from '../../src/runtime/actor/remote-calls.js';
 
 const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
 const recorded = read('test/released/messages/messages.jsonl')

@@ -5,10 +5,10 @@ import { fileURLToPath } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
 import { ClassicLevel } from 'classic-level';
 import { Cluster, Replica } from '../../src/index.js';
-import type ReplicatedMap from '../../src/machine/map.js';
-import { downgradeStore } from '../../src/storage/downgrade.js';
+import type ReplicatedMap from '../../src/runtime/machine/map.js';
+import { downgradeStore } from '../../src/runtime/storage/downgrade.js';
 import { temporaryFolder, valuesAt } from '../cluster/support.js';
-import { freePorts } from '../network/support.js';
+import { freePorts } from '../runtime/network/support.js';
 import { commits, recentReleases } from './releases.js';
 
 const released = fileURLToPath(new URL('../../../test/released/data/', import.meta.url));

@@ -5,11 +5,11 @@
  */
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { parseMessage } from '../../src/actor/transport/parse-message.js';
-import { StateMachineHost } from '../../src/machine/state-machine-host.js';
-import ReplicatedMap from '../../src/machine/map.js';
-import { parseUntrustedJson, readFrame } from '../../src/network/frames.js';
-import { protocol, readHello } from '../../src/network/hello.js';
+import { parseMessage } from '../../src/runtime/actor/transport/parse-message.js';
+import { StateMachineHost } from '../../src/runtime/machine/state-machine-host.js';
+import ReplicatedMap from '../../src/runtime/machine/map.js';
+import { parseUntrustedJson, readFrame } from '../../src/runtime/network/frames.js';
+import { protocol, readHello } from '../../src/runtime/network/hello.js';
 import type { NodeId } from '../../src/raft/brands.js';
 import { configurationInForce } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';

@@ -5,12 +5,12 @@ import { setImmediate } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { Cluster, Replica, type ClusterOptions } from '../../src/index.js';
 import { runExperiment } from '../../src/lab.js';
-import { whyUnfit } from '../../src/data-dir/benchmark-folders.js';
-import { findStoppedStores } from '../../src/data-dir/downgrade.js';
-import { requireIdentity } from '../../src/data-dir/identity.js';
+import { whyUnfit } from '../../src/runtime/data-dir/benchmark-folders.js';
+import { findStoppedStores } from '../../src/runtime/data-dir/downgrade.js';
+import { requireIdentity } from '../../src/runtime/data-dir/identity.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { collectWarnings } from '../cluster/warnings.js';
-import { freePorts } from '../network/support.js';
+import { freePorts } from '../runtime/network/support.js';
 import { replace } from '../support/replace.js';
 
 /** The package as a user gets it. A literal would make the compiler read its own output. */

@@ -4,7 +4,7 @@ import test from 'ava';
 import { Command } from 'commander';
 import { addCommand } from '../../src/cli/command.js';
 import { readResult, type Result } from '../../src/lab.js';
-import { checked } from '../../src/options/arguments.js';
+import { checked } from '../../src/base/options/arguments.js';
 import { csvOf } from '../../src/report/render/csv.js';
 import { collectWarnings } from '../cluster/warnings.js';
 import { readReleased, releasedFile } from './files.js';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Replica, type ReplicaOptions } from '../../src/index.js';
 import type Scripted from '../state-machines/scripted.js';
 import { eventually, temporaryFolder, Watch } from '../cluster/support.js';
-import { freePorts } from '../network/support.js';
+import { freePorts } from '../runtime/network/support.js';
 import { growPastCopy, startWithCopy } from '../replica/joining/old-copy.js';
 import { endlessLeases, Processes } from '../replica/processes.js';
 import { testRequiring } from '../support/requirements.js';

@@ -5,7 +5,7 @@ import { ReplicaGroup } from '../../bench/support/replica-group.js';
 import { ForkedReplica } from '../../bench/support/replica-process.js';
 import { ownCgroup } from '../../src/base/cpu/cgroup.js';
 import { Watchdog } from '../../src/cluster/watchdog.js';
-import { holdInCgroup, refusalOf } from '../../src/contention/cgroup/hold-in-cgroup.js';
+import { holdInCgroup, refusalOf } from '../../src/lab/contention/cgroup/hold-in-cgroup.js';
 import type { Calls } from '../child-programs/limited-replica.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { testRequiring } from '../support/requirements.js';

@@ -3,13 +3,13 @@ import { MessageChannel } from 'node:worker_threads';
 import test from 'ava';
 import { assert, asyncProperty } from 'fast-check';
 import { readFromHost } from '../../src/cluster/hosts/host-frames.js';
-import { readFrame, type PortName } from '../../src/network/frames.js';
-import { resolveClusterOptions } from '../../src/options/cluster-options.js';
+import { readFrame, type PortName } from '../../src/runtime/network/frames.js';
+import { resolveClusterOptions } from '../../src/base/options/cluster-options.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { checkReply } from '../../src/replica/foreign-data.js';
-import { KeepAlive } from '../../src/client/keep-alive.js';
-import { Nodes } from '../../src/client/nodes.js';
-import { spoilt } from '../network/spoilt.js';
+import { KeepAlive } from '../../src/runtime/client/keep-alive.js';
+import { Nodes } from '../../src/runtime/client/nodes.js';
+import { spoilt } from '../runtime/network/spoilt.js';
 import { seeded, seedCount } from '../support/seeded.js';
 
 const id = asNodeId('b');

@@ -1,10 +1,10 @@
 /** Three replicas of one group that share a process, each with its own threads and store. */
 import { join } from 'node:path';
-import type { Mandate } from '../../src/lease/service-lease.js';
+import type { Mandate } from '../../src/runtime/lease/service-lease.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { Replica } from '../../src/replica/replica.js';
 import { temporaryFolder, eventually } from '../cluster/support.js';
-import { freePorts } from '../network/support.js';
+import { freePorts } from '../runtime/network/support.js';
 
 const map = new URL('../../src/machine/map.js', import.meta.url);
 

@@ -8,7 +8,7 @@ import test from 'ava';
 import { ReplicaProcess } from '../../bench/support/replica-process.js';
 import type { Replica } from '../../src/replica/replica.js';
 import { temporaryFolder, eventually } from '../cluster/support.js';
-import { freePorts } from '../network/support.js';
+import { freePorts } from '../runtime/network/support.js';
 import { Group, settledMandate, steady } from './group.js';
 
 const program = fileURLToPath(new URL('../child-programs/lone-replica.js', import.meta.url));

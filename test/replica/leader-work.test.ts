@@ -1,7 +1,7 @@
 /** What a replica's loops and callbacks report as its willingness. */
 import test from 'ava';
 import { realImmediate } from '../../src/base/time/real-timers.js';
-import type { ServiceLease } from '../../src/lease/service-lease.js';
+import type { ServiceLease } from '../../src/runtime/lease/service-lease.js';
 import { asTerm } from '../../src/raft/brands.js';
 import { LeaderWork } from '../../src/replica/leader-work.js';
 

@@ -3,8 +3,8 @@ import { readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
-import { recordReplica, openDataDir } from '../../src/data-dir/data-dir.js';
-import { findIdentity } from '../../src/data-dir/identity.js';
+import { recordReplica, openDataDir } from '../../src/runtime/data-dir/data-dir.js';
+import { findIdentity } from '../../src/runtime/data-dir/identity.js';
 import { MetadataWriter } from '../../src/replica/metadata-writer.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
 

@@ -1,7 +1,7 @@
 /** Invalid replica options are rejected by name before anything starts. */
 import test from 'ava';
 import { ElectorateError } from '../../src/base/errors.js';
-import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
+import { makeAuthority, makeCredentials } from '../../src/runtime/network/tls/certificates.js';
 import { resolveReplicaOptions, type ReplicaOptions } from '../../src/replica/options.js';
 import { collectWarnings } from '../cluster/warnings.js';
 

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 import type { Fault } from '../child-programs/partial-faults.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
-import { freePorts } from '../network/support.js';
+import { freePorts } from '../runtime/network/support.js';
 import { testRequiring } from '../support/requirements.js';
 import { Processes, type Place } from './processes.js';
 

@@ -6,14 +6,14 @@ import { join } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import test from 'ava';
 import { WebSocket } from 'ws';
-import { helloHeader, protocol, writeHello } from '../../src/network/hello.js';
-import { clientOptions } from '../../src/network/tls/tls.js';
+import { helloHeader, protocol, writeHello } from '../../src/runtime/network/hello.js';
+import { clientOptions } from '../../src/runtime/network/tls/tls.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import { createRandom, drawUint32 } from '../../src/raft/random.js';
 import type { ReplicaStatus } from '../../src/replica/status.js';
 import { temporaryFolder } from '../cluster/support.js';
 import type { Counts } from '../state-machines/in-order.js';
-import { Clients } from '../storage/durability/lives.js';
+import { Clients } from '../runtime/storage/durability/lives.js';
 import { Processes } from './processes.js';
 
 test.serial('blocking the main thread for 5 s causes no election, and the mandate stays valid', async (t) => {

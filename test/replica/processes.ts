@@ -4,14 +4,14 @@ import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { ReplicaProcess, type Ending } from '../../bench/support/replica-process.js';
 import { sharedNowMs } from '../../src/base/time/clock.js';
-import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
-import type { Credentials } from '../../src/network/tls/credentials.js';
+import { makeAuthority, makeCredentials } from '../../src/runtime/network/tls/certificates.js';
+import type { Credentials } from '../../src/runtime/network/tls/credentials.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import type { ReplicaStatus } from '../../src/replica/status.js';
 import type { Counts } from '../state-machines/in-order.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
-import { Clients } from '../storage/durability/lives.js';
-import { freePorts } from '../network/support.js';
+import { Clients } from '../runtime/storage/durability/lives.js';
+import { freePorts } from '../runtime/network/support.js';
 
 const ownProgram = fileURLToPath(new URL('../child-programs/replica.js', import.meta.url));
 

@@ -1,6 +1,6 @@
 /** The batches of a throttled leader give way to the renewal of its lease. */
 import test from 'ava';
-import { SharedLease } from '../../src/lease/shared-lease.js';
+import { SharedLease } from '../../src/runtime/lease/shared-lease.js';
 import { asTerm } from '../../src/raft/brands.js';
 import { yieldingToRenewals } from '../../src/replica/renewals-first.js';
 

@@ -8,7 +8,7 @@ import { ElectorateError } from '../../src/base/errors.js';
 import { firstTermAt } from '../../src/replica/joining/first-term.js';
 import type { Replica } from '../../src/replica/replica.js';
 import { eventually } from '../cluster/support.js';
-import { freePorts } from '../network/support.js';
+import { freePorts } from '../runtime/network/support.js';
 import { Group, nextMandate, settledMandate, steady } from './group.js';
 
 async function follows(replica: Replica): Promise<boolean> {

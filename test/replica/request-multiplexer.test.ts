@@ -2,13 +2,13 @@
 import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
-import { replyWidth, requestWidths, type Requests } from '../../src/actor/node-ports.js';
+import { replyWidth, requestWidths, type Requests } from '../../src/runtime/actor/node-ports.js';
 import { maxLaneBytes, maxWaitingCalls } from '../../src/base/limits.js';
-import { drain } from '../../src/supervision/drain.js';
+import { drain } from '../../src/runtime/supervision/drain.js';
 import { checkReply } from '../../src/replica/foreign-data.js';
 import { RequestMultiplexer, type Client } from '../../src/replica/request-multiplexer.js';
 import { asNodeId } from '../../src/raft/brands.js';
-import { FakeLoop } from '../actor/fake-loop.js';
+import { FakeLoop } from '../runtime/actor/fake-loop.js';
 
 const laneSize = 1200;
 const large = 'x'.repeat(maxLaneBytes / 8);

@@ -1,6 +1,6 @@
 /** Real replicas over 4 Mbit/s connections: sending a long value takes three times the connection's idle timeout. */
 import test from 'ava';
-import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
+import { makeAuthority, makeCredentials } from '../../src/runtime/network/tls/certificates.js';
 import { Group, nextMandate } from './group.js';
 import { SlowLinks } from './slow-links.js';
 

@@ -1,7 +1,7 @@
 /** TCP proxies in front of replicas that delay or throttle traffic in both directions, and keep its order. */
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { freePorts } from '../network/support.js';
+import { freePorts } from '../runtime/network/support.js';
 import type { Place } from './processes.js';
 
 /** Applies to each direction of each connection. */

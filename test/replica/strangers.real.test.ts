@@ -2,16 +2,16 @@
 import { createServer } from 'node:http';
 import test from 'ava';
 import { asyncProperty, assert, constantFrom, tuple } from 'fast-check';
-import { fetchPeerInfo } from '../../src/network/peer-info.js';
-import { listen } from '../../src/network/server.js';
+import { fetchPeerInfo } from '../../src/runtime/network/peer-info.js';
+import { listen } from '../../src/runtime/network/server.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { decideFounding, readIntroduction, type Introduction } from '../../src/replica/joining/founding.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { Replica } from '../../src/replica/replica.js';
-import { heartbeat, voteRequest } from '../actor/messages.js';
+import { heartbeat, voteRequest } from '../runtime/actor/messages.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
-import { spoilt, textOf } from '../network/spoilt.js';
-import { Caller, freePorts, helloOf } from '../network/support.js';
+import { spoilt, textOf } from '../runtime/network/spoilt.js';
+import { Caller, freePorts, helloOf } from '../runtime/network/support.js';
 import { seeded } from '../support/seeded.js';
 import { addresses, introduce } from './joining/introductions.js';
 

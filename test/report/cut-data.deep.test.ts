@@ -11,7 +11,7 @@ import { partitionsReport } from '../../src/report/histories.js';
 import { renderPage } from '../../src/report/render/page.js';
 import { reportOf } from '../../src/report/report.js';
 import { renderText } from '../../src/report/render/text.js';
-import { judgeInParts } from '../../src/core-simulator/verdicts.js';
+import { judgeInParts } from '../../src/lab/core-simulator/verdicts.js';
 import { cellOf, electionOf, needlessOf, resultOf, runOf, throughputOf } from './fixture.js';
 
 const lost = (more = 0, count = 200): Election[] =>

@@ -1,12 +1,12 @@
 /** Tests that each headline is one sentence of at most two lines at 80 columns, also with long names and bad news. */
 import test from 'ava';
-import { exploreInParts } from '../../src/core-simulator/checks/exploration/explore.js';
-import { judgeInParts } from '../../src/core-simulator/verdicts.js';
+import { exploreInParts } from '../../src/lab/core-simulator/checks/exploration/explore.js';
+import { judgeInParts } from '../../src/lab/core-simulator/verdicts.js';
 import { compareCases } from '../../src/lab/comparison/compare.js';
 import { measureDynatune, measureWideArea } from '../../src/lab/experiments/long-links.js';
 import type { CellResult, Result } from '../../src/lab/result/result.js';
 import { runExperiment } from '../../src/lab/run/experiment.js';
-import { headlineOf } from '../../src/live/browser/headline.js';
+import { headlineOf } from '../../src/report/live/browser/headline.js';
 import { say, type Report } from '../../src/report/blocks.js';
 import { comparisonReport } from '../../src/report/compare.js';
 import { explanationReport } from '../../src/report/explain.js';

@@ -32,8 +32,8 @@ const files = {
     compilerOptions: { ...compilerOptions, rootDir: '.', allowJs: true },
     include: ['src', 'test', 'tools/bundle.ts'],
   }),
-  'src/live/browser/tsconfig.json': JSON.stringify({ compilerOptions }),
-  'src/live/browser/page.ts': '',
+  'src/report/live/browser/tsconfig.json': JSON.stringify({ compilerOptions }),
+  'src/report/live/browser/page.ts': '',
   'tools/bundle.ts': '',
   'src/value.ts': 'export const value: number = 1;',
   'test/a.test.ts': `import test from 'ava';

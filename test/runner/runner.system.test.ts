@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { eventually, temporaryFolder } from '../cluster/support.js';
-import { isThere, processStates } from '../contention/process-state.js';
+import { isThere, processStates } from '../lab/contention/process-state.js';
 import { linkPackages } from '../support/packages.js';
 import { testRequiring } from '../support/requirements.js';
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { eventually } from '../cluster/support.js';
-import { isThere, processStates } from '../contention/process-state.js';
+import { isThere, processStates } from '../lab/contention/process-state.js';
 import { testRequiring } from '../support/requirements.js';
 import { ava, createProject } from './project.js';
 

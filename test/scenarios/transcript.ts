@@ -9,8 +9,8 @@
  *
  * An empty line separates blocks. Several commands may share a block. Times are in milliseconds.
  */
-import { isSettled } from '../../src/core-simulator/settled.js';
-import { coreOptions } from '../../src/options/core-options.js';
+import { isSettled } from '../../src/lab/core-simulator/settled.js';
+import { coreOptions } from '../../src/base/options/core-options.js';
 import { asLogIndex, asNodeId, asTerm, type NodeId } from '../../src/raft/brands.js';
 import type { Configuration } from '../../src/raft/configuration.js';
 import { configurationInForce, type Entry } from '../../src/raft/log.js';
@@ -21,11 +21,11 @@ import {
   describeMessage,
   describeNode,
   describeOutcome,
-} from '../../src/core-simulator/describe.js';
-import { fixedDelay } from '../../src/options/delay.js';
-import type { WorldObserver } from '../../src/core-simulator/observer.js';
-import { World } from '../../src/core-simulator/world.js';
-import type { InitialDisk } from '../../src/core-simulator/world-options.js';
+} from '../../src/lab/core-simulator/describe.js';
+import { fixedDelay } from '../../src/base/options/delay.js';
+import type { WorldObserver } from '../../src/lab/core-simulator/observer.js';
+import { World } from '../../src/lab/core-simulator/world.js';
+import type { InitialDisk } from '../../src/lab/core-simulator/world-options.js';
 
 /** Reruns a transcript, and returns its commands with their current output. */
 export function rerun(transcript: string): string {

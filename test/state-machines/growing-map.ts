@@ -1,7 +1,7 @@
 /**
  * The replicated map, in the release given by the query of this module's URL. `?2` adds `put`, and `?3` adds `putAll`.
  */
-import ReplicatedMap from '../../src/machine/map.js';
+import ReplicatedMap from '../../src/runtime/machine/map.js';
 
 const release = Number(new URL(import.meta.url).search.slice(1));
 

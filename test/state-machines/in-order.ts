@@ -1,5 +1,5 @@
 /** A state machine that detects lost and duplicate commands. Each client counts up from 1. */
-import type { StateMachine } from '../../src/machine/state-machine.js';
+import type { StateMachine } from '../../src/runtime/machine/state-machine.js';
 
 /** The number of commands between snapshots. */
 export const snapshotAfter = 40;

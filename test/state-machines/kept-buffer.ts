@@ -1,5 +1,5 @@
 /** A state machine whose first snapshot is its own buffer, and whose second is a slice of Node's shared buffer pool. */
-import type { StateMachine } from '../../src/machine/state-machine.js';
+import type { StateMachine } from '../../src/runtime/machine/state-machine.js';
 
 export default class KeptBuffer implements StateMachine<null, number, null, number> {
   #state = Buffer.alloc(1);

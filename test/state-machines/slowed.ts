@@ -1,5 +1,5 @@
 /** A state machine that a query slows down. A query runs on one node, so the other nodes stay fast. */
-import type { StateMachine } from '../../src/machine/state-machine.js';
+import type { StateMachine } from '../../src/runtime/machine/state-machine.js';
 
 /** How long this query takes, and how long each later command takes on the same node. */
 type Slowness = Readonly<Record<'queryMs' | 'applyMs', number>>;

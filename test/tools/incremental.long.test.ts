@@ -17,14 +17,14 @@ test.serial("the browser's compiler decides on the modules that both compilers b
   const { at, run, write } = await createProject(t);
   const configure = (options: object): void =>
     write(
-      'src/live/browser/tsconfig.json',
+      'src/report/live/browser/tsconfig.json',
       JSON.stringify({ compilerOptions: { rootDir: '../..', types: [], ...options } }),
     );
   const state = () => ({
     names: readdirSync(at('.')),
-    page: readFileSync(at('dist/src/live/browser/page.js'), 'utf8'),
+    page: readFileSync(at('dist/src/report/live/browser/page.js'), 'utf8'),
   });
-  write('src/live/browser/page.ts', '// a comment\nconst unused = 1;\nexport {};');
+  write('src/report/live/browser/page.ts', '// a comment\nconst unused = 1;\nexport {};');
   configure({ removeComments: true });
   t.deepEqual(run('tools/build.mjs'), { status: 0, output: '' });
   const built = state();

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import test from 'ava';
 import * as electorate from '../../src/index.js';
 import * as lab from '../../src/lab.js';
-import { optionLines } from '../../src/options/option-table.js';
-import { clusterOptionTable, optionsWhere } from '../../src/options/cluster-options.js';
+import { optionLines } from '../../src/base/options/option-table.js';
+import { clusterOptionTable, optionsWhere } from '../../src/base/options/cluster-options.js';
 import { resolveReplicaOptions } from '../../src/replica/options.js';
 import { buildReference } from '../../tools/reference/pages.js';
 

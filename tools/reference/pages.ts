@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { loadProgram } from '../../src/cli/program.js';
-import { clusterOptionTable } from '../../src/options/cluster-options.js';
+import { clusterOptionTable } from '../../src/base/options/cluster-options.js';
 import { paragraphs, renderDoc, renderItem, table } from './markdown.js';
 import { PublicApi, type Item } from './public-api.js';
 

@@ -73,7 +73,7 @@ async function compile(staging) {
   });
   await needing('esbuild', () => require('esbuild').transformSync(''));
   // The browser's code compiles while this process verifies the cache.
-  const browser = run(tsc, '-p', 'src/live/browser', '--outDir', `${staging}/src`);
+  const browser = run(tsc, '-p', 'src/report/live/browser', '--outDir', `${staging}/src`);
   await withCache(staging, async (flags) => {
     await browser;
     await run(tsc, '-p', 'tsconfig.json', ...flags);

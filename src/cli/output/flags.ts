@@ -1,8 +1,8 @@
 /** The flags that name the outputs of a command. */
 import { existsSync } from 'node:fs';
 import { warn } from '../../base/warn.js';
-import type { OptionSpec } from '../../options/option-table.js';
-import { isPictureFile, resolvePaths, type Paths } from '../../output/files.js';
+import type { OptionSpec } from '../../base/options/option-table.js';
+import { isPictureFile, resolvePaths, type Paths } from '../../report/output/files.js';
 
 export interface OutputFlags {
   readonly json?: string;

@@ -2,18 +2,18 @@
  * The frames between a cluster and a host that runs its nodes: one JSON message per WebSocket frame. Each
  * side validates the frames that it receives. Payloads for a node are validated by that node.
  */
-import { resolveBurden, type Burden, type WriteDelay } from '../../actor/burden.js';
+import { resolveBurden, type Burden, type WriteDelay } from '../../runtime/actor/burden.js';
 import { isFailureSource, type Failure } from '../../base/failure.js';
-import type { Delivery } from '../../actor/node-ports.js';
-import { isAddress } from '../../options/address.js';
-import { resolveDelay } from '../../options/delay.js';
-import { isDelivery, isTime, packed, parseUntrustedJson, unpacked } from '../../network/frames.js';
-import { isNodeId } from '../../options/members.js';
-import { plainText } from '../../text/plain-text.js';
+import type { Delivery } from '../../runtime/actor/node-ports.js';
+import { isAddress } from '../../base/options/address.js';
+import { resolveDelay } from '../../base/options/delay.js';
+import { isDelivery, isTime, packed, parseUntrustedJson, unpacked } from '../../runtime/network/frames.js';
+import { isNodeId } from '../../base/options/members.js';
+import { plainText } from '../../base/text/plain-text.js';
 import { isCount, isRecord } from '../../base/guards.js';
-import { isConfiguration } from '../../storage/parse-stored.js';
+import { isConfiguration } from '../../runtime/storage/parse-stored.js';
 import type { FromHosted, ToHosted, RemoteMethod } from './hosted-messages.js';
-import { isNodeEvent } from '../../supervision/leader-view.js';
+import { isNodeEvent } from '../../runtime/supervision/leader-view.js';
 import { signals, type Signal } from './node-process.js';
 
 /** The WebSocket subprotocol. It names the oldest compatible release, so change it only with an incompatible frame. */

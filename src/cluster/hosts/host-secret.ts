@@ -5,7 +5,7 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { findProcessFolders } from '../../data-dir/process-folder.js';
+import { findProcessFolders } from '../../runtime/data-dir/process-folder.js';
 
 /** The HTTP header that carries the secret. */
 export const secretHeader = 'electorate-secret';

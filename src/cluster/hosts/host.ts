@@ -10,12 +10,12 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { isIPv6, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { WebSocketServer, type WebSocket } from 'ws';
-import type { Delivery } from '../../actor/node-ports.js';
+import type { Delivery } from '../../runtime/actor/node-ports.js';
 import { failureOf } from '../../base/failure.js';
-import { SendWindow, windowedPipe } from '../../actor/transport/send-window.js';
+import { SendWindow, windowedPipe } from '../../runtime/actor/transport/send-window.js';
 import { sharedNowMs } from '../../base/time/clock.js';
-import { Throttle } from '../../actor/throttle.js';
-import { formatAddress, type Address } from '../../options/address.js';
+import { Throttle } from '../../runtime/actor/throttle.js';
+import { formatAddress, type Address } from '../../base/options/address.js';
 import {
   maxFrameBytes,
   maxClustersPerHost,
@@ -23,18 +23,18 @@ import {
   maxUnreadBytes,
   hostPings,
 } from '../../base/limits.js';
-import { checkCredentials, type Credentials } from '../../network/tls/credentials.js';
-import type { Refusal } from '../../network/refusal.js';
-import { receiveFrames } from '../../network/receive-frames.js';
-import { listen, makeServer, refuseBrowser } from '../../network/server.js';
-import { certifiedName } from '../../network/tls/tls.js';
-import { resolveNodeOptions } from '../../options/node-options.js';
-import { plainText } from '../../text/plain-text.js';
+import { checkCredentials, type Credentials } from '../../runtime/network/tls/credentials.js';
+import type { Refusal } from '../../runtime/network/refusal.js';
+import { receiveFrames } from '../../runtime/network/receive-frames.js';
+import { listen, makeServer, refuseBrowser } from '../../runtime/network/server.js';
+import { certifiedName } from '../../runtime/network/tls/tls.js';
+import { resolveNodeOptions } from '../../base/options/node-options.js';
+import { plainText } from '../../base/text/plain-text.js';
 import { hostProtocol, readToHost, writeHostFrame, type FromHost, type ToHost } from './host-frames.js';
 import { HostSecret, secretHeader } from './host-secret.js';
 import { isFromHosted, type ToHosted } from './hosted-messages.js';
 import { forkNode } from './fork-node.js';
-import { makeProcessFolder } from '../../data-dir/process-folder.js';
+import { makeProcessFolder } from '../../runtime/data-dir/process-folder.js';
 import { Watchdog } from '../watchdog.js';
 
 /**

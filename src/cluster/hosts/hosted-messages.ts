@@ -3,10 +3,10 @@ import type { ErrorCode } from '../../base/errors.js';
 import type { Failure } from '../../base/failure.js';
 import { isRecord } from '../../base/guards.js';
 import type { FlatMessage } from '../../base/flat-entries.js';
-import type { Credentials } from '../../network/tls/credentials.js';
-import type { PortName } from '../../network/frames.js';
+import type { Credentials } from '../../runtime/network/tls/credentials.js';
+import type { PortName } from '../../runtime/network/frames.js';
 import type { NodeId, Term } from '../../raft/brands.js';
-import type { NodeIncarnation, NodeSettings } from '../../supervision/node-thread.js';
+import type { NodeIncarnation, NodeSettings } from '../../runtime/supervision/node-thread.js';
 
 /** The methods of `NodeThread` that the supervisor can call remotely. */
 export type RemoteMethod =

@@ -7,19 +7,23 @@ import type { Socket } from 'node:net';
 import { WebSocket } from 'ws';
 import { runningTimeout } from '../../base/time/ticker.js';
 import { sharedNowMs } from '../../base/time/clock.js';
-import type { NodeEvent } from '../../actor/node-ports.js';
-import { checkAddress } from '../../options/address.js';
+import type { NodeEvent } from '../../runtime/actor/node-ports.js';
+import { checkAddress } from '../../base/options/address.js';
 import { ElectorateError } from '../../base/errors.js';
 import { failureOf } from '../../base/failure.js';
 import { handshakeMs, maxFrameBytes, hostPings } from '../../base/limits.js';
-import type { Authority } from '../../network/tls/certificates.js';
-import { ClockOffset } from '../../network/clock-offset.js';
-import { explainFailure, timedOut } from '../../network/failure.js';
-import { checkCredentials, readCertificate, type Credentials } from '../../network/tls/credentials.js';
-import { receiveFrames } from '../../network/receive-frames.js';
-import { readRefusal } from '../../network/peer-connection.js';
-import { clientOptions, isUntrusted } from '../../network/tls/tls.js';
-import { plainText } from '../../text/plain-text.js';
+import type { Authority } from '../../runtime/network/tls/certificates.js';
+import { ClockOffset } from '../../runtime/network/clock-offset.js';
+import { explainFailure, timedOut } from '../../runtime/network/failure.js';
+import {
+  checkCredentials,
+  readCertificate,
+  type Credentials,
+} from '../../runtime/network/tls/credentials.js';
+import { receiveFrames } from '../../runtime/network/receive-frames.js';
+import { readRefusal } from '../../runtime/network/peer-connection.js';
+import { clientOptions, isUntrusted } from '../../runtime/network/tls/tls.js';
+import { plainText } from '../../base/text/plain-text.js';
 import type { NodeId } from '../../raft/brands.js';
 import {
   hostProtocol,
@@ -32,7 +36,7 @@ import {
 import { findSecret, secretHeader } from './host-secret.js';
 import type { FromHosted, ToHosted } from './hosted-messages.js';
 import { NodeProcess, SocketChannels, type Hosting, type Signal } from './node-process.js';
-import type { NodeSettings, NodeThreadListener } from '../../supervision/node-thread.js';
+import type { NodeSettings, NodeThreadListener } from '../../runtime/supervision/node-thread.js';
 
 /**
  * The number of pings that measure a host's clock offset before the cluster starts. Later pings keep refining
@@ -75,7 +79,7 @@ export class Hosts implements Hosting {
       if (!this.#nodes.includes(id)) this.#nodes.push(id);
       if (certificate === null || this.#credentials.has(id)) continue;
       // Imported lazily, because the certificate library is larger than the rest of this thread's code.
-      const { makeAuthority, makeCredentials } = await import('../../network/tls/certificates.js');
+      const { makeAuthority, makeCredentials } = await import('../../runtime/network/tls/certificates.js');
       this.#authority ??= makeAuthority(group, 1);
       this.#credentials.set(id, await makeCredentials(await this.#authority, { group, id, days: 1 }));
     }

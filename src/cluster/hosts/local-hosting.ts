@@ -1,6 +1,6 @@
 /** Runs nodes as processes on this machine, for `placement: 'processes'`. */
 import { isRecord } from '../../base/guards.js';
-import { connectToRelay } from '../../machine/output.js';
+import { connectToRelay } from '../../runtime/machine/output.js';
 import { invariant } from '../../raft/invariant.js';
 import { Watchdog } from '../watchdog.js';
 import { forkNode } from './fork-node.js';

@@ -4,13 +4,13 @@
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { runningTimeout } from '../../base/time/ticker.js';
-import { SendWindow, windowedPipe } from '../../actor/transport/send-window.js';
+import { SendWindow, windowedPipe } from '../../runtime/actor/transport/send-window.js';
 import { failureOf, type Failure, type FailureError } from '../../base/failure.js';
 import { startTimeoutMs, stopGraceMs } from '../../base/limits.js';
-import type { PortName } from '../../network/frames.js';
+import type { PortName } from '../../runtime/network/frames.js';
 import { asTerm, type NodeId, type Term } from '../../raft/brands.js';
 import { unreachable } from '../../raft/invariant.js';
-import { slowStart } from '../../text/exit-reasons.js';
+import { slowStart } from '../../base/text/exit-reasons.js';
 import {
   isFromHosted,
   type FromHosted,
@@ -18,14 +18,14 @@ import {
   type ToHosted,
   type RemoteMethod,
 } from './hosted-messages.js';
-import { failureFromText } from '../../supervision/failure-text.js';
+import { failureFromText } from '../../runtime/supervision/failure-text.js';
 import {
   startError,
   type Channels,
   type NodeIncarnation,
   type NodeSettings,
   type NodeThreadListener,
-} from '../../supervision/node-thread.js';
+} from '../../runtime/supervision/node-thread.js';
 
 /** The signals that kill, freeze and resume a node process. */
 export const signals = ['SIGKILL', 'SIGSTOP', 'SIGCONT'] as const;

@@ -1,7 +1,7 @@
 /** Loads the state machine of a simulated cluster, before virtual time starts. */
 import { realTimeout } from '../../base/time/real-timers.js';
-import { currentUrlOf } from '../../machine/edited-module.js';
-import { importClass, type MachineClass } from '../../machine/load-class.js';
+import { currentUrlOf } from '../../runtime/machine/edited-module.js';
+import { importClass, type MachineClass } from '../../runtime/machine/load-class.js';
 
 /** The imports on the caller's thread that have not settled. Concurrent clusters share one, and so one listener. */
 const pendingImports = new Map<string, Promise<MachineClass>>();

@@ -2,21 +2,21 @@
  * The cluster simulator, behind a cluster's `engine: 'simulation'`. It runs the real supervisor, nodes and state
  * machines on virtual threads. The main functions here take the place of the entry points in `workers/`.
  */
-import { runActor } from '../../actor/actor.js';
-import { createBurdens } from '../../actor/burdens/burdens.js';
-import type { NodeInit, NodeStatus } from '../../actor/node-ports.js';
-import { openVoteLog } from '../../actor/vote-log.js';
+import { runActor } from '../../runtime/actor/actor.js';
+import { createBurdens } from '../../runtime/actor/burdens/burdens.js';
+import type { NodeInit, NodeStatus } from '../../runtime/actor/node-ports.js';
+import { openVoteLog } from '../../runtime/actor/vote-log.js';
 import { startTimeoutMs } from '../../base/limits.js';
-import type { MachineClass } from '../../machine/load-class.js';
-import type { MachineInit } from '../../machine/machine-worker.js';
-import { serveMachine } from '../../machine/serve-machine.js';
-import { isThenable } from '../../machine/state-machine-host.js';
-import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
+import type { MachineClass } from '../../runtime/machine/load-class.js';
+import type { MachineInit } from '../../runtime/machine/machine-worker.js';
+import { serveMachine } from '../../runtime/machine/serve-machine.js';
+import { isThenable } from '../../runtime/machine/state-machine-host.js';
+import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import type { NodeId } from '../../raft/brands.js';
 import { invariant } from '../../raft/invariant.js';
 import { longestTimeout } from '../../raft/options.js';
-import { openMemoryStore } from '../../storage/memory-store.js';
-import { ownerOf, type Store } from '../../storage/store.js';
+import { openMemoryStore } from '../../runtime/storage/memory-store.js';
+import { ownerOf, type Store } from '../../runtime/storage/store.js';
 import type { Engine } from '../engine.js';
 import type { SupervisorInit } from '../supervisor-api.js';
 import { runSupervisor } from '../supervisor/supervisor.js';

@@ -7,9 +7,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '../../raft/brands.js';
 import { invariant } from '../../raft/invariant.js';
-import type { Direction, SupervisorObservation } from '../../supervision/events.js';
-import { isPerfect, perfectLink, type ResolvedLinkPolicy } from '../../supervision/routing/link.js';
-import type { Router } from '../../supervision/routing/router.js';
+import type { Direction, SupervisorObservation } from '../../runtime/supervision/events.js';
+import { isPerfect, perfectLink, type ResolvedLinkPolicy } from '../../runtime/supervision/routing/link.js';
+import type { Router } from '../../runtime/supervision/routing/router.js';
 
 /** One node, or `'*'` for every node. */
 export type LinkEnd = NodeId | '*';

@@ -5,9 +5,9 @@
  * an older copy can be behind it.
  */
 import type { NodeId } from '../../raft/brands.js';
-import type { StartMarks } from '../../storage/store.js';
-import { markFounded, recordNodes, recordStarts } from '../../data-dir/data-dir.js';
-import type { Starts } from '../../data-dir/identity.js';
+import type { StartMarks } from '../../runtime/storage/store.js';
+import { markFounded, recordNodes, recordStarts } from '../../runtime/data-dir/data-dir.js';
+import type { Starts } from '../../runtime/data-dir/identity.js';
 import type { SupervisorInit } from '../supervisor-api.js';
 
 /**

@@ -6,40 +6,40 @@ import type { MessagePort } from 'node:worker_threads';
 import { alarmAt } from '../../base/time/clock.js';
 import { workerPlatform, type Platform } from '../../base/platform.js';
 import { reusingThreads } from '../../base/process/thread-reuse.js';
-import type { Burden, WriteDelay } from '../../actor/burden.js';
-import { serveCalls } from '../../actor/remote-calls.js';
-import { Throttle } from '../../actor/throttle.js';
-import type { StoreInit } from '../../actor/node-ports.js';
+import type { Burden, WriteDelay } from '../../runtime/actor/burden.js';
+import { serveCalls } from '../../runtime/actor/remote-calls.js';
+import { Throttle } from '../../runtime/actor/throttle.js';
+import type { StoreInit } from '../../runtime/actor/node-ports.js';
 import { ElectorateError } from '../../base/errors.js';
-import { nodeOptions } from '../../options/node-options.js';
+import { nodeOptions } from '../../base/options/node-options.js';
 import type { NodeId } from '../../raft/brands.js';
-import { createJournal } from '../../storage/memory-store.js';
-import { hasStore, storePathOf } from '../../data-dir/data-dir.js';
+import { createJournal } from '../../runtime/storage/memory-store.js';
+import { hasStore, storePathOf } from '../../runtime/data-dir/data-dir.js';
 import type {
   Direction,
   RejectionReason,
   SupervisorEvent,
   SupervisorObservation,
-} from '../../supervision/events.js';
+} from '../../runtime/supervision/events.js';
 import {
   NodeThread,
   type Channels,
   type NodeIncarnation,
   type NodeSettings,
   type NodeThreadListener,
-} from '../../supervision/node-thread.js';
-import type { ResolvedLinkPolicy } from '../../supervision/routing/link.js';
-import { NodeSupervisor } from '../../supervision/node-supervisor.js';
-import { PortChannels } from '../../supervision/routing/port-channels.js';
-import { checkNiceness, setThreadPriority } from '../../supervision/priority.js';
+} from '../../runtime/supervision/node-thread.js';
+import type { ResolvedLinkPolicy } from '../../runtime/supervision/routing/link.js';
+import { NodeSupervisor } from '../../runtime/supervision/node-supervisor.js';
+import { PortChannels } from '../../runtime/supervision/routing/port-channels.js';
+import { checkNiceness, setThreadPriority } from '../../runtime/supervision/priority.js';
 import type {
   FromClusterSupervisor,
   Injection,
   SupervisorInit,
   SupervisorStatus,
 } from '../supervisor-api.js';
-import { Router } from '../../supervision/routing/router.js';
-import { deriveSeed } from '../../supervision/seeds.js';
+import { Router } from '../../runtime/supervision/routing/router.js';
+import { deriveSeed } from '../../runtime/supervision/seeds.js';
 import { LinkFaults, type LinkEnd, type LinkMode } from './link-faults.js';
 import { StartRecords } from './start-records.js';
 

@@ -12,8 +12,8 @@ import {
 import { victoryOf, type Campaign, type Finding } from './lost-campaigns.js';
 import type { Costs } from '../result/result.js';
 import { medianOrZero } from '../result/statistics.js';
-import { inMs } from '../../text/format.js';
-import { unfitClauses } from '../../text/unfitness.js';
+import { inMs } from '../../base/text/format.js';
+import { unfitClauses } from '../../base/text/unfitness.js';
 
 /**
  * A delay is reported only if it is at least this much longer than typical. Writes and messages must also

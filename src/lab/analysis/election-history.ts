@@ -7,8 +7,8 @@
  * recording counts only elections with a winner, and infers their fault, which may be injected load.
  */
 import type { NodeId, Term } from '../../raft/brands.js';
-import type { ClusterEvent } from '../../supervision/events.js';
-import type { Leader } from '../../supervision/leader-view.js';
+import type { ClusterEvent } from '../../runtime/supervision/events.js';
+import type { Leader } from '../../runtime/supervision/leader-view.js';
 import { isWon, type WonElection } from '../result/election.js';
 import type { CellResult } from '../result/result.js';
 import { analyse } from './analyse.js';

@@ -7,8 +7,8 @@ import { lostCampaigns, victoryOf, type Finding } from './lost-campaigns.js';
 import type { CellResult } from '../result/result.js';
 import { mainCauses, splitVotesOf } from './main-cause.js';
 import { stepsOf, type Step } from './steps.js';
-import { inMs, named, refusalClause, describeSilence, wallSilenceMs } from '../../text/format.js';
-import { inTwoLines } from '../../text/two-lines.js';
+import { inMs, named, refusalClause, describeSilence, wallSilenceMs } from '../../base/text/format.js';
+import { inTwoLines } from '../../base/text/two-lines.js';
 
 /** A readable explanation of one election. */
 interface Explanation {

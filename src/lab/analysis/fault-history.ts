@@ -1,10 +1,15 @@
 /** Keeps the periods in which injected faults impaired each node and link. It reads no clock. */
-import { ActiveFaults, healableFaults, type NodeFault } from '../../client/active-faults.js';
-import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
-import type { Delay } from '../../options/delay.js';
+import { ActiveFaults, healableFaults, type NodeFault } from '../../runtime/client/active-faults.js';
+import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
+import type { Delay } from '../../base/options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
-import type { ClusterEvent } from '../../supervision/events.js';
-import { appliesTo, dropsAll, layersOf, type ResolvedLinkPolicy } from '../../supervision/routing/link.js';
+import type { ClusterEvent } from '../../runtime/supervision/events.js';
+import {
+  appliesTo,
+  dropsAll,
+  layersOf,
+  type ResolvedLinkPolicy,
+} from '../../runtime/supervision/routing/link.js';
 
 /** The options that decide whether a fault is severe enough to cause a timeout. */
 export type Timing = Pick<ResolvedClusterOptions, 'electionTimeoutMs' | 'heartbeatMs'>;

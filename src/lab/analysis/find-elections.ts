@@ -2,7 +2,7 @@
  * Finds all elections of a long run in one pass: those caused by injected faults, and false elections with
  * their diagnosed cause. Each one is analysed by `ElectionAnalysis`. No side effects.
  */
-import type { Leader } from '../../supervision/leader-view.js';
+import type { Leader } from '../../runtime/supervision/leader-view.js';
 import type { NodeId, Term } from '../../raft/brands.js';
 import { invariant } from '../../raft/invariant.js';
 import { ElectionAnalysis, type LeaderLoss } from './analyse.js';

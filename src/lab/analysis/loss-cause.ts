@@ -3,8 +3,8 @@
  * ended: by a transfer, by the leader's own quorum check, or because the winner's voters missed its heartbeats.
  */
 import type { NodeId } from '../../raft/brands.js';
-import type { ClusterEvent } from '../../supervision/events.js';
-import type { Leader } from '../../supervision/leader-view.js';
+import type { ClusterEvent } from '../../runtime/supervision/events.js';
+import type { Leader } from '../../runtime/supervision/leader-view.js';
 import type { LossName } from '../faults/names.js';
 import { partsOf, type FaultHistory, type FaultPeriod, type Part, type Timing } from './fault-history.js';
 import type { EventOf } from '../../cluster/wait-for.js';

@@ -4,7 +4,7 @@
  */
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { Timeline, TimelineRound } from '../result/election.js';
-import { inMs, listed, named, ordinal, refusalClause } from '../../text/format.js';
+import { inMs, listed, named, ordinal, refusalClause } from '../../base/text/format.js';
 
 type Request = TimelineRound['requests'][number];
 

@@ -1,6 +1,6 @@
 /** Picks the one cause that the first sentence of an explanation names. No side effects. */
 import type { RefusalReason } from '../../raft/messages.js';
-import { inMs, refusalClause } from '../../text/format.js';
+import { inMs, refusalClause } from '../../base/text/format.js';
 import { losses } from '../faults/losses.js';
 import { countOrNull, type Blame, type Election, type Phases, type UnfitDelay } from '../result/election.js';
 import type { CellSummary } from '../result/result.js';

@@ -1,6 +1,6 @@
 /** Finds, in the options of a case, the reason why it elects no leader or cannot keep one. No side effects. */
 import { ElectorateError } from '../../base/errors.js';
-import { medianDelayMs, type Delay } from '../../options/delay.js';
+import { medianDelayMs, type Delay } from '../../base/options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
 import { longestTimeout } from '../../raft/options.js';
 import { delayBetween, preferredLeader } from '../faults/network.js';

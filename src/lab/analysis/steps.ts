@@ -2,7 +2,7 @@
 import type { NodeId } from '../../raft/brands.js';
 import type { Election, Timeline, TimelineRound } from '../result/election.js';
 import { losses } from '../faults/losses.js';
-import { inMs, named, refusalClause, describeSilence } from '../../text/format.js';
+import { inMs, named, refusalClause, describeSilence } from '../../base/text/format.js';
 
 /** One event of an election, as a readable line. */
 export interface Step {

@@ -5,7 +5,7 @@
 import { isStalled, isFaultInduced, isWon } from '../result/election.js';
 import type { AdviceTrial, CellResult, Costs } from '../result/result.js';
 import { median, summarize } from '../result/statistics.js';
-import { counted } from '../../text/format.js';
+import { counted } from '../../base/text/format.js';
 
 /** Samples of message and write latency, in ms. */
 export interface KnownCosts {

@@ -3,7 +3,7 @@
  * much of the gap. No side effects.
  */
 import { tickMsFor } from '../../base/time/clock.js';
-import type { Resource } from '../../contention/load-generator.js';
+import type { Resource } from '../contention/load-generator.js';
 import type { NodeId } from '../../raft/brands.js';
 import { brokenLinkSpans } from './broken-links.js';
 import { toMicrosecond, type Blame, type BlameCause } from '../result/election.js';
@@ -11,7 +11,7 @@ import { threadDelaysOf, stallsOf, type ThreadDelays, type DelayCause } from './
 import type { EventOf, KeptEvent } from '../analysis/recorder.js';
 import { commonOf, lengthOf, without, type Span } from '../analysis/spans.js';
 import { during, lastUntil, timeoutAt, type WatchedRun } from '../analysis/watched-run.js';
-import { inMs, listed } from '../../text/format.js';
+import { inMs, listed } from '../../base/text/format.js';
 
 /** A possible cause, and how much of the heartbeat gap it explains. */
 interface CandidateCause {

@@ -1,8 +1,8 @@
 /**
  * Finds the periods in which an injected fault affected the link from one node to another. No side effects.
  */
-import { ActiveFaults, linkEventTypes } from '../../client/active-faults.js';
-import { isPerfect } from '../../supervision/routing/link.js';
+import { ActiveFaults, linkEventTypes } from '../../runtime/client/active-faults.js';
+import { isPerfect } from '../../runtime/supervision/routing/link.js';
 import type { NodeId } from '../../raft/brands.js';
 import { unionOf, type Span } from '../analysis/spans.js';
 import { eventsOf, type WatchedRun } from '../analysis/watched-run.js';

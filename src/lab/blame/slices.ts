@@ -3,7 +3,7 @@
  * happened. No side effects.
  */
 import type { PackedList } from '../../base/packed-list.js';
-import { samplesPerSteal, type NodePause, type PressureSample } from '../../contention/pressure.js';
+import { samplesPerSteal, type NodePause, type PressureSample } from '../contention/pressure.js';
 import { commonOf, lengthOf, unionOf, type Span } from '../analysis/spans.js';
 import { partitionPoint, type Slice, type Slices } from '../analysis/watched-run.js';
 

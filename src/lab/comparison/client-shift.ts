@@ -2,7 +2,7 @@
  * Estimates by how much the waits of an unchanged set-up can differ between the scheduled client of `stress` and the
  * client of releases up to 0.5.0. No side effects.
  */
-import { declaredLoads } from '../../contention/contentions.js';
+import { declaredLoads } from '../contention/contentions.js';
 import { minOutageMs } from '../analysis/outages.js';
 import type { Cell } from '../result/cell.js';
 import type { Run } from '../result/run.js';

@@ -1,5 +1,5 @@
 /** Decides whether two measurements are of the same benchmark case. No side effects. */
-import { clusterOptionTable } from '../../options/cluster-options.js';
+import { clusterOptionTable } from '../../base/options/cluster-options.js';
 import type { Cell } from '../result/cell.js';
 import { effectiveOptions } from '../run/varied.js';
 

@@ -1,7 +1,7 @@
 /**
  * Allows for a result of an earlier release, whose faults could avoid the pauses of a periodic load. No side effects.
  */
-import { pauseLengthsMs } from '../../contention/contentions.js';
+import { pauseLengthsMs } from '../contention/contentions.js';
 import { faultTimingOf } from '../faults/fault-moments.js';
 import type { CellResult } from '../result/result.js';
 import type { Figure } from './figure-samples.js';

@@ -3,13 +3,13 @@
  * in turn.
  */
 import { randomInt } from 'node:crypto';
-import { refuseOption } from '../../options/option-table.js';
-import type { ClusterOptions } from '../../options/cluster-options.js';
+import { refuseOption } from '../../base/options/option-table.js';
+import type { ClusterOptions } from '../../base/options/cluster-options.js';
 import type { Rules } from '../../raft/options.js';
-import { situations } from '../../core-simulator/situations.js';
+import { situations } from '../core-simulator/situations.js';
 import { resolveCell } from '../run/cell.js';
 import type { CellOptions } from '../run/cell-options.js';
-import { warnOfIdleOptions } from '../../options/idle-options.js';
+import { warnOfIdleOptions } from '../../base/options/idle-options.js';
 import { partOf, resolveCells, runWithPool, type ExperimentRun } from '../run/experiment.js';
 import { SimulationPool } from '../run/simulation-pool.js';
 import type { Cell } from '../result/cell.js';

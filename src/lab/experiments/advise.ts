@@ -4,8 +4,8 @@
  */
 import { randomInt } from 'node:crypto';
 import { timerSlackMs } from '../../base/time/timer-resolution.js';
-import { readContention } from '../../contention/contentions.js';
-import { fixedDelay, type Delay } from '../../options/delay.js';
+import { readContention } from '../contention/contentions.js';
+import { fixedDelay, type Delay } from '../../base/options/delay.js';
 import { ElectorateError } from '../../base/errors.js';
 import {
   refuseOption,
@@ -13,9 +13,9 @@ import {
   type OptionsOf,
   type OptionTable,
   type ResolvedOptions,
-} from '../../options/option-table.js';
-import type { ClusterOptions } from '../../options/cluster-options.js';
-import { clusterTable } from '../../options/cluster-table.js';
+} from '../../base/options/option-table.js';
+import type { ClusterOptions } from '../../base/options/cluster-options.js';
+import { clusterTable } from '../../base/options/cluster-table.js';
 import { advise, type Advice } from '../result/advice.js';
 import { isFaultInduced, isWon } from '../result/election.js';
 import type { CellOptions } from '../run/cell-options.js';

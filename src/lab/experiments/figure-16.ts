@@ -2,15 +2,15 @@
  * Reproduces figure 16 of the Raft paper, with its ten election timeout ranges. There are five servers, and
  * the leader crashes after a broadcast. The four remaining logs all differ, so two of the servers cannot win.
  */
-import { fixedDelay } from '../../options/delay.js';
+import { fixedDelay } from '../../base/options/delay.js';
 import {
   resolveOptions,
   refuseOption,
   type OptionsOf,
   type OptionTable,
-} from '../../options/option-table.js';
-import { clusterTable } from '../../options/cluster-table.js';
-import { figure16, figure16RetryMs, figure16Write } from '../../core-simulator/figure-16.js';
+} from '../../base/options/option-table.js';
+import { clusterTable } from '../../base/options/cluster-table.js';
+import { figure16, figure16RetryMs, figure16Write } from '../core-simulator/figure-16.js';
 import type { CellOptions } from '../run/cell-options.js';
 import { runExperiment, type ExperimentRun } from '../run/experiment.js';
 import type { Result } from '../result/result.js';

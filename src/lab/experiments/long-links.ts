@@ -2,9 +2,9 @@
  * Reproduces two published experiments on high-latency links: the wide-area network of Ongaro's dissertation,
  * and Dynatune.
  */
-import { fixedDelay } from '../../options/delay.js';
-import { resolveOptions, type OptionsOf, type OptionTable } from '../../options/option-table.js';
-import { clusterTable } from '../../options/cluster-table.js';
+import { fixedDelay } from '../../base/options/delay.js';
+import { resolveOptions, type OptionsOf, type OptionTable } from '../../base/options/option-table.js';
+import { clusterTable } from '../../base/options/cluster-table.js';
 import type { CellOptions } from '../run/cell-options.js';
 import { runExperiment, type ExperimentRun } from '../run/experiment.js';
 import { wideAreaSettings } from '../result/published.js';

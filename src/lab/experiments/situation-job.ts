@@ -1,8 +1,8 @@
 /** Simulates the failure scenarios of the ablation study, as a job for the simulation pool. */
 import { invariant } from '../../raft/invariant.js';
 import type { Rules } from '../../raft/options.js';
-import { situations } from '../../core-simulator/situations.js';
-import { judgeRuns, outcomeOf, type Verdict } from '../../core-simulator/verdicts.js';
+import { situations } from '../core-simulator/situations.js';
+import { judgeRuns, outcomeOf, type Verdict } from '../core-simulator/verdicts.js';
 import type { JudgedSituation } from '../result/result.js';
 import type { Job } from '../run/simulation-pool.js';
 

@@ -1,9 +1,9 @@
 /**
  * The stress test: measures a baseline and then each contention scenario, and diagnoses the false elections.
  */
-import { readContention } from '../../contention/contentions.js';
-import { readScenarios } from '../../contention/scenarios.js';
-import { checkNames, checkValue, refuseOption, type OptionTable } from '../../options/option-table.js';
+import { readContention } from '../contention/contentions.js';
+import { readScenarios } from '../contention/scenarios.js';
+import { checkNames, checkValue, refuseOption, type OptionTable } from '../../base/options/option-table.js';
 import { placedFor } from '../run/cell.js';
 import { cellOptionTable, readCellOptions, type CellOptions } from '../run/cell-options.js';
 import { resolveCells, runExperiment, type ExperimentRun } from '../run/experiment.js';

@@ -3,7 +3,7 @@
  * systems alike. It does no I/O, and all times are in ms on the caller's clock.
  */
 import { seedOf } from '../../base/random-streams.js';
-import { declaredLoads } from '../../contention/contentions.js';
+import { declaredLoads } from '../contention/contentions.js';
 import { createRandom, drawBetween } from '../../raft/random.js';
 import { isLoadedBench, type Cell } from '../result/cell.js';
 import type { CellResult } from '../result/result.js';

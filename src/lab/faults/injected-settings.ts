@@ -3,9 +3,9 @@
  * script's `onCluster`. A cluster has no method that returns them, so they are read from its events.
  */
 import { realImmediate } from '../../base/time/real-timers.js';
-import { ActiveFaults, healableFaults } from '../../client/active-faults.js';
+import { ActiveFaults, healableFaults } from '../../runtime/client/active-faults.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import type { LinkPolicy } from '../../supervision/routing/link.js';
+import type { LinkPolicy } from '../../runtime/supervision/routing/link.js';
 import type { NodeId } from '../../raft/brands.js';
 import { isOfNode } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';

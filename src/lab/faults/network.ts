@@ -1,5 +1,5 @@
 /** The network of a benchmark case: the delay and the loss of each link. Both engines read it from here. */
-import { medianDelayMs, type Delay } from '../../options/delay.js';
+import { medianDelayMs, type Delay } from '../../base/options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Cell } from '../result/cell.js';
 

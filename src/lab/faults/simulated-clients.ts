@@ -2,12 +2,12 @@
  * The open-loop clients of the election benchmark in virtual time. They write and find the leader like
  * `Clients` on threads.
  */
-import { drawDelayNs, type Delay } from '../../options/delay.js';
+import { drawDelayNs, type Delay } from '../../base/options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Outcome } from '../../raft/effects.js';
 import type { RandomState } from '../../raft/random.js';
 import { EventQueue, type Scheduled } from '../../base/time/event-queue.js';
-import type { World } from '../../core-simulator/world.js';
+import type { World } from '../core-simulator/world.js';
 import { LeaderGuess, type Acknowledged, type ClientLoad } from './clients.js';
 
 /**

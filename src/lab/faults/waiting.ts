@@ -5,9 +5,9 @@ import { sharedNowMs } from '../../base/time/clock.js';
 import { timerSlackMs } from '../../base/time/timer-resolution.js';
 import { timeLimit } from '../../base/pending-calls.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import { passed } from '../../contention/running-load.js';
+import { passed } from '../contention/running-load.js';
 import { ElectorateError } from '../../base/errors.js';
-import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
+import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 
 /**
  * Waits at least `ms`, with the resolution of the event loop's timers.

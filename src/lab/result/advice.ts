@@ -5,7 +5,7 @@
  * T is the election timeout, R its jitter, h the heartbeat interval and r the retry jitter.
  */
 import { minHeartbeatMs } from '../../base/limits.js';
-import { refuseOption } from '../../options/option-table.js';
+import { refuseOption } from '../../base/options/option-table.js';
 import {
   idealElection,
   idealQuantile,

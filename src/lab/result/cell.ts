@@ -1,6 +1,6 @@
 /** A cell (one benchmark case) as a result records it. */
-import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
-import type { Delay } from '../../options/delay.js';
+import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
+import type { Delay } from '../../base/options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { ClientLoad } from '../faults/clients.js';
 import type { FaultName } from '../faults/names.js';

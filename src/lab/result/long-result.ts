@@ -6,7 +6,7 @@ import { createReadStream } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 import { oldSpaceBytes } from '../../base/process/heap.js';
 import { encodingOf } from '../../base/files/text-file.js';
-import { heapRemedy } from '../../text/exit-reasons.js';
+import { heapRemedy } from '../../base/text/exit-reasons.js';
 import type { Result } from './result.js';
 import { checkTextLength } from './shape.js';
 

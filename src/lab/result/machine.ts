@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism, cpus, getPriority, loadavg, tmpdir, totalmem } from 'node:os';
 import { heldEventLoop, heldSleep } from '../../base/time/held-timers.js';
 import { learnTimerResolution } from '../../base/time/timer-resolution.js';
-import { priorityRefusal } from '../../supervision/priority.js';
+import { priorityRefusal } from '../../runtime/supervision/priority.js';
 import { watchThrottling } from '../../base/cpu/own-quota.js';
 import { fileSystemOf, type FileSystem } from './file-system.js';
 import type { Cell } from './cell.js';

@@ -36,7 +36,7 @@ import {
   type Shape,
 } from './shape.js';
 import type { Summary } from './statistics.js';
-import { unfitClauses } from '../../text/unfitness.js';
+import { unfitClauses } from '../../base/text/unfitness.js';
 
 /** A larger file may not fit in a string, and is read line by line. */
 const maxTextBytes = 2 ** 28;

@@ -1,6 +1,6 @@
 /** Prepares a result that may have been saved and read again for its report or its verdict. */
 import { messageOf } from '../../base/errors.js';
-import { refuseOption } from '../../options/option-table.js';
+import { refuseOption } from '../../base/options/option-table.js';
 import type { Result } from './result.js';
 import { unreadable } from './shape.js';
 import { summarizeCell } from './summary.js';

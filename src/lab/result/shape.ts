@@ -7,8 +7,8 @@ import { createReadStream } from 'node:fs';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { oldSpaceBytes } from '../../base/process/heap.js';
 import { decodeText, parseEditedJson } from '../../base/files/text-file.js';
-import { heapRemedy } from '../../text/exit-reasons.js';
-import { plainText } from '../../text/plain-text.js';
+import { heapRemedy } from '../../base/text/exit-reasons.js';
+import { plainText } from '../../base/text/plain-text.js';
 import { isRecord } from '../../base/guards.js';
 
 /**

@@ -1,14 +1,14 @@
 /** The options of a cell (one benchmark case), each checked by itself. `cell.ts` checks their combinations. */
 import { isRecord } from '../../base/guards.js';
-import type { Delay } from '../../options/delay.js';
+import type { Delay } from '../../base/options/delay.js';
 import {
   refuseOption,
   resolveOptions,
   type OptionsOf,
   type OptionTable,
   type ResolvedOptions,
-} from '../../options/option-table.js';
-import { clusterOptionTable, type ClusterOptions } from '../../options/cluster-options.js';
+} from '../../base/options/option-table.js';
+import { clusterOptionTable, type ClusterOptions } from '../../base/options/cluster-options.js';
 import { faultNames } from '../faults/names.js';
 
 const table = {

@@ -1,14 +1,14 @@
 /** Resolves the options of a cell (one benchmark case), and refuses those that conflict. */
-import { checkNiceness } from '../../supervision/priority.js';
-import { checkNodes, needsProcesses, readContention, type Contention } from '../../contention/contentions.js';
-import { fixedDelay, resolveDelay, type Delay } from '../../options/delay.js';
-import { refuseOption } from '../../options/option-table.js';
+import { checkNiceness } from '../../runtime/supervision/priority.js';
+import { checkNodes, needsProcesses, readContention, type Contention } from '../contention/contentions.js';
+import { fixedDelay, resolveDelay, type Delay } from '../../base/options/delay.js';
+import { refuseOption } from '../../base/options/option-table.js';
 import {
   checkPlace,
   resolveClusterOptions,
   type ClusterOptions,
   type ResolvedClusterOptions,
-} from '../../options/cluster-options.js';
+} from '../../base/options/cluster-options.js';
 import { faults, defaultFault } from '../faults/faults.js';
 import { faultNames } from '../faults/names.js';
 import type { Cell } from '../result/cell.js';

@@ -7,11 +7,11 @@ import { chmod, copyFile, mkdir, open, readdir, rm, stat } from 'node:fs/promise
 import { dirname, join, resolve } from 'node:path';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { isSystemFile } from '../../base/files/system-files.js';
-import { stateFormOf } from '../../machine/state-machine-host.js';
-import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
-import { refuseOption } from '../../options/option-table.js';
-import { freshSubfolder, whyUnfit } from '../../data-dir/benchmark-folders.js';
-import { findIdentity, holdsIdentity, identityFileName } from '../../data-dir/identity.js';
+import { stateFormOf } from '../../runtime/machine/state-machine-host.js';
+import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
+import { refuseOption } from '../../base/options/option-table.js';
+import { freshSubfolder, whyUnfit } from '../../runtime/data-dir/benchmark-folders.js';
+import { findIdentity, holdsIdentity, identityFileName } from '../../runtime/data-dir/identity.js';
 import type { Cell } from '../result/cell.js';
 
 /** Returns the URL of the state machine of a case with `writes`. */

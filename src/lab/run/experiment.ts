@@ -5,12 +5,12 @@
 import { randomInt } from 'node:crypto';
 import { warn } from '../../base/warn.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import { deriveSeed } from '../../supervision/seeds.js';
+import { deriveSeed } from '../../runtime/supervision/seeds.js';
 import { ElectorateError } from '../../base/errors.js';
 import { realImmediate } from '../../base/time/real-timers.js';
-import { raisedTimeoutWarning } from '../../options/cluster-options.js';
-import { warnOfIdleOptions } from '../../options/idle-options.js';
-import { refuseOption } from '../../options/option-table.js';
+import { raisedTimeoutWarning } from '../../base/options/cluster-options.js';
+import { warnOfIdleOptions } from '../../base/options/idle-options.js';
+import { refuseOption } from '../../base/options/option-table.js';
 import { maxCells } from '../../base/limits.js';
 import { oldSpaceBytes } from '../../base/process/heap.js';
 import { checkNotBundled } from '../../base/installation.js';

@@ -2,9 +2,9 @@
  * The options that have no effect in a case, but that a release has accepted there. They cause a warning, and the
  * result still records them.
  */
-import { readContention } from '../../contention/contentions.js';
-import { offDefault, optionsWhere, resolveClusterOptions } from '../../options/cluster-options.js';
-import { listed } from '../../text/format.js';
+import { readContention } from '../contention/contentions.js';
+import { offDefault, optionsWhere, resolveClusterOptions } from '../../base/options/cluster-options.js';
+import { listed } from '../../base/text/format.js';
 import { faults } from '../faults/faults.js';
 import { preferredLeader } from '../faults/network.js';
 import type { Cell } from '../result/cell.js';

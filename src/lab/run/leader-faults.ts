@@ -1,7 +1,7 @@
 /** Injects the same fault into the current leader once a second on average, and undoes it each time. */
 import { sharedNowMs } from '../../base/time/clock.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import type { Leader } from '../../supervision/leader-view.js';
+import type { Leader } from '../../runtime/supervision/leader-view.js';
 import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween } from '../../raft/random.js';
 import { FaultMoments } from '../faults/fault-moments.js';

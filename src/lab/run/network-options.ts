@@ -1,10 +1,10 @@
 /** Validates the options that describe the network of a case: `linkLoss`, `regions` and `regionDelay`. */
 import { isRecord } from '../../base/guards.js';
 import { maxNodes } from '../../base/limits.js';
-import type { ClusterOptions, ResolvedClusterOptions } from '../../options/cluster-options.js';
-import { isNodeId } from '../../options/members.js';
-import { resolveDelay, type Delay } from '../../options/delay.js';
-import { checkValue, refuseOption } from '../../options/option-table.js';
+import type { ClusterOptions, ResolvedClusterOptions } from '../../base/options/cluster-options.js';
+import { isNodeId } from '../../base/options/members.js';
+import { resolveDelay, type Delay } from '../../base/options/delay.js';
+import { checkValue, refuseOption } from '../../base/options/option-table.js';
 import type { NodeId } from '../../raft/brands.js';
 import { pairsOf } from '../faults/network.js';
 import type { Cell } from '../result/cell.js';

@@ -5,7 +5,7 @@ import { on } from 'node:events';
 import { ignoreInterruptions } from '../../base/process/child-process.js';
 import { messageOf } from '../../base/errors.js';
 import { sendSignal, treeOf } from '../../base/process/process-tree.js';
-import type { NodeProcesses } from '../../contention/containers/node-containers.js';
+import type { NodeProcesses } from '../contention/containers/node-containers.js';
 import { invariant } from '../../raft/invariant.js';
 import {
   runUnderContention,

@@ -2,8 +2,8 @@
  * Counts the false elections of a simulated case. Its trials are too short to see them, and start over if the leader
  * changes. A cluster of its own therefore runs without a fault, which leaves the seeded elections as they are.
  */
-import type { WorldObserver } from '../../core-simulator/observer.js';
-import type { World } from '../../core-simulator/world.js';
+import type { WorldObserver } from '../core-simulator/observer.js';
+import type { World } from '../core-simulator/world.js';
 import { hasPlainLinks } from '../faults/network.js';
 import { SimulatedClients } from '../faults/simulated-clients.js';
 import { electionLimitMs } from '../faults/waiting.js';

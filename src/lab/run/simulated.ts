@@ -2,21 +2,21 @@
  * Measures elections in virtual time, at thousands per second. A seed always gives the same election, so the
  * few that need a timeline are simulated again with full recording.
  */
-import { causeOf, type Cause } from '../../actor/cause.js';
-import type { ActorEvent, EventStamp } from '../../actor/node-ports.js';
-import { fixedDelay } from '../../options/delay.js';
+import { causeOf, type Cause } from '../../runtime/actor/cause.js';
+import type { ActorEvent, EventStamp } from '../../runtime/actor/node-ports.js';
+import { fixedDelay } from '../../base/options/delay.js';
 import { asTerm } from '../../raft/brands.js';
 import type { PersistEffect } from '../../raft/effects.js';
 import type { CoreEvent } from '../../raft/events.js';
 import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween, drawUint32, type RandomState } from '../../raft/random.js';
-import { internId } from '../../core-simulator/intern.js';
-import { LostLeader } from '../../core-simulator/lost-leader.js';
-import type { SimulatedNode } from '../../core-simulator/node.js';
-import { isSettled } from '../../core-simulator/settled.js';
-import type { WorldObserver } from '../../core-simulator/observer.js';
-import { World } from '../../core-simulator/world.js';
-import type { WorldOptions } from '../../core-simulator/world-options.js';
+import { internId } from '../core-simulator/intern.js';
+import { LostLeader } from '../core-simulator/lost-leader.js';
+import type { SimulatedNode } from '../core-simulator/node.js';
+import { isSettled } from '../core-simulator/settled.js';
+import type { WorldObserver } from '../core-simulator/observer.js';
+import { World } from '../core-simulator/world.js';
+import type { WorldOptions } from '../core-simulator/world-options.js';
 import { timedOut } from '../analysis/no-leader.js';
 import { ElectionAnalysis, noCosts, type LeaderLoss } from '../analysis/analyse.js';
 import { isWon, type Election } from '../result/election.js';

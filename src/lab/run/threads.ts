@@ -5,13 +5,13 @@
 import { sharedNowMs } from '../../base/time/clock.js';
 import { startWith, type Cluster } from '../../cluster/cluster.js';
 import type { StartOptions } from '../../cluster/start.js';
-import { deriveSeed } from '../../supervision/seeds.js';
-import { StallMonitor } from '../../contention/stall-monitor.js';
+import { deriveSeed } from '../../runtime/supervision/seeds.js';
+import { StallMonitor } from '../contention/stall-monitor.js';
 import {
   resolveClusterOptions,
   type ClusterOptions,
   type ResolvedClusterOptions,
-} from '../../options/cluster-options.js';
+} from '../../base/options/cluster-options.js';
 import { asTerm } from '../../raft/brands.js';
 import type { LeaderLoss } from '../analysis/analyse.js';
 import { toMicrosecond } from '../result/election.js';

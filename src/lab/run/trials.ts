@@ -1,17 +1,17 @@
 /** The trials of a benchmark on a real cluster. Each injects a fault into a stable leader, and times the election. */
 import { cpus } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import type { NodeStatus } from '../../actor/node-ports.js';
+import type { NodeStatus } from '../../runtime/actor/node-ports.js';
 import { ElectorateError } from '../../base/errors.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { timerSlackMs } from '../../base/time/timer-resolution.js';
 import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import type { ClusterStatus } from '../../cluster/supervisor-api.js';
-import type { StallMonitor } from '../../contention/stall-monitor.js';
+import type { StallMonitor } from '../contention/stall-monitor.js';
 import type { NodeId } from '../../raft/brands.js';
 import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween, type RandomState } from '../../raft/random.js';
-import type { Leader } from '../../supervision/leader-view.js';
+import type { Leader } from '../../runtime/supervision/leader-view.js';
 import { analyse, type ElectionAnalysis, type LeaderLoss, type Measured } from '../analysis/analyse.js';
 import { findElections, withTimeline } from '../analysis/find-elections.js';
 import { Recorder, type KeptEvent } from '../analysis/recorder.js';

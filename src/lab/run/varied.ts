@@ -1,6 +1,6 @@
 /** Finds the options in which the cases of an experiment differ. They label the axes of charts and the columns of a CSV. */
 import { isRecord } from '../../base/guards.js';
-import { clusterOptionTable } from '../../options/cluster-options.js';
+import { clusterOptionTable } from '../../base/options/cluster-options.js';
 import type { Cell } from '../result/cell.js';
 import type { CellOptions } from './cell-options.js';
 

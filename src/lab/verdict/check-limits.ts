@@ -1,5 +1,5 @@
 /** Checks a result against the limits of `--fail-above`, and words the verdict. */
-import { inMs, latencyInMs, listed } from '../../text/format.js';
+import { inMs, latencyInMs, listed } from '../../base/text/format.js';
 import { withLabels } from '../result/labels.js';
 import type { CellResult, Result } from '../result/result.js';
 import type { CaseFindingType, Check } from './finding-table.js';

@@ -1,5 +1,5 @@
 /** The verdict on a result, which sets the exit code of a command and which a script gets from `checkResult`. */
-import { refuseOption } from '../../options/option-table.js';
+import { refuseOption } from '../../base/options/option-table.js';
 import { layoutOf } from '../result/layout.js';
 import { expectResult, restoreResult } from '../result/restore.js';
 import type { Result } from '../result/result.js';

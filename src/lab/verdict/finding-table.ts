@@ -3,7 +3,7 @@
  * limits, comparisons, rankings, reports and warnings all derive from it. CONTRIBUTING.md has the recipe for a new
  * finding. No side effects.
  */
-import { counted } from '../../text/format.js';
+import { counted } from '../../base/text/format.js';
 import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from '../analysis/system-figures.js';
 import { isFaultInduced } from '../result/election.js';
 import { latenciesOf } from '../result/latency.js';

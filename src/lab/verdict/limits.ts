@@ -1,6 +1,6 @@
 /** Parses `--fail-above`, and refuses a limit on a figure that the command will not measure. */
-import { checkValue, refuseOption } from '../../options/option-table.js';
-import { parseMs } from '../../options/units.js';
+import { checkValue, refuseOption } from '../../base/options/option-table.js';
+import { parseMs } from '../../base/options/units.js';
 import { isStressCase, type Cell } from '../result/cell.js';
 import { runFigures, type RunFigure } from '../result/run-figures.js';
 

@@ -1,5 +1,5 @@
 /** Says what the samples of a case leave open about a limit. No side effects. */
-import { counted, formatDuration, formatRate, inMs } from '../../text/format.js';
+import { counted, formatDuration, formatRate, inMs } from '../../base/text/format.js';
 import { interruptionsOf } from '../analysis/system-figures.js';
 import { latenciesOf } from '../result/latency.js';
 import { stressRunsOf } from '../result/loads.js';

@@ -1,7 +1,7 @@
 /**
  * Follower leases. After each heartbeat, a follower refuses for one election timeout to vote for any other
  * node, including itself. The core uses them only for elections, never for reads. "Lease" in this folder means a
- * follower lease. A replica's right to lead, the leader lease, rests on those of a quorum (`src/lease`).
+ * follower lease. A replica's right to lead, the leader lease, rests on those of a quorum (`src/runtime/lease`).
  */
 import type { NodeId } from '../brands.js';
 import { quorumValue } from '../ballot.js';

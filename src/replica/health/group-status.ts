@@ -2,18 +2,18 @@
  * Collects the data for `electorate status`: gets the membership from one replica, then the health of each
  * member. It changes nothing.
  */
-import { checkAddress, isLoopback } from '../../options/address.js';
+import { checkAddress, isLoopback } from '../../base/options/address.js';
 import { ElectorateError } from '../../base/errors.js';
 import { maxNodes } from '../../base/limits.js';
-import { fetchPeerInfo } from '../../network/peer-info.js';
-import { checkCredentials, type Credentials } from '../../network/tls/credentials.js';
-import { explainFailure } from '../../network/failure.js';
-import { trustingHost } from '../../network/tls/keyring.js';
-import { isNodeId } from '../../options/members.js';
-import { plainText } from '../../text/plain-text.js';
+import { fetchPeerInfo } from '../../runtime/network/peer-info.js';
+import { checkCredentials, type Credentials } from '../../runtime/network/tls/credentials.js';
+import { explainFailure } from '../../runtime/network/failure.js';
+import { trustingHost } from '../../runtime/network/tls/keyring.js';
+import { isNodeId } from '../../base/options/members.js';
+import { plainText } from '../../base/text/plain-text.js';
 import { isSameStore } from '../../raft/configuration.js';
-import type { WorkStatus } from '../../supervision/events.js';
-import { waits } from '../../text/waits.js';
+import type { WorkStatus } from '../../runtime/supervision/events.js';
+import { waits } from '../../base/text/waits.js';
 import { isRecord } from '../../base/guards.js';
 import { readIntroduction } from '../joining/founding.js';
 import type { CertificateStatus } from '../renewal.js';

@@ -3,12 +3,12 @@
  * versions may add fields.
  */
 import { runningTimeout } from '../../base/time/ticker.js';
-import type { NodeStatus } from '../../actor/node-ports.js';
-import type { WorkStatus } from '../../supervision/events.js';
-import type { NodeFailure } from '../../supervision/node-health.js';
-import { isAddress } from '../../options/address.js';
+import type { NodeStatus } from '../../runtime/actor/node-ports.js';
+import type { WorkStatus } from '../../runtime/supervision/events.js';
+import type { NodeFailure } from '../../runtime/supervision/node-health.js';
+import { isAddress } from '../../base/options/address.js';
 import { maxNodes } from '../../base/limits.js';
-import { isNodeId } from '../../options/members.js';
+import { isNodeId } from '../../base/options/members.js';
 import type { Configuration } from '../../raft/configuration.js';
 import { isCount, isRecord } from '../../base/guards.js';
 import type { ResolvedReplicaOptions } from '../options.js';

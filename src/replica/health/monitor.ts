@@ -5,15 +5,15 @@
 import type { Server } from 'node:http';
 import { Counter, Gauge, Histogram, Registry } from '../../base/libraries/prom-client.cjs';
 import { sharedNowMs } from '../../base/time/clock.js';
-import type { NodeEvents } from '../../actor/node-ports.js';
-import type { Address } from '../../options/address.js';
+import type { NodeEvents } from '../../runtime/actor/node-ports.js';
+import type { Address } from '../../base/options/address.js';
 import { messageOf } from '../../base/errors.js';
-import { listen, makeServer } from '../../network/server.js';
+import { listen, makeServer } from '../../runtime/network/server.js';
 import { noWork, unwillingReasons } from './work-status.js';
 import type { ProcessStatus } from '../supervisor-messages.js';
 import { linksDown, type LinkDown } from './reachability.js';
 import type { ReplicaHealth } from './health.js';
-import { unfitClauses } from '../../text/unfitness.js';
+import { unfitClauses } from '../../base/text/unfitness.js';
 
 interface Monitored {
   status(): ProcessStatus;

@@ -4,11 +4,11 @@
  * replica cannot know which group the operator wants to keep.
  */
 import { maxNodes, refusedRedialMs } from '../../base/limits.js';
-import { areSeparateGroups } from '../../network/admission.js';
-import type { Hello } from '../../network/hello.js';
-import type { LinkStatus } from '../../network/peer.js';
-import type { Refusal } from '../../network/refusal.js';
-import { isLoopback, parseAddress } from '../../options/address.js';
+import { areSeparateGroups } from '../../runtime/network/admission.js';
+import type { Hello } from '../../runtime/network/hello.js';
+import type { LinkStatus } from '../../runtime/network/peer.js';
+import type { Refusal } from '../../runtime/network/refusal.js';
+import { isLoopback, parseAddress } from '../../base/options/address.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Configuration } from '../../raft/configuration.js';
 import { introductionOf } from '../joining/discovery.js';

@@ -5,10 +5,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isRecord } from '../../base/guards.js';
 import { isFailureSource } from '../../base/failure.js';
-import { failureFromText } from '../../supervision/failure-text.js';
-import type { NodeFailure } from '../../supervision/node-health.js';
+import { failureFromText } from '../../runtime/supervision/failure-text.js';
+import type { NodeFailure } from '../../runtime/supervision/node-health.js';
 import type { NodeId } from '../../raft/brands.js';
-import { plainText } from '../../text/plain-text.js';
+import { plainText } from '../../base/text/plain-text.js';
 
 /** The interval between two rounds of requests, in ms. */
 const intervalMs = 1_000;

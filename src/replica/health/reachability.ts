@@ -1,10 +1,10 @@
 /** Decides whether a running replica is cut off from its group, and says why. Pure. */
-import type { LinkStatus } from '../../network/peer.js';
-import { plainText } from '../../text/plain-text.js';
+import type { LinkStatus } from '../../runtime/network/peer.js';
+import { plainText } from '../../base/text/plain-text.js';
 import { quorumValue } from '../../raft/ballot.js';
 import type { NodeId } from '../../raft/brands.js';
 import { isVoter, matchesStore, otherMembers, type Configuration } from '../../raft/configuration.js';
-import { waits } from '../../text/waits.js';
+import { waits } from '../../base/text/waits.js';
 
 /** The maximum length of a link's problem text, in characters. A peer can send a refusal with any content. */
 const maxProblemLength = 700;

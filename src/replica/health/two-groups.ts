@@ -1,8 +1,8 @@
 /** The message about two groups of one name. The service's thread loads it, so it imports no network code. */
 import type { NodeId } from '../../raft/brands.js';
 import type { Configuration } from '../../raft/configuration.js';
-import { whichGroup } from '../../text/folder-advice.js';
-import { plainText } from '../../text/plain-text.js';
+import { whichGroup } from '../../base/text/folder-advice.js';
+import { plainText } from '../../base/text/plain-text.js';
 import { wallClockAt } from '../joining/first-term.js';
 
 /** A replica, and the group that it belongs to. */

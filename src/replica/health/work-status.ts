@@ -1,6 +1,6 @@
 /** The states of a replica's job, and why each makes the replica unwilling to lead. */
 import { isCount, isRecord } from '../../base/guards.js';
-import type { WorkStatus } from '../../supervision/events.js';
+import type { WorkStatus } from '../../runtime/supervision/events.js';
 
 /** The text for `unwilling` in each state. */
 export const unwillingReasons: Readonly<Record<WorkStatus['state'], string | null>> = {

@@ -4,13 +4,13 @@
  * disk emptied at that moment could end up in two groups. A replica that arrives later with an empty store
  * must be added explicitly, because it may have lost votes and entries.
  */
-import { isNodeId } from '../../options/members.js';
-import { plainText } from '../../text/plain-text.js';
+import { isNodeId } from '../../base/options/members.js';
+import { plainText } from '../../base/text/plain-text.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Configuration } from '../../raft/configuration.js';
 import { isRecord } from '../../base/guards.js';
-import { isConfiguration } from '../../storage/parse-stored.js';
-import { waits } from '../../text/waits.js';
+import { isConfiguration } from '../../runtime/storage/parse-stored.js';
+import { waits } from '../../base/text/waits.js';
 import { firstTermAt } from './first-term.js';
 
 /** A replica's response to `GET /`: its identity and the group that it belongs to. */

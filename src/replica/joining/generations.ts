@@ -3,14 +3,14 @@
  * second leader. Each member of the recovered group announces its generation to them, and a replica that
  * learns of a later generation stops.
  */
-import type { NodeStatus } from '../../actor/node-ports.js';
+import type { NodeStatus } from '../../runtime/actor/node-ports.js';
 import { ElectorateError } from '../../base/errors.js';
 import { refusedRedialMs } from '../../base/limits.js';
-import type { Hello } from '../../network/hello.js';
-import { trustingHost } from '../../network/tls/keyring.js';
-import type { Refusal } from '../../network/refusal.js';
-import { moveAside } from '../../text/folder-advice.js';
-import { plainText } from '../../text/plain-text.js';
+import type { Hello } from '../../runtime/network/hello.js';
+import { trustingHost } from '../../runtime/network/tls/keyring.js';
+import type { Refusal } from '../../runtime/network/refusal.js';
+import { moveAside } from '../../base/text/folder-advice.js';
+import { plainText } from '../../base/text/plain-text.js';
 import type { NodeId } from '../../raft/brands.js';
 import {
   isStoreExcluded,

@@ -2,12 +2,12 @@
  * Keeps a replica out of its group once its data folder has proved to be an old copy: a restored backup, or the
  * folder of a member that a recovery excluded. Such a store has forgotten votes and entries that it acknowledged.
  */
-import type { NodeStatus } from '../../actor/node-ports.js';
+import type { NodeStatus } from '../../runtime/actor/node-ports.js';
 import { ElectorateError } from '../../base/errors.js';
 import { isSoleVoter } from '../../raft/configuration.js';
-import { recordReplica } from '../../data-dir/data-dir.js';
-import type { NodeSupervisor } from '../../supervision/node-supervisor.js';
-import { waits } from '../../text/waits.js';
+import { recordReplica } from '../../runtime/data-dir/data-dir.js';
+import type { NodeSupervisor } from '../../runtime/supervision/node-supervisor.js';
+import { waits } from '../../base/text/waits.js';
 import { findLaterMembers } from './discovery.js';
 import type { EventPort } from '../event-port.js';
 import type { MetadataWriter } from '../metadata-writer.js';

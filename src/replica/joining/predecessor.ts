@@ -7,9 +7,9 @@ import { createServer } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import { runningTimeout } from '../../base/time/ticker.js';
 import { ElectorateError } from '../../base/errors.js';
-import { hasStore, storePathOf } from '../../data-dir/data-dir.js';
-import { listen } from '../../network/server.js';
-import { formatAddress, type Address } from '../../options/address.js';
+import { hasStore, storePathOf } from '../../runtime/data-dir/data-dir.js';
+import { listen } from '../../runtime/network/server.js';
+import { formatAddress, type Address } from '../../base/options/address.js';
 import type { ResolvedReplicaOptions } from '../options.js';
 
 /** The interval between two probes, in ms. */
@@ -89,7 +89,7 @@ async function probePort(address: Address, option: string): Promise<Obstacle | n
 async function probeStore(path: string): Promise<Obstacle | null> {
   if (!hasStore(path)) return null;
   // Imported lazily, because the module loads LevelDB.
-  const { isStoreLocked } = await import('../../storage/lock-probe.js');
+  const { isStoreLocked } = await import('../../runtime/storage/lock-probe.js');
   // The real start reports a folder that cannot be probed.
   if (!(await isStoreLocked(path).catch(() => false))) return null;
   const why = `Cannot open the store at ${path}: another process or thread has it open`;

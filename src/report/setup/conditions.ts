@@ -2,12 +2,12 @@
  * Describes how a result was measured: the options, the machine, and whether machine stalls make it
  * unreliable.
  */
-import type { Delay } from '../../options/delay.js';
+import type { Delay } from '../../base/options/delay.js';
 import { whyNoLeader } from '../../lab/analysis/no-leader.js';
 import { isFaultInduced } from '../../lab/result/election.js';
 import { faults } from '../../lab/faults/faults.js';
 import type { FaultName } from '../../lab/faults/names.js';
-import { listed } from '../../text/format.js';
+import { listed } from '../../base/text/format.js';
 import { raisedNiceness, type Machine } from '../../lab/result/machine.js';
 import { isLoadedBench, type Cell } from '../../lab/result/cell.js';
 import { stressRunsOf } from '../../lab/result/loads.js';

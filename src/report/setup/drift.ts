@@ -2,7 +2,7 @@
 import { isFaultInduced, isWon } from '../../lab/result/election.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { kolmogorovSmirnov, kolmogorovSmirnovP, median } from '../../lab/result/statistics.js';
-import { inMs } from '../../text/format.js';
+import { inMs } from '../../base/text/format.js';
 import { say, type Block } from '../blocks.js';
 import { expectsIdleMachine } from './conditions.js';
 

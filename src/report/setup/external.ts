@@ -4,7 +4,7 @@
  */
 import type { CellResult } from '../../lab/result/result.js';
 import { summarize } from '../../lab/result/statistics.js';
-import { inMs, listed } from '../../text/format.js';
+import { inMs, listed } from '../../base/text/format.js';
 import { say, type Block } from '../blocks.js';
 
 const writeNotes = {

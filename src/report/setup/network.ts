@@ -1,8 +1,8 @@
 /** Describes the network of a benchmark case, for the setup line of a report. */
 import { isOneDelay } from '../../lab/faults/network.js';
 import type { Cell } from '../../lab/result/cell.js';
-import type { Delay } from '../../options/delay.js';
-import { listed } from '../../text/format.js';
+import type { Delay } from '../../base/options/delay.js';
+import { listed } from '../../base/text/format.js';
 
 /** Returns one phrase each for the loss, the regions, their delays and the priorities, if the case has them. */
 export function describeNetwork({ linkLoss = 0, regions, regionDelay, cluster }: Cell): string[] {

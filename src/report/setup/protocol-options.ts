@@ -1,10 +1,10 @@
 /** Describes how the protocol of a benchmark case differs from the default, for the setup line of a report. */
-import { clusterOptionTable, resolveClusterOptions } from '../../options/cluster-options.js';
-import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
-import { coreOptions } from '../../options/core-options.js';
-import { optionLines } from '../../options/option-table.js';
+import { clusterOptionTable, resolveClusterOptions } from '../../base/options/cluster-options.js';
+import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
+import { coreOptions } from '../../base/options/core-options.js';
+import { optionLines } from '../../base/options/option-table.js';
 import { standardRules, vanillaRules, type Rules } from '../../raft/options.js';
-import { plainText } from '../../text/plain-text.js';
+import { plainText } from '../../base/text/plain-text.js';
 
 /** Returns one phrase for the profile, for each rule that differs from it, and for each other setting off its default. */
 export function describeProtocol(cluster: ResolvedClusterOptions): string[] {

@@ -1,12 +1,12 @@
 /** Describes a measurement below the title of an exported chart, which is read without its report. */
-import { intensityScales } from '../../contention/intensity.js';
+import { intensityScales } from '../../lab/contention/intensity.js';
 import { measuredFaults } from '../../lab/result/latency.js';
 import { completedRuns } from '../../lab/result/loads.js';
 import { faults } from '../../lab/faults/faults.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { caseFindings, resultFindings } from '../../lab/verdict/findings.js';
 import { caseNoun } from '../../lab/verdict/words.js';
-import { counted, listed } from '../../text/format.js';
+import { counted, listed } from '../../base/text/format.js';
 import { isMeasured, machineWarnings, settingOf } from './conditions.js';
 import { areExternal } from './external.js';
 import { describeMachine } from './machine.js';

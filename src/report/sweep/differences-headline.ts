@@ -1,8 +1,8 @@
 /** Words what a load costs, or how systems or settings differ, between cases that are otherwise equal. */
 import type { CellResult } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';
-import { inMs, listed } from '../../text/format.js';
-import { inTwoLines } from '../../text/two-lines.js';
+import { inMs, listed } from '../../base/text/format.js';
+import { inTwoLines } from '../../base/text/two-lines.js';
 import { say, type Block } from '../blocks.js';
 import { percent, phaseWords } from '../words.js';
 import { describeExcluded, exclusionsOf } from './exclusions.js';

@@ -2,7 +2,7 @@
 import { isStressCase } from '../../lab/result/cell.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { caseFindings, type MatchedRule } from '../../lab/verdict/findings.js';
-import { counted } from '../../text/format.js';
+import { counted } from '../../base/text/format.js';
 
 /**
  * Returns the findings that keep a case out of a headline. An unstable setting must not win. A load is no choice,

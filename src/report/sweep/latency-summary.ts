@@ -2,7 +2,7 @@
 import { latenciesOf, latencySummary } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { lossNoun } from '../../lab/verdict/words.js';
-import { latencyInMs } from '../../text/format.js';
+import { latencyInMs } from '../../base/text/format.js';
 import { say, type Block } from '../blocks.js';
 import {
   formatLatency,

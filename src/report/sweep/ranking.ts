@@ -3,7 +3,7 @@ import { comparisonLevel } from '../../lab/comparison/compare.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';
 import type { MatchedRule } from '../../lab/verdict/findings.js';
-import { listed } from '../../text/format.js';
+import { listed } from '../../base/text/format.js';
 import { say, type Block } from '../blocks.js';
 import { headlineBlocks } from '../shared.js';
 import { compareMedians, formatRange, formatRatio, minSamples, type SweepFigure } from './medians.js';

@@ -2,7 +2,7 @@
 import { latencySummary } from '../../lab/result/latency.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { minSamplesForP99 } from '../../lab/result/statistics.js';
-import { latencyInMs, listed } from '../../text/format.js';
+import { latencyInMs, listed } from '../../base/text/format.js';
 import { caseDetails } from '../bench.js';
 import { isChart, onPage, say, type Block, type Chart, type Report } from '../blocks.js';
 import { loadWarnings } from '../load-warnings.js';

@@ -1,5 +1,5 @@
 /** Builds the line charts of a sweep over a number. */
-import { intensityScales } from '../../contention/intensity.js';
+import { intensityScales } from '../../lab/contention/intensity.js';
 import type { CellResult } from '../../lab/result/result.js';
 import type { Block, TrendPoint } from '../blocks.js';
 import { describeOthers, sampleOptions, sweptOptions, type SweptOption } from './swept-options.js';

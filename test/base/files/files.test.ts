@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { flushFolder, makeFolder, putFile, putFileAsync, removePath } from '../../../src/base/files/files.js';
 import { testRequiring } from '../../support/requirements.js';
-import { freshFolder } from '../../storage/folders.js';
+import { freshFolder } from '../../runtime/storage/folders.js';
 import { replace, skipSleeps } from '../../support/replace.js';
 
 /** Makes the next calls of a function fail with these codes, one each. */

@@ -32,7 +32,7 @@ async function loadOnThread(files: Readonly<Record<string, string>>, asClass = f
     return path;
   });
   const workerData = {
-    loadClass: source('machine/load-class.js'),
+    loadClass: source('runtime/machine/load-class.js'),
     loadModule: source('base/process/load-module.js'),
     url: pathToFileURL(paths[0] ?? '').href,
     asClass,

@@ -6,7 +6,7 @@ import { setTimeout as elapse } from 'node:timers/promises';
 import test from 'ava';
 import { realSleep, realTimeout } from '../../../src/base/time/real-timers.js';
 import { timeLimit } from '../../../src/base/pending-calls.js';
-import { alarmsOn } from '../../../src/supervision/routing/delay-queue.js';
+import { alarmsOn } from '../../../src/runtime/supervision/routing/delay-queue.js';
 
 test('real timeouts fire in order, and a cancelled one does not', async (t) => {
   const keepAlive = setTimeout(() => {}, 60_000);

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { maxRedialMs } from '../../../src/base/limits.js';
 import { runningTimeout } from '../../../src/base/time/ticker.js';
-import { FakeLoop } from '../../actor/fake-loop.js';
+import { FakeLoop } from '../../runtime/actor/fake-loop.js';
 
 class Wait {
   readonly loop = new FakeLoop(0);

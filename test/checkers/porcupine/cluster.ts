@@ -1,6 +1,6 @@
 /** A `Cluster` whose nodes are processes. */
 import { Cluster } from '../../../src/index.js';
-import type ReplicatedMap from '../../../src/machine/map.js';
+import type ReplicatedMap from '../../../src/runtime/machine/map.js';
 import { callMap, retryUntilDone, problemsIn, type Group, type Notes, type Settings } from './group.js';
 
 export async function startCluster(nodes: number, settings: Settings, { problems }: Notes): Promise<Group> {

@@ -1,7 +1,7 @@
 /** The processes that host the map, as clients and faults see them. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ElectorateError, type ClusterEvent } from '../../../src/index.js';
-import type ReplicatedMap from '../../../src/machine/map.js';
+import type ReplicatedMap from '../../../src/runtime/machine/map.js';
 import type { Look } from './history.js';
 
 export type Request = Parameters<ReplicatedMap<string>['apply']>[0] | { readonly get: string };

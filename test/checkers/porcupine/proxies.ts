@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { helloHeader, readHello } from '../../../src/network/hello.js';
+import { helloHeader, readHello } from '../../../src/runtime/network/hello.js';
 
 const hello = new RegExp(`^${helloHeader}: (.*)$`, 'imu');
 

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { sendReport, serveCalls } from '../../../bench/support/replica-child.js';
 import { sharedNowMs } from '../../../src/base/time/clock.js';
 import { Replica, type ReplicaOptions } from '../../../src/index.js';
-import type ReplicatedMap from '../../../src/machine/map.js';
+import type ReplicatedMap from '../../../src/runtime/machine/map.js';
 import { callMap, retryUntilDone, problemsIn, type Reply, type Request } from './group.js';
 import type { Look } from './history.js';
 

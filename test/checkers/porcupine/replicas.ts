@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ForkedReplica } from '../../../bench/support/replica-process.js';
 import { temporaryFolder } from '../../cluster/support.js';
-import { freePorts } from '../../network/support.js';
+import { freePorts } from '../../runtime/network/support.js';
 import type { Reply, Group, Notes, Replacement, Request, Settings } from './group.js';
 import type { Look } from './history.js';
 import { Proxies } from './proxies.js';

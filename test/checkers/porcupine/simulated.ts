@@ -1,16 +1,16 @@
 /** Simulated histories in virtual time, each exactly reproducible from its seed. */
-import { fixedDelay } from '../../../src/options/delay.js';
+import { fixedDelay } from '../../../src/base/options/delay.js';
 import { messageOf } from '../../../src/base/errors.js';
-import { coreOptions } from '../../../src/options/core-options.js';
+import { coreOptions } from '../../../src/base/options/core-options.js';
 import { lastIndexOf } from '../../../src/raft/log.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { createRandom } from '../../../src/raft/random.js';
-import { Scheduler } from '../../../src/core-simulator/checks/scheduler.js';
-import { planHistory, runHistory } from '../../../src/core-simulator/checks/history.js';
-import type { SimulatedNode } from '../../../src/core-simulator/node.js';
-import { RegisterClients } from '../../../src/core-simulator/checks/register-clients.js';
+import { Scheduler } from '../../../src/lab/core-simulator/checks/scheduler.js';
+import { planHistory, runHistory } from '../../../src/lab/core-simulator/checks/history.js';
+import type { SimulatedNode } from '../../../src/lab/core-simulator/node.js';
+import { RegisterClients } from '../../../src/lab/core-simulator/checks/register-clients.js';
 import { streamOf } from '../../../src/base/random-streams.js';
-import { World } from '../../../src/core-simulator/world.js';
+import { World } from '../../../src/lab/core-simulator/world.js';
 import type { History } from './history.js';
 
 /** The faults and checks of `electorate simulate`, with clients that also compare-and-set. */

@@ -7,7 +7,7 @@ import { lastPositionOf, type Entry, type Proposal } from '../../../src/raft/log
 import type { Message, Probe, SnapshotPart } from '../../../src/raft/messages.js';
 import type { RaftState } from '../../../src/raft/state.js';
 import type { Time } from '../../../src/raft/time.js';
-import type { Disk } from '../../../src/core-simulator/node.js';
+import type { Disk } from '../../../src/lab/core-simulator/node.js';
 import type { Fields } from './values.js';
 
 export function configOf(configuration: Configuration): Fields {

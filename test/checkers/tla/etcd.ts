@@ -14,7 +14,7 @@ import type { Input } from '../../../src/raft/inputs.js';
 import { configurationInForce, lastIndexOf } from '../../../src/raft/log.js';
 import type { Message, SnapshotPart } from '../../../src/raft/messages.js';
 import type { RaftState } from '../../../src/raft/state.js';
-import { runHistory, type HistoryPlan } from '../../../src/core-simulator/checks/history.js';
+import { runHistory, type HistoryPlan } from '../../../src/lab/core-simulator/checks/history.js';
 
 /** A node's state according to the events so far. */
 interface View {

@@ -19,9 +19,9 @@ import {
   runHistory,
   type HistoryPlan,
   type HistoryResult,
-} from '../../../src/core-simulator/checks/history.js';
-import type { SimulatedNode } from '../../../src/core-simulator/node.js';
-import type { WorldObserver } from '../../../src/core-simulator/observer.js';
+} from '../../../src/lab/core-simulator/checks/history.js';
+import type { SimulatedNode } from '../../../src/lab/core-simulator/node.js';
+import type { WorldObserver } from '../../../src/lab/core-simulator/observer.js';
 import { Abstraction, configOf, diskOf, stateOf } from './abstraction.js';
 import { encode, type Fields, type Value } from './values.js';
 

@@ -1,7 +1,7 @@
 /** Checks that calls leave a leader that does not report its replacement. */
 import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
-import type { ClusterOptions } from '../../../src/options/cluster-options.js';
+import type { ClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { followersOf } from '../support.js';
 
 const calls: Record<string, (cluster: Cluster, follower: string) => Promise<unknown>> = {

@@ -1,8 +1,8 @@
 /** Tests that every interrupted membership call can be repeated, and that `nodeIds` follows the configuration. */
 import test, { type ExecutionContext } from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
-import type { CallOptions } from '../../../src/client/call-options.js';
-import type { ClusterEvent } from '../../../src/supervision/events.js';
+import type { CallOptions } from '../../../src/runtime/client/call-options.js';
+import type { ClusterEvent } from '../../../src/runtime/supervision/events.js';
 import { poll, quick, simulated, temporaryFolder } from '../support.js';
 import { collectWarnings } from '../warnings.js';
 

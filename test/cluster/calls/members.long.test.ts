@@ -1,7 +1,7 @@
 /** Tests membership changes in a running cluster, with real threads and stores. */
 import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
-import type { ClusterOptions } from '../../../src/options/cluster-options.js';
+import type { ClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { patient, temporaryFolder, valuesAt } from '../support.js';
 
 test('every node is replaced, one after the other, under load: nothing is lost, and the next run finds the new nodes', async (t) => {

@@ -1,7 +1,7 @@
 /** Reads and membership changes beside slow nodes while clients write, in virtual time. */
 import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
-import type ReplicatedMap from '../../../src/machine/map.js';
+import type ReplicatedMap from '../../../src/runtime/machine/map.js';
 
 /** The default election timeout of 150 ms is less than two of the flushes below. */
 const options = { engine: 'simulation', seed: 1, nodes: 3 } as const;

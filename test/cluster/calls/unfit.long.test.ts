@@ -2,7 +2,7 @@
 import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { fetchGroupStatus } from '../../../src/replica/health/group-status.js';
-import { freePorts } from '../../network/support.js';
+import { freePorts } from '../../runtime/network/support.js';
 import { Group } from '../../replica/group.js';
 import { eventually, quick } from '../support.js';
 import { makeLeaderUnfit } from '../unfit-node.js';

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { record } from '../../../src/lab.js';
-import { sceneOf } from '../../../src/live/browser/scene.js';
-import { ClusterTimeline } from '../../../src/live/browser/timeline.js';
-import { readRecording } from '../../../src/live/recording.js';
+import { sceneOf } from '../../../src/report/live/browser/scene.js';
+import { ClusterTimeline } from '../../../src/report/live/browser/timeline.js';
+import { readRecording } from '../../../src/report/live/recording.js';
 import { simulated, temporaryFolder } from '../support.js';
 import { makeLeaderUnfit } from '../unfit-node.js';
 

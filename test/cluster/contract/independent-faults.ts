@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
 import { Cluster, type ClusterOptions, type Fault } from '../../../src/index.js';
-import { record } from '../../../src/live/record.js';
+import { record } from '../../../src/report/live/record.js';
 import type { GetCalm } from '../calm.js';
 import { followersOf } from '../support.js';
 import { collectWarnings } from '../warnings.js';

@@ -1,5 +1,5 @@
 /** A counter state machine that can also misbehave on request. */
-import type { StateMachine } from '../../../src/machine/state-machine.js';
+import type { StateMachine } from '../../../src/runtime/machine/state-machine.js';
 
 export type Step = { readonly add: number } | { readonly blockMs: number } | { readonly fail: string };
 

@@ -1,8 +1,8 @@
 /** A node whose first incarnation cannot write a command, and whose second finds its store locked. */
 import { workerData } from 'node:worker_threads';
-import { runActor } from '../../../src/actor/actor.js';
-import { openStore } from '../../../src/actor/open-store.js';
-import type { NodeInit } from '../../../src/actor/node-ports.js';
+import { runActor } from '../../../src/runtime/actor/actor.js';
+import { openStore } from '../../../src/runtime/actor/open-store.js';
+import type { NodeInit } from '../../../src/runtime/actor/node-ports.js';
 import { ElectorateError } from '../../../src/base/errors.js';
 
 await runActor(workerData as NodeInit, {

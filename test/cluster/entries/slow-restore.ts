@@ -1,7 +1,7 @@
 /** A state machine whose `restore` takes longer than a start may take by default. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startTimeoutMs } from '../../../src/base/limits.js';
-import { clusterTable } from '../../../src/options/cluster-table.js';
+import { clusterTable } from '../../../src/base/options/cluster-table.js';
 import Mortal from './mortal.js';
 
 export default class SlowRestore extends Mortal {

@@ -26,7 +26,7 @@ mounting('a replica whose disk was full when its group formed joins once there i
 mounting('a snapshot that does not fit leaves no partial file that keeps the disk full', async (t) => {
   const script = `
     import { readdirSync } from 'node:fs';
-    import { SnapshotFile } from '${new URL('../../../src/storage/snapshot-file.js', import.meta.url).href}';
+    import { SnapshotFile } from '${new URL('../../../src/runtime/storage/snapshot-file.js', import.meta.url).href}';
     const file = new SnapshotFile(process.argv[1] + '/snapshot', null);
     try {
       file.append(new Uint8Array(9_000_000));

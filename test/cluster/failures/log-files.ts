@@ -1,7 +1,7 @@
 /** Finds and damages the files of a store's write-ahead log. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { logFolderName, segmentNumber } from '../../../src/storage/wal/segment.js';
+import { logFolderName, segmentNumber } from '../../../src/runtime/storage/wal/segment.js';
 
 /** Returns the paths of a store's segments, oldest first. */
 export function segmentsOf(store: string): string[] {

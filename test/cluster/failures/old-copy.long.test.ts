@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
-import type { Identity } from '../../../src/data-dir/identity.js';
+import type { Identity } from '../../../src/runtime/data-dir/identity.js';
 import { backUp, onDisk, refusalOf, run, testEarlierRun, valuesOf } from './old-copy.js';
 import { temporaryFolder } from '../support.js';
 

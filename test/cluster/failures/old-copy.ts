@@ -3,7 +3,7 @@ import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
-import type { ClusterOptions } from '../../../src/options/cluster-options.js';
+import type { ClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { quick, temporaryFolder, valuesAt } from '../support.js';
 
 export const onDisk: ClusterOptions = { ...quick, store: 'disk' };

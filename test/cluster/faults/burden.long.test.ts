@@ -1,7 +1,7 @@
 /** Contention from within a node's thread, on real threads. */
 import test from 'ava';
 import { sharedNowMs } from '../../../src/base/time/clock.js';
-import type { NodeEvent, Strain } from '../../../src/actor/node-ports.js';
+import type { NodeEvent, Strain } from '../../../src/runtime/actor/node-ports.js';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { shareOfLane, supervisorStopMs } from '../../../src/base/limits.js';
 import type { NodeId } from '../../../src/raft/brands.js';

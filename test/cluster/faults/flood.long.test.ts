@@ -2,7 +2,7 @@
 import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { openHost } from '../../../src/cluster/hosts/host.js';
-import type { ClusterOptions } from '../../../src/options/cluster-options.js';
+import type { ClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { eventually, followersOf } from '../support.js';
 
 const routes: Readonly<Record<string, (host: string) => ClusterOptions>> = {

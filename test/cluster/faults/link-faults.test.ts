@@ -2,13 +2,13 @@
 import test from 'ava';
 import { LinkFaults, type LinkEnd, type LinkMode } from '../../../src/cluster/supervisor/link-faults.js';
 import { asNodeId, type NodeId } from '../../../src/raft/brands.js';
-import { Conditions } from '../../../src/client/conditions.js';
-import type { Direction, SupervisorObservation } from '../../../src/supervision/events.js';
+import { Conditions } from '../../../src/runtime/client/conditions.js';
+import type { Direction, SupervisorObservation } from '../../../src/runtime/supervision/events.js';
 import {
   dropsAll,
   resolveLinkPolicy,
   type ResolvedLinkPolicy,
-} from '../../../src/supervision/routing/link.js';
+} from '../../../src/runtime/supervision/routing/link.js';
 
 const [a, b, c, d, e] = [asNodeId('a'), asNodeId('b'), asNodeId('c'), asNodeId('d'), asNodeId('e')] as const;
 const lossy = resolveLinkPolicy({ loss: 1 });

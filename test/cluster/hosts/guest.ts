@@ -4,8 +4,8 @@ import { WebSocket, type RawData } from 'ws';
 import { hostProtocol } from '../../../src/cluster/hosts/host-frames.js';
 import { findSecret, secretHeader } from '../../../src/cluster/hosts/host-secret.js';
 import { tickMs } from '../../../src/base/limits.js';
-import { resolveClusterOptions } from '../../../src/options/cluster-options.js';
-import { nodeOptions } from '../../../src/options/node-options.js';
+import { resolveClusterOptions } from '../../../src/base/options/cluster-options.js';
+import { nodeOptions } from '../../../src/base/options/node-options.js';
 
 /** A host as `openHost` returns it. */
 interface Host {

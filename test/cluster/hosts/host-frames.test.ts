@@ -1,8 +1,8 @@
 /** Tests the rules in a `start` frame, which hosts and clusters of 0.2.0 exchange with this version too. */
 import test from 'ava';
 import { readToHost, writeHostFrame, type ToHost } from '../../../src/cluster/hosts/host-frames.js';
-import { resolveClusterOptions } from '../../../src/options/cluster-options.js';
-import { nodeOptions } from '../../../src/options/node-options.js';
+import { resolveClusterOptions } from '../../../src/base/options/cluster-options.js';
+import { nodeOptions } from '../../../src/base/options/node-options.js';
 import { startWith } from './guest.js';
 
 for (const rule of ['resendVoteRequests', 'voterSendsEntries', 'slowLeaderHandover']) {

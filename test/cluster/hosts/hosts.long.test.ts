@@ -7,9 +7,9 @@ import { basename, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { openHost } from '../../../src/cluster/hosts/host.js';
-import { findProcessFolders } from '../../../src/data-dir/process-folder.js';
-import { makeAuthority, makeCredentials } from '../../../src/network/tls/certificates.js';
-import { readCertificate } from '../../../src/network/tls/credentials.js';
+import { findProcessFolders } from '../../../src/runtime/data-dir/process-folder.js';
+import { makeAuthority, makeCredentials } from '../../../src/runtime/network/tls/certificates.js';
+import { readCertificate } from '../../../src/runtime/network/tls/credentials.js';
 import { eventually, temporaryFolder, valuesAt } from '../support.js';
 import { replace } from '../../support/replace.js';
 

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Cluster } from '../../../src/cluster/cluster.js';
-import { freePorts } from '../../network/support.js';
+import { freePorts } from '../../runtime/network/support.js';
 import { buildReleases, fileOf } from '../../released/builds.js';
 import { releasesSince } from '../../released/releases.js';
 import { history } from '../../released/sources.js';

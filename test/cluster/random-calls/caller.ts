@@ -2,7 +2,7 @@
 import { inspect } from 'node:util';
 import { clientOf } from '../../../src/cluster/cluster.js';
 import { ElectorateError, type Cluster } from '../../../src/index.js';
-import { peekMs } from '../../../src/client/nodes.js';
+import { peekMs } from '../../../src/runtime/client/nodes.js';
 import { calls, type CallName, type Context } from './calls.js';
 import type { Step } from './scenario.js';
 

@@ -1,7 +1,7 @@
 /** The rule `voterSendsEntries` in whole clusters, in virtual time. */
 import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
-import type { ClusterOptions } from '../../../src/options/cluster-options.js';
+import type { ClusterOptions } from '../../../src/base/options/cluster-options.js';
 
 /** Starts a cluster in which the isolated n3 has missed some writes, and the leader n1 has then crashed. */
 async function withStaleNode(options: ClusterOptions, writes = 1): Promise<Cluster> {

@@ -1,8 +1,8 @@
 import test from 'ava';
 import { ElectionHistory } from '../../../src/lab/analysis/election-history.js';
 import { asNodeId } from '../../../src/raft/brands.js';
-import type { ClusterEvent } from '../../../src/supervision/events.js';
-import { resolveLinkPolicy, type LinkPolicyInput } from '../../../src/supervision/routing/link.js';
+import type { ClusterEvent } from '../../../src/runtime/supervision/events.js';
+import { resolveLinkPolicy, type LinkPolicyInput } from '../../../src/runtime/supervision/routing/link.js';
 
 function event(atMs: number, node: string | null, type: string, more: object = {}): ClusterEvent {
   return { type, node, atMs, cause: { id: atMs, sentMs: null, handledMs: atMs }, ...more } as ClusterEvent;

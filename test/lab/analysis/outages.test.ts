@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { PressureSample } from '../../../src/contention/pressure.js';
+import type { PressureSample } from '../../../src/lab/contention/pressure.js';
 import { Waits } from '../../../src/lab/analysis/outages.js';
 import { slicesOf, suspensionsOf } from '../../../src/lab/blame/slices.js';
 import { commonOf, lengthOf, unionOf, without, type Span } from '../../../src/lab/analysis/spans.js';

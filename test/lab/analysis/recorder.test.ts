@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { ClusterEvent } from '../../../src/supervision/events.js';
+import type { ClusterEvent } from '../../../src/runtime/supervision/events.js';
 import { Recorder } from '../../../src/lab/analysis/recorder.js';
 import { at, elected, n1, n2, suspected } from '../events.js';
 

@@ -1,7 +1,7 @@
 import test from 'ava';
-import { perfectLink } from '../../../src/supervision/routing/link.js';
-import type { Resource } from '../../../src/contention/load-generator.js';
-import { fixedDelay } from '../../../src/options/delay.js';
+import { perfectLink } from '../../../src/runtime/supervision/routing/link.js';
+import type { Resource } from '../../../src/lab/contention/load-generator.js';
+import { fixedDelay } from '../../../src/base/options/delay.js';
 import { blameFor, blameForLostQuorum, type Suspicion } from '../../../src/lab/blame/blame.js';
 import { brokenLinkSpans } from '../../../src/lab/blame/broken-links.js';
 import type { Blame } from '../../../src/lab/result/election.js';

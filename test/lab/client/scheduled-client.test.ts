@@ -5,7 +5,7 @@ import {
   type ClientReport,
   type Write,
 } from '../../../src/lab/client/scheduled-client.js';
-import { FakeLoop } from '../../actor/fake-loop.js';
+import { FakeLoop } from '../../runtime/actor/fake-loop.js';
 
 /** One write every 10 ms. */
 const load = { count: 2, intervalMs: 20 };

@@ -12,7 +12,7 @@ import { differenceOf } from '../../../src/lab/result/difference.js';
 import { summarize } from '../../../src/lab/result/statistics.js';
 import { stress } from '../../../src/lab/experiments/stress.js';
 import { standardRules, type Rules } from '../../../src/raft/options.js';
-import { fixedDelay } from '../../../src/options/delay.js';
+import { fixedDelay } from '../../../src/base/options/delay.js';
 
 function cellOf({ cells }: Result, name: string): CellResult {
   const cell = cells.find((each) => each.cell.name === name);

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { readContention } from '../../../src/contention/contentions.js';
+import { readContention } from '../../../src/lab/contention/contentions.js';
 import { FaultMoments, faultTimingOf, waitsBeforeSettling } from '../../../src/lab/faults/fault-moments.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 

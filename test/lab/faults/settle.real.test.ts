@@ -1,9 +1,9 @@
 import test from 'ava';
-import type { NodeStatus } from '../../../src/actor/node-ports.js';
+import type { NodeStatus } from '../../../src/runtime/actor/node-ports.js';
 import type { Cluster } from '../../../src/cluster/cluster.js';
 import { ElectorateError, toWire } from '../../../src/base/errors.js';
 import { settle } from '../../../src/lab/faults/settle.js';
-import { resolveClusterOptions } from '../../../src/options/cluster-options.js';
+import { resolveClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { asLogIndex, asNodeId, asTerm } from '../../../src/raft/brands.js';
 
 const options = resolveClusterOptions({

@@ -2,7 +2,7 @@
 import { MessageChannel } from 'node:worker_threads';
 import test from 'ava';
 import { sharedNowMs } from '../../../src/base/time/clock.js';
-import { spin } from '../../../src/contention/burn.js';
+import { spin } from '../../../src/lab/contention/burn.js';
 import { Clients } from '../../../src/lab/faults/clients.js';
 import { pause, pausePrecisely, within } from '../../../src/lab/faults/waiting.js';
 import { asNodeId } from '../../../src/raft/brands.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { fixedDelay } from '../../../src/options/delay.js';
+import { fixedDelay } from '../../../src/base/options/delay.js';
 import { advise, type Advice } from '../../../src/lab/result/advice.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 

@@ -3,12 +3,12 @@
  * Each tolerance is four standard errors of the sample, and at most one per cent.
  */
 import test from 'ava';
-import { coreOptions } from '../../../src/options/core-options.js';
+import { coreOptions } from '../../../src/base/options/core-options.js';
 import { idealElection } from '../../../src/lab/result/ideal.js';
 import { summarize } from '../../../src/lab/result/statistics.js';
 import { standardRules, vanillaRules } from '../../../src/raft/options.js';
-import { fixedDelay } from '../../../src/options/delay.js';
-import { LostLeader } from '../../../src/core-simulator/lost-leader.js';
+import { fixedDelay } from '../../../src/base/options/delay.js';
+import { LostLeader } from '../../../src/lab/core-simulator/lost-leader.js';
 
 const profiles = {
   standard: { ...standardRules, exitNotice: false, rankedSuccessors: false },

@@ -1,6 +1,6 @@
 /** The closed form and the simulation were derived independently. They must agree for every election, over any link. */
 import test from 'ava';
-import { fixedDelay } from '../../../src/options/delay.js';
+import { fixedDelay } from '../../../src/base/options/delay.js';
 import { isWon } from '../../../src/lab/result/election.js';
 import { seedCount } from '../../support/seeded.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';

@@ -1,7 +1,7 @@
 /** Tests what a result says about its loads. */
 import test from 'ava';
-import { declaredLoads, readContention } from '../../../src/contention/contentions.js';
-import { contentions } from '../../../src/contention/kinds.js';
+import { declaredLoads, readContention } from '../../../src/lab/contention/contentions.js';
+import { contentions } from '../../../src/lab/contention/kinds.js';
 import { couldNotTell, loadFigures, testsContention, whyNotTested } from '../../../src/lab/result/loads.js';
 import { runOf } from '../../report/fixture.js';
 import { n1, n2, n3 } from '../events.js';

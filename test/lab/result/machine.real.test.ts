@@ -3,7 +3,7 @@ import { mkdtemp, rm, symlink } from 'node:fs/promises';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { burnInProcesses } from '../../../src/contention/burners.js';
+import { burnInProcesses } from '../../../src/lab/contention/burners.js';
 import { describeMachine, observeMachine } from '../../../src/lab/result/machine.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 import { replace } from '../../support/replace.js';

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { mean } from 'simple-statistics';
 import { raftFigure16 } from '../../../src/lab/result/published.js';
-import { figure16 } from '../../../src/core-simulator/figure-16.js';
+import { figure16 } from '../../../src/lab/core-simulator/figure-16.js';
 
 test('every row of figure 16 has the samples of the paper, smallest first', (t) => {
   const paper = raftFigure16();

@@ -1,6 +1,6 @@
 /** Tests the summary figures of a benchmark case. */
 import test from 'ava';
-import { fixedDelay } from '../../../src/options/delay.js';
+import { fixedDelay } from '../../../src/base/options/delay.js';
 import { idealElection } from '../../../src/lab/result/ideal.js';
 import { idealInput } from '../../../src/lab/result/summary.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';

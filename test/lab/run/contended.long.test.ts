@@ -10,10 +10,10 @@ import type { Run } from '../../../src/lab/result/run.js';
 import type { Result } from '../../../src/lab/result/result.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { stress } from '../../../src/lab/experiments/stress.js';
-import type { ClusterOptions } from '../../../src/options/cluster-options.js';
+import type { ClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { eventually, temporaryFolder } from '../../cluster/support.js';
 import { childrenOf, runsOf, watchdogsOf } from '../processes.js';
-import { isThere } from '../../contention/process-state.js';
+import { isThere } from '../contention/process-state.js';
 import { replace } from '../../support/replace.js';
 
 type StressOptions = NonNullable<Parameters<typeof stress>[0]>;

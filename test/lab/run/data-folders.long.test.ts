@@ -16,8 +16,8 @@ import { reportOf } from '../../../src/report/report.js';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { runExperiment, type CellOptions } from '../../../src/lab.js';
 import { nextDataDir } from '../../../src/lab/run/data-folders.js';
-import type ReplicatedMap from '../../../src/machine/map.js';
-import { resolveClusterOptions, type ClusterOptions } from '../../../src/options/cluster-options.js';
+import type ReplicatedMap from '../../../src/runtime/machine/map.js';
+import { resolveClusterOptions, type ClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { watchWarnings } from '../warnings.js';
 
 const stateMachine = new URL('../../../src/machine/map.js', import.meta.url);

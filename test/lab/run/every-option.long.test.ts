@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import type { Cluster } from '../../../src/cluster/cluster.js';
-import type { ClusterEvent } from '../../../src/supervision/events.js';
+import type { ClusterEvent } from '../../../src/runtime/supervision/events.js';
 import { faultNames } from '../../../src/lab/faults/names.js';
 import { isFaultInduced, isWon } from '../../../src/lab/result/election.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { stress } from '../../../src/lab.js';
-import { fixedDelay } from '../../../src/options/delay.js';
+import { fixedDelay } from '../../../src/base/options/delay.js';
 import { watchWarnings } from '../warnings.js';
 import { merged, optionsOf, rows, type Context } from './option-rows.js';
 

@@ -4,9 +4,9 @@ import { resolveCell } from '../../../src/lab/run/cell.js';
 import { cellOptionTable, type CellOptions } from '../../../src/lab/run/cell-options.js';
 import { ineffectiveOptions } from '../../../src/lab/run/ineffective-options.js';
 import { createWorld } from '../../../src/lab/run/simulated.js';
-import { clusterOptionTable, optionsWhere } from '../../../src/options/cluster-options.js';
-import { coreOptions } from '../../../src/options/core-options.js';
-import { optionLines, type OptionTable } from '../../../src/options/option-table.js';
+import { clusterOptionTable, optionsWhere } from '../../../src/base/options/cluster-options.js';
+import { coreOptions } from '../../../src/base/options/core-options.js';
+import { optionLines, type OptionTable } from '../../../src/base/options/option-table.js';
 import { unfolded } from '../../../src/report/blocks.js';
 import { conditions } from '../../../src/report/setup/conditions.js';
 import { cellOf, electionOf, resultOf } from '../../report/fixture.js';
@@ -83,7 +83,7 @@ test('the setup line of a report shows each cluster option that can explain its 
     t.not(
       setupOf(merged(needs, set)),
       setupOf(merged(needs)),
-      `Give the entry of \`${option}\` in src/options a \`setupText\`, or \`comparison: 'unlisted'\``,
+      `Give the entry of \`${option}\` in src/base/options a \`setupText\`, or \`comparison: 'unlisted'\``,
     );
   }
 });

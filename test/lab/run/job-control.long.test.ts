@@ -11,7 +11,7 @@ import { readResult, runExperiment } from '../../../src/lab.js';
 import { reportOf } from '../../../src/report/report.js';
 import { main } from '../../cli/electorate.js';
 import { eventually } from '../../cluster/support.js';
-import { isThere, stateOf } from '../../contention/process-state.js';
+import { isThere, stateOf } from '../contention/process-state.js';
 import { testRequiring } from '../../support/requirements.js';
 import { childrenOf, runsOf } from '../processes.js';
 

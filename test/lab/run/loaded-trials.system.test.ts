@@ -5,7 +5,7 @@ import { compareCases } from '../../../src/lab/comparison/compare.js';
 import { isFaultInduced } from '../../../src/lab/result/election.js';
 import { parseResult } from '../../../src/lab/result/read.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
-import { measureSystems } from '../../../src/systems/measure.js';
+import { measureSystems } from '../../../src/lab/systems/measure.js';
 import { testRequiring } from '../../support/requirements.js';
 
 const cluster = { nodes: 3, electionTimeoutMs: 300 };
@@ -48,7 +48,7 @@ test.serial('an interrupted case keeps its elections and its run', async (t) => 
 });
 
 testRequiring('/proc').serial('a system gets its elections under a load, which is verified', async (t) => {
-  const system = fileURLToPath(new URL('../../systems/sleepers.js', import.meta.url));
+  const system = fileURLToPath(new URL('../systems/sleepers.js', import.meta.url));
   const { cells } = await measureSystems([
     { system, contention: 'stop:10/50@n3', fault: 'hang', elections: 1, cluster },
   ]);

@@ -6,7 +6,7 @@ import { isFaultInduced, isWon, type WonElection } from '../../../src/lab/result
 import type { CellResult } from '../../../src/lab/result/result.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
-import type { ClusterOptions } from '../../../src/options/cluster-options.js';
+import type { ClusterOptions } from '../../../src/base/options/cluster-options.js';
 
 /** The faults of the real tier: one that ends the leader, one that cuts its links, and one to which it gives way. */
 export const sampleFaults: readonly FaultName[] = ['crash', 'isolate', 'transfer'];

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
-import type { Pressure } from '../../../src/contention/pressure.js';
+import type { Pressure } from '../../../src/lab/contention/pressure.js';
 import type { Blame } from '../../../src/lab/result/election.js';
 import type { RunSeries } from '../../../src/lab/result/run.js';
 

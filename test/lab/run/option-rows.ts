@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { FaultName } from '../../../src/lab/faults/names.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
-import type { ClusterOptions } from '../../../src/options/cluster-options.js';
-import { fixedDelay } from '../../../src/options/delay.js';
+import type { ClusterOptions } from '../../../src/base/options/cluster-options.js';
+import { fixedDelay } from '../../../src/base/options/delay.js';
 import { standardRules } from '../../../src/raft/options.js';
 
 /** The options that select what is measured, and how. Every row is tried in each of their combinations. */

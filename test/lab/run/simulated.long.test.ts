@@ -1,7 +1,7 @@
 /** Elections in virtual time, as an experiment measures them. */
 import type { Worker } from 'node:worker_threads';
 import test from 'ava';
-import { fixedDelay } from '../../../src/options/delay.js';
+import { fixedDelay } from '../../../src/base/options/delay.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { isWon, type WonElection } from '../../../src/lab/result/election.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
@@ -11,7 +11,7 @@ import { idealCdf } from '../../../src/lab/result/ideal.js';
 import type { CellResult } from '../../../src/lab/result/result.js';
 import { median } from '../../../src/lab/result/statistics.js';
 import { idealInput } from '../../../src/lab/result/summary.js';
-import type { ClusterOptions } from '../../../src/options/cluster-options.js';
+import type { ClusterOptions } from '../../../src/base/options/cluster-options.js';
 
 const delayMs = 0.5;
 const writeMs = 1;

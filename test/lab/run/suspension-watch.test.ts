@@ -1,7 +1,7 @@
 /** Tests in virtual time which pauses count as a suspension. */
 import test from 'ava';
 import { SuspensionWatch } from '../../../src/lab/run/suspension-watch.js';
-import { FakeLoop } from '../../actor/fake-loop.js';
+import { FakeLoop } from '../../runtime/actor/fake-loop.js';
 
 for (const [what, stallMs, signalAfterMs, lengthsMs] of [
   ['a stall with SIGCONT is a suspension', 27_000, 0, [27_000]],

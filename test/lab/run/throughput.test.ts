@@ -2,7 +2,7 @@
 import test, { type ExecutionContext } from 'ava';
 import { ElectorateError } from '../../../src/base/errors.js';
 import { after, callAgain, callSteadily } from '../../../src/lab/run/throughput.js';
-import { FakeLoop } from '../../actor/fake-loop.js';
+import { FakeLoop } from '../../runtime/actor/fake-loop.js';
 
 /** Returns a clock that advances by a millisecond in each turn of the event loop, until the test ends. */
 function startClock(t: ExecutionContext) {

@@ -1,8 +1,8 @@
 /** A voter sends entries to a candidate that it keeps refusing for its stale log. */
 import test from 'ava';
-import { bytesIn, type Mail } from '../../../src/actor/mail.js';
-import { pack, unpack } from '../../../src/actor/transport/packed.js';
-import { parseMessage } from '../../../src/actor/transport/parse-message.js';
+import { bytesIn, type Mail } from '../../../src/runtime/actor/mail.js';
+import { pack, unpack } from '../../../src/runtime/actor/transport/packed.js';
+import { parseMessage } from '../../../src/runtime/actor/transport/parse-message.js';
 import { asTerm } from '../../../src/raft/brands.js';
 import { maxBatchBytes } from '../../../src/raft/log.js';
 import { isControlMessage, type PreVoteReply, type PreVoteRequest } from '../../../src/raft/messages.js';

@@ -5,7 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
 import { eventually } from '../../cluster/support.js';
 import { collectWarnings } from '../../cluster/warnings.js';
-import { freePorts } from '../../network/support.js';
+import { freePorts } from '../../runtime/network/support.js';
 import { Group } from '../group.js';
 
 test.serial(

@@ -3,7 +3,7 @@ import test from 'ava';
 import { fetchGroupStatus } from '../../../src/replica/health/group-status.js';
 import { eventually } from '../../cluster/support.js';
 import { collectWarnings } from '../../cluster/warnings.js';
-import { freePorts } from '../../network/support.js';
+import { freePorts } from '../../runtime/network/support.js';
 import { Group } from '../group.js';
 
 const stateMachine = new URL('../../cluster/entries/mortal.js', import.meta.url);

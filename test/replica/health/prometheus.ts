@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { eventually } from '../../cluster/support.js';
-import { freePorts } from '../../network/support.js';
+import { freePorts } from '../../runtime/network/support.js';
 
 /** The values of one minute, by series. */
 export type Scrape = ReadonlyMap<string, string>;

@@ -6,7 +6,7 @@ import type { Replica } from '../../../src/replica/replica.js';
 import { fetchGroupStatus } from '../../../src/replica/health/group-status.js';
 import { electorate } from '../../cli/electorate.js';
 import { eventually } from '../../cluster/support.js';
-import { freePorts } from '../../network/support.js';
+import { freePorts } from '../../runtime/network/support.js';
 import { Group, steady } from '../group.js';
 
 async function untilWaits(replica: Replica, text: RegExp): Promise<void> {

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { eventually, Watch } from '../../cluster/support.js';
-import { freePorts } from '../../network/support.js';
+import { freePorts } from '../../runtime/network/support.js';
 import { Group, settledMandate, steady } from '../group.js';
 
 const cli = fileURLToPath(new URL('../../../src/cli/main.js', import.meta.url));

@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { makeAuthority, makeCredentials } from '../../../src/network/tls/certificates.js';
+import { makeAuthority, makeCredentials } from '../../../src/runtime/network/tls/certificates.js';
 import type { Replica } from '../../../src/replica/replica.js';
-import { recordReplica } from '../../../src/data-dir/data-dir.js';
+import { recordReplica } from '../../../src/runtime/data-dir/data-dir.js';
 import { eventually } from '../../cluster/support.js';
-import { freePorts } from '../../network/support.js';
+import { freePorts } from '../../runtime/network/support.js';
 import { Group } from '../group.js';
 
 type Addresses = Readonly<Record<string, string>>;

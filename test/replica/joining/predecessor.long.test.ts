@@ -6,7 +6,7 @@ import test from 'ava';
 import { ReplicaProcess } from '../../../bench/support/replica-process.js';
 import type { ReplicaOptions } from '../../../src/replica/options.js';
 import { Replica } from '../../../src/replica/replica.js';
-import { freePorts } from '../../network/support.js';
+import { freePorts } from '../../runtime/network/support.js';
 import { testRequiring } from '../../support/requirements.js';
 import { Group } from '../group.js';
 

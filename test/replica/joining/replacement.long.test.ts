@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { firstTermAt } from '../../../src/replica/joining/first-term.js';
 import { eventually } from '../../cluster/support.js';
-import { Caller, helloOf } from '../../network/support.js';
+import { Caller, helloOf } from '../../runtime/network/support.js';
 import { Group, follows, timeout } from '../group.js';
 
 test.serial(

@@ -7,14 +7,14 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
 import { ElectorateError } from '../../../src/base/errors.js';
-import { fetchPeerInfo } from '../../../src/network/peer-info.js';
+import { fetchPeerInfo } from '../../../src/runtime/network/peer-info.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { changeMembers } from '../../../src/replica/change-members.js';
 import type { Introduction } from '../../../src/replica/joining/founding.js';
 import type { Replica } from '../../../src/replica/replica.js';
-import { heartbeat } from '../../actor/messages.js';
+import { heartbeat } from '../../runtime/actor/messages.js';
 import { eventually } from '../../cluster/support.js';
-import { Caller, freePorts, helloOf } from '../../network/support.js';
+import { Caller, freePorts, helloOf } from '../../runtime/network/support.js';
 import { configurationOf } from '../../raft/stores.js';
 import { Group, steady, follows, timeout } from '../group.js';
 

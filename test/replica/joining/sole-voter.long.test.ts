@@ -3,7 +3,7 @@ import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
 import { supervisorStopMs } from '../../../src/base/limits.js';
-import { Network } from '../../../src/network/network.js';
+import { Network } from '../../../src/runtime/network/network.js';
 import { asLogIndex, asNodeId } from '../../../src/raft/brands.js';
 import { eventually } from '../../cluster/support.js';
 import { Group, nextMandate } from '../group.js';

@@ -2,11 +2,11 @@
 import { join } from 'node:path';
 import test from 'ava';
 import { Replica } from '../../../src/index.js';
-import type ReplicatedMap from '../../../src/machine/map.js';
+import type ReplicatedMap from '../../../src/runtime/machine/map.js';
 import { electorate } from '../../cli/electorate.js';
 import { temporaryFolder } from '../../cluster/support.js';
-import { imageOf, restore, type Image } from '../../storage/durability/damages.js';
-import { freePorts } from '../../network/support.js';
+import { imageOf, restore, type Image } from '../../runtime/storage/durability/damages.js';
+import { freePorts } from '../../runtime/network/support.js';
 
 const stateMachine = new URL('../../../src/machine/map.js', import.meta.url);
 

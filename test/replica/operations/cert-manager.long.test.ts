@@ -12,8 +12,8 @@ import {
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { makeAuthority } from '../../../src/network/tls/certificates.js';
-import type { Credentials } from '../../../src/network/tls/credentials.js';
+import { makeAuthority } from '../../../src/runtime/network/tls/certificates.js';
+import type { Credentials } from '../../../src/runtime/network/tls/credentials.js';
 import { resolveReplicaOptions, type TlsSource } from '../../../src/replica/options.js';
 import { eventually, temporaryFolder } from '../../cluster/support.js';
 import { testRequiring } from '../../support/requirements.js';

@@ -4,12 +4,12 @@ import { readdir } from 'node:fs/promises';
 import { mock } from 'node:test';
 import { runInNewContext } from 'node:vm';
 import test from 'ava';
-import { makeAuthority, makeCredentials } from '../../../src/network/tls/certificates.js';
-import type { Credentials } from '../../../src/network/tls/credentials.js';
+import { makeAuthority, makeCredentials } from '../../../src/runtime/network/tls/certificates.js';
+import type { Credentials } from '../../../src/runtime/network/tls/credentials.js';
 import type { Replica } from '../../../src/replica/replica.js';
 import { eventually } from '../../cluster/support.js';
-import { issue } from '../../network/issuer.js';
-import { End, freePorts, membersOf } from '../../network/support.js';
+import { issue } from '../../runtime/network/issuer.js';
+import { End, freePorts, membersOf } from '../../runtime/network/support.js';
 import { Group, steady } from '../group.js';
 
 const authority = await makeAuthority('g', 100);

@@ -2,9 +2,9 @@
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { makeAuthority, makeCredentials } from '../../../src/network/tls/certificates.js';
-import type { Credentials } from '../../../src/network/tls/credentials.js';
-import type { ClusterEvent } from '../../../src/supervision/events.js';
+import { makeAuthority, makeCredentials } from '../../../src/runtime/network/tls/certificates.js';
+import type { Credentials } from '../../../src/runtime/network/tls/credentials.js';
+import type { ClusterEvent } from '../../../src/runtime/supervision/events.js';
 import { electorate } from '../../cli/electorate.js';
 import { eventually, Watch } from '../../cluster/support.js';
 import { Group, nextMandate, writeToAll } from '../group.js';

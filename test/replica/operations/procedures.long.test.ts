@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
-import { makeAuthority, makeCredentials } from '../../../src/network/tls/certificates.js';
+import { makeAuthority, makeCredentials } from '../../../src/runtime/network/tls/certificates.js';
 import type { ReplicaOptions } from '../../../src/replica/options.js';
 import type { Replica } from '../../../src/replica/replica.js';
 import { fetchGroupStatus } from '../../../src/replica/health/group-status.js';
 import { electorate } from '../../cli/electorate.js';
 import { eventually, quick, temporaryFolder } from '../../cluster/support.js';
 import { collectWarnings } from '../../cluster/warnings.js';
-import { freePorts } from '../../network/support.js';
+import { freePorts } from '../../runtime/network/support.js';
 import { Group } from '../group.js';
 
 /** The series on which the rules of docs/alerts.yml fire when they stay 0. */

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { toolsFolder } from '../../apps/tools.js';
 import { temporaryFolder } from '../../cluster/support.js';
-import { freePorts } from '../../network/support.js';
+import { freePorts } from '../../runtime/network/support.js';
 import { testRequiring } from '../../support/requirements.js';
 
 const test = testRequiring('posix').serial;

@@ -2,13 +2,13 @@
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { makeAuthority, makeCredentials } from '../../../src/network/tls/certificates.js';
+import { makeAuthority, makeCredentials } from '../../../src/runtime/network/tls/certificates.js';
 import type { ReplicaOptions } from '../../../src/replica/options.js';
 import type { Replica } from '../../../src/replica/replica.js';
 import { electorate } from '../../cli/electorate.js';
 import { eventually } from '../../cluster/support.js';
-import { issue } from '../../network/issuer.js';
-import { freePorts } from '../../network/support.js';
+import { issue } from '../../runtime/network/issuer.js';
+import { freePorts } from '../../runtime/network/support.js';
 import { Group, nextMandate, writeToAll } from '../group.js';
 
 async function isStopped(replica: Replica): Promise<boolean> {

@@ -8,8 +8,8 @@ import { configurationInForce, lastPositionOf } from '../../../src/raft/log.js';
 import { firstTermAt } from '../../../src/replica/joining/first-term.js';
 import { planRecovery, writeRecovery, type Recovery } from '../../../src/replica/recovery.js';
 import { openStoppedFolder, type StoppedFolder } from '../../../src/replica/stopped-folder.js';
-import { openDiskStore } from '../../../src/storage/disk-store.js';
-import type { Store } from '../../../src/storage/store.js';
+import { openDiskStore } from '../../../src/runtime/storage/disk-store.js';
+import type { Store } from '../../../src/runtime/storage/store.js';
 import { electorate } from '../../cli/electorate.js';
 import { Group } from '../group.js';
 

@@ -2,7 +2,7 @@
 import type { EventOf } from '../../../src/cluster/wait-for.js';
 import type { ReplicaOptions } from '../../../src/replica/options.js';
 import type { Replica } from '../../../src/replica/replica.js';
-import type { ClusterEvent } from '../../../src/supervision/events.js';
+import type { ClusterEvent } from '../../../src/runtime/supervision/events.js';
 import { eventually, Watch } from '../../cluster/support.js';
 import { Group } from '../group.js';
 

@@ -6,9 +6,9 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
-import { makeAuthority, makeCredentials } from '../../../src/network/tls/certificates.js';
+import { makeAuthority, makeCredentials } from '../../../src/runtime/network/tls/certificates.js';
 import { electorate } from '../../cli/electorate.js';
-import { freePorts } from '../../network/support.js';
+import { freePorts } from '../../runtime/network/support.js';
 import { Chronicle } from './chronicle.js';
 import { Processes, type Place } from '../processes.js';
 

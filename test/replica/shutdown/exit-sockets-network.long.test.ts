@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { eventually } from '../../cluster/support.js';
-import { freePorts } from '../../network/support.js';
+import { freePorts } from '../../runtime/network/support.js';
 import { testRequiring } from '../../support/requirements.js';
 import { Hosts, networkNamespaces } from '../hosts.js';
 import { endlessLeases, Processes, type Place } from '../processes.js';

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { ExecutionContext } from 'ava';
 import { ReplicaProcess } from '../../../bench/support/replica-process.js';
 import { temporaryFolder } from '../../cluster/support.js';
-import { freePorts } from '../../network/support.js';
+import { freePorts } from '../../runtime/network/support.js';
 import { testRequiring } from '../../support/requirements.js';
 import { asProcessOne, ProcessOne } from './process-one.js';
 

@@ -11,11 +11,11 @@ import {
   supervisorStopMs,
 } from '../../../src/base/limits.js';
 import { callerPlatform, workerPlatform, type Platform } from '../../../src/base/platform.js';
-import { SupervisorThread } from '../../../src/client/supervisor-thread.js';
+import { SupervisorThread } from '../../../src/runtime/client/supervisor-thread.js';
 import { Hosts } from '../../../src/cluster/hosts/hosts.js';
 import { NodeProcess } from '../../../src/cluster/hosts/node-process.js';
-import { readBody } from '../../../src/network/body.js';
-import { watchLiveness } from '../../../src/network/liveness.js';
+import { readBody } from '../../../src/runtime/network/body.js';
+import { watchLiveness } from '../../../src/runtime/network/liveness.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { gatherHealth } from '../../../src/replica/health/health.js';
 import {
@@ -29,7 +29,7 @@ import { awaitPredecessor } from '../../../src/replica/joining/predecessor.js';
 import { resolveReplicaOptions, type ReplicaOptions } from '../../../src/replica/options.js';
 import { findRunning } from '../../../src/replica/recovery.js';
 import { Replica } from '../../../src/replica/replica.js';
-import { NodeThread } from '../../../src/supervision/node-thread.js';
+import { NodeThread } from '../../../src/runtime/supervision/node-thread.js';
 
 interface Scene {
   /** The options of replica a, which lists only itself. */

@@ -1,8 +1,8 @@
 import test from 'ava';
 import { escapeMarkup } from '../../../src/report/browser/escape.js';
-import { ClusterTimeline, type TimelineEvent } from '../../../src/live/browser/timeline.js';
+import { ClusterTimeline, type TimelineEvent } from '../../../src/report/live/browser/timeline.js';
 import { markup, trusted } from '../../../src/report/render/markup.js';
-import { animateElection } from '../../../src/live/animation.js';
+import { animateElection } from '../../../src/report/live/animation.js';
 
 test('template values are escaped, in text and in attributes', (t) => {
   const name = `<b> & "n1's"`;

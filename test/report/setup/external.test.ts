@@ -1,7 +1,7 @@
 /** Tests that the report of `--system` says what it measures. */
 import test from 'ava';
 import { describeExternalMethod } from '../../../src/report/setup/external.js';
-import { electorateFor } from '../../../src/systems/electorate.js';
+import { electorateFor } from '../../../src/lab/systems/electorate.js';
 import { kinds } from '../../lab/verdict/kinds.js';
 
 test("only a system's election latency under a load is called an upper bound with the cost of the polls", (t) => {

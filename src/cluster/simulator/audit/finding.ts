@@ -1,7 +1,7 @@
 /** What the audit has found, and the error that reports it. No side effects. */
 import { inspect } from 'node:util';
 import { ElectorateError } from '../../../base/errors.js';
-import { briefText } from '../../../text/plain-text.js';
+import { briefText } from '../../../base/text/plain-text.js';
 
 /** The command that the audit applied last, and the query that it ran after that one. Both are JSON. */
 export interface Step {

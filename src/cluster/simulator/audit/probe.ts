@@ -1,10 +1,16 @@
 /** One of the audit's own instances of a state machine, with what its latest call returned and left behind. */
 import { inspect, types } from 'node:util';
 import { deserialize } from 'node:v8';
-import { toJson } from '../../../options/json.js';
-import type { MachineClass } from '../../../machine/load-class.js';
-import { describe, readResult, readThrown, writeResult, writeThrown } from '../../../machine/results.js';
-import { isThenable } from '../../../machine/state-machine-host.js';
+import { toJson } from '../../../base/options/json.js';
+import type { MachineClass } from '../../../runtime/machine/load-class.js';
+import {
+  describe,
+  readResult,
+  readThrown,
+  writeResult,
+  writeThrown,
+} from '../../../runtime/machine/results.js';
+import { isThenable } from '../../../runtime/machine/state-machine-host.js';
 import { differenceOf, promiseIn, type Difference } from './difference.js';
 import { promiseAt, type Finding } from './finding.js';
 import { collectIfDue } from './garbage.js';

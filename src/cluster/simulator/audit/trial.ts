@@ -1,7 +1,7 @@
 /** Runs commands and queries on several instances of a state machine, and infers a cause from which of them disagree. */
 import { seedOf } from '../../../base/random-streams.js';
 import { realDateNow, realSleep } from '../../../base/time/real-timers.js';
-import type { MachineClass } from '../../../machine/load-class.js';
+import type { MachineClass } from '../../../runtime/machine/load-class.js';
 import { differenceOf, type Difference } from './difference.js';
 import { promiseAt, type Finding, type Step } from './finding.js';
 import { outcomeDifference, Probe, stateDifference, type ProbeSetup, type Saved } from './probe.js';

@@ -1,0 +1,215 @@
+/**
+ * Checks the shape of a call to the public API: surplus arguments, unknown option names, and values in the place of
+ * an options object. JavaScript ignores all of these, so a script would run another scenario than it describes. Each
+ * function validates its values itself.
+ */
+import { inspect, types } from 'node:util';
+import { rateLimitedSites, siteOf, traced, tracedOnce, withCaller } from '../call-site.js';
+import { ElectorateError } from '../errors.js';
+import { warn } from '../warn.js';
+import { briefText } from '../text/plain-text.js';
+import { nearestName } from './option-table.js';
+
+/** The name of a parameter, or the names of the options that it may hold. */
+type Parameter = string | readonly string[];
+
+export interface Signature {
+  readonly parameters: readonly Parameter[];
+  /** The type of value that the function also accepts in the place of its options. */
+  readonly shorthand?: 'string' | 'number';
+  /** The right form for options that belong to another call, by option name. */
+  readonly hints?: Readonly<Record<string, string>>;
+  /** How a wrong call fails. Without it, the call only warns, because an earlier release accepted it. */
+  readonly refusal?: 'rejects' | 'throws';
+  /** Whether the function rejects with the very error that a callback has thrown. */
+  readonly rethrows?: boolean;
+}
+
+type AnyFunction = (...values: never[]) => unknown;
+
+interface Mistake {
+  readonly option: string;
+  readonly value: unknown;
+  readonly rule: string;
+}
+
+/** The mistakes that each object has been warned of, so that a loop causes one warning. */
+const warned = new WeakMap<object, Set<string>>();
+
+/**
+ * Returns a function that checks its arguments and then calls `run`. Its errors have the caller's line in their stack.
+ *
+ * @param name The function as a script would write it, such as `cluster.isolate`.
+ * @param owner The object that is warned only once of each mistake. By default it is the receiver of the call.
+ */
+export function checked<F extends AnyFunction>(
+  name: string,
+  signature: Signature,
+  run: F,
+  owner?: object,
+): F {
+  const nextSite = rateLimitedSites(call);
+  const { rethrows } = signature;
+  const trace = signature.parameters.length === 0 ? tracedOnce : traced;
+  // A function that takes a signal has it among the options in its last parameter.
+  const signalAt = signature.parameters.length - 1;
+  function call(this: object | undefined, ...given: unknown[]): unknown {
+    const values = isIteration(given) ? given.slice(0, Math.min(1, signature.parameters.length)) : given;
+    for (const { option, value, rule } of mistakesIn(values, signature)) {
+      const shown = briefText(describe(value));
+      const text = `Expected \`${briefText(option, 200)}\` ${rule}, got ${shown}. Usage: ${usageOf(name, signature)}`;
+      if (signature.refusal === undefined) {
+        warnOnce(owner ?? this ?? run, `${name} ${option}`, `\`${name}\` cannot use an argument. ${text}`);
+        continue;
+      }
+      const error = new ElectorateError('invalidOption', text, { details: { option, rule, value: shown } });
+      if (signature.refusal === 'throws') throw error;
+      return traced(Promise.reject(error), { site: siteOf(call), signal: undefined, owner: owner ?? this });
+    }
+    // A default parameter does not replace null, and reading an option from it would throw a TypeError.
+    for (const [at, value] of values.entries())
+      if (value === null && typeof signature.parameters[at] === 'object') values[at] = undefined;
+    const signal = (values[signalAt] as { readonly signal?: AbortSignal } | null | undefined)?.signal;
+    try {
+      const result: unknown = Reflect.apply(run, this, values);
+      return trace(result, { site: nextSite(), signal, rethrows, owner: owner ?? this });
+    } catch (error) {
+      throw withCaller(error, { site: siteOf(call), signal, rethrows });
+    }
+  }
+  return Object.defineProperties(call, {
+    name: { value: run.name },
+    length: { value: run.length },
+  }) as unknown as F;
+}
+
+/** Replaces the methods of `target` by {@link checked} ones, and returns it. */
+export function checkMethods<T extends object>(
+  name: string,
+  target: T,
+  signatures: Readonly<Record<string, Signature>>,
+  owner?: object,
+): T {
+  for (const [method, signature] of Object.entries(signatures)) {
+    const value = checked(`${name}.${method}`, signature, Reflect.get(target, method) as AnyFunction, owner);
+    Object.defineProperty(target, method, { value, writable: true, configurable: true });
+  }
+  return target;
+}
+
+/** Whether the value can serve as `timeoutMs`. Infinity means no limit. */
+export function isTimeoutMs(value: unknown): value is number {
+  return typeof value === 'number' && value >= 0;
+}
+
+/** Whether the value can serve as `signal`. It may come from another realm, as under Jest. */
+export function isSignal(value: unknown): value is AbortSignal {
+  return typeof (value as Partial<AbortSignal> | null | undefined)?.aborted === 'boolean';
+}
+
+/** Whether `map`, `forEach` or the like has made the call, and added a key and the collection to the one argument. */
+function isIteration(values: readonly unknown[]): boolean {
+  if (values.length !== 3) return false;
+  const [value, key, all] = values;
+  if (types.isSet(all)) return Object.is(value, key) && all.has(value);
+  if (types.isMap(all)) return all.has(key) && Object.is(all.get(key), value);
+  return (
+    (Array.isArray(all) || types.isTypedArray(all)) && typeof key === 'number' && Object.is(all[key], value)
+  );
+}
+
+function mistakesIn(values: readonly unknown[], signature: Signature): Mistake[] {
+  const mistakes: Mistake[] = [];
+  for (const [position, value] of values.entries()) {
+    const parameter = signature.parameters[position];
+    if (value === undefined || typeof parameter === 'string') continue;
+    if (parameter !== undefined && isOptions(value)) {
+      for (const [option, given] of Object.entries(value)) {
+        const rule = given === undefined ? null : brokenRule(option, given, parameter, signature);
+        if (rule !== null) mistakes.push({ option, value: given, rule });
+      }
+    } else if (parameter === undefined || typeof value !== signature.shorthand) {
+      mistakes.push({
+        option: `argument ${position + 1}`,
+        value,
+        rule: placeRule(value, parameter, signature),
+      });
+    }
+  }
+  return mistakes;
+}
+
+function isOptions(value: unknown): value is Readonly<Record<string, unknown>> {
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    !Array.isArray(value) &&
+    !isSignal(value) &&
+    !('then' in value)
+  );
+}
+
+/** Returns the rule that one option breaks, or null if it breaks none. */
+function brokenRule(
+  option: string,
+  value: unknown,
+  known: readonly string[],
+  signature: Signature,
+): string | null {
+  if (known.includes(option)) {
+    // Earlier releases ignored these options in some calls, so a wrong value must not be refused there.
+    if (option === 'afterTerm' && typeof value !== 'number') return 'to be a term, which is a number';
+    if (['learner', 'paced'].includes(option) && typeof value !== 'boolean') return 'to be true or false';
+    if (option === 'timeoutMs' && !isTimeoutMs(value)) return 'to be a number of milliseconds, at least 0';
+    return option === 'signal' && !isSignal(value) ? 'to be an AbortSignal' : null;
+  }
+  const position = signature.parameters.findIndex((parameter) => [parameter].flat().includes(option));
+  if (position >= 0) return `to be passed in argument ${position + 1}`;
+  const likely = nearestName(option, known) ?? known.find((name) => overlap(name, option));
+  const hint = hintFor([option], signature) ?? (likely === undefined ? '' : ` (did you mean \`${likely}\`?)`);
+  return `to be the name of an option${hint}`;
+}
+
+/** Returns the rule for a surplus argument, or for a bare value in the place of the `known` options. */
+function placeRule(value: unknown, known: readonly string[] | undefined, signature: Signature): string {
+  if (known === undefined)
+    return `to be omitted${hintFor(isOptions(value) ? Object.keys(value) : [], signature) ?? ''}`;
+  const fitting = known.filter((name) => {
+    if (isSignal(value) || name === 'signal') return isSignal(value) && name === 'signal';
+    return typeof value === 'number' || !name.endsWith('Ms');
+  });
+  const forms = fitting.map((name) => `\`{ ${name} }\``).join(' or ');
+  return `to be an object of options${forms === '' ? '' : ` (did you mean ${forms}?)`}`;
+}
+
+function hintFor(options: readonly string[], { hints = {} }: Signature): string | null {
+  const option = options.find((name) => Object.hasOwn(hints, name));
+  return option === undefined ? null : ` (${hints[option]})`;
+}
+
+/** Whether one name is a part of the other, like `after` and `afterTerm`. */
+function overlap(a: string, b: string): boolean {
+  return a.toLowerCase().includes(b.toLowerCase()) || b.toLowerCase().includes(a.toLowerCase());
+}
+
+/** Shows a value briefly. A long text or a nested object is left out, because a misplaced `tls` holds a private key. */
+function describe(value: unknown): string {
+  if (typeof value === 'string' && value.length > 30) return 'a string';
+  return ArrayBuffer.isView(value)
+    ? 'bytes'
+    : isOptions(value)
+      ? `an object with { ${Object.keys(value).join(', ')} }`
+      : inspect(value, { depth: -1 });
+}
+
+function usageOf(name: string, { parameters }: Signature): string {
+  const written = parameters.map((each) => (typeof each === 'string' ? each : `{ ${each.join(', ')} }`));
+  return `${name}(${written.join(', ')})`;
+}
+
+function warnOnce(owner: object, mistake: string, text: string): void {
+  const mistakes = warned.get(owner) ?? new Set();
+  if (mistakes.has(mistake)) return;
+  warned.set(owner, mistakes.add(mistake));
+  warn(text);
+}

@@ -1,0 +1,100 @@
+/** Formats durations, lists and refusal reasons for sentences that users read. */
+import type { NodeId } from '../../raft/brands.js';
+import type { RefusalReason } from '../../raft/messages.js';
+
+/** Formats a duration in ms, with more decimals for smaller values: `171 ms`, `9.2 ms`, `0.36 ms`. */
+export function inMs(ms: number): string {
+  const size = Math.abs(ms);
+  if (size >= 100) return `${ms.toFixed(0)} ms`;
+  return `${size >= 1 || size === 0 ? ms.toFixed(size === 0 ? 0 : 1) : ms.toFixed(2)} ms`;
+}
+
+interface Silence {
+  /** Time without a heartbeat, counting only the time in which the follower's thread was running. */
+  readonly silentMs: number;
+  /** Wall-clock time without a heartbeat. */
+  readonly sharedSilentMs?: number | undefined;
+  readonly timeoutMs: number;
+}
+
+/**
+ * Returns the wall-clock time without a heartbeat. Older result files lack it; for them the timeout is a
+ * lower bound.
+ */
+export function wallSilenceMs({ silentMs, timeoutMs, sharedSilentMs }: Silence): number {
+  return sharedSilentMs ?? Math.max(silentMs, timeoutMs);
+}
+
+/** Describes the time without a heartbeat, and how much of it the follower itself was stalled. */
+export function describeSilence(silence: Silence): string {
+  const wallMs = wallSilenceMs(silence);
+  const stalledMs = wallMs - silence.silentMs;
+  // Times are rounded to microseconds, so a tiny difference is not a stall.
+  const stalled = stalledMs > 0.01 ? ` (itself stalled for ${inMs(stalledMs)})` : '';
+  return `${inMs(wallMs)} without a heartbeat${stalled}`;
+}
+
+/** Formats a count with its noun, e.g. `1 election`, `3 entries` or `2 crashes`. */
+export function counted(count: number, noun: string): string {
+  return `${count.toLocaleString('en')} ${count === 1 ? noun : pluralOf(noun)}`;
+}
+
+function pluralOf(noun: string): string {
+  if (/[^aeiou]y$/u.test(noun)) return `${noun.slice(0, -1)}ies`;
+  return /(?:s|x|ch|sh)$/u.test(noun) ? `${noun}es` : `${noun}s`;
+}
+
+/** Joins words into an English list: `n2`, `n2 and n3`, `n2, n3 and n4`. */
+export function listed(words: readonly string[]): string {
+  const last = words.at(-1) ?? '';
+  return words.length < 2 ? last : `${words.slice(0, -1).join(', ')} and ${last}`;
+}
+
+/** Lists node ids, and shortens more than six to `n2, n3 and 20 others`. */
+export function named(nodes: readonly NodeId[]): string {
+  return nodes.length <= 6 ? listed(nodes) : `${nodes.slice(0, 2).join(', ')} and ${nodes.length - 2} others`;
+}
+
+/** Returns `first`, `second` and so on for a position counted from 1. */
+export function ordinal(position: number): string {
+  const ending = { one: 'st', two: 'nd', few: 'rd', other: 'th', zero: '', many: '' }[
+    ordinals.select(position)
+  ];
+  return ['first', 'second', 'third', 'fourth', 'fifth'][position - 1] ?? `${position}${ending}`;
+}
+
+const ordinals = new Intl.PluralRules('en', { type: 'ordinal' });
+
+/** Describes why a vote was refused, to follow words such as "refused by n4:". */
+export function refusalClause(reason: RefusalReason): string {
+  switch (reason) {
+    case 'notInConfiguration':
+      return "not a voter in the receiver's configuration";
+    case 'staleTerm':
+      return 'stale term';
+    case 'leaderActive':
+      return 'the leader is still active';
+    case 'leaseLive':
+      return 'the follower lease has not expired';
+    case 'staleLog':
+      return 'stale log';
+    case 'votedForAnother':
+      return 'already voted for another node';
+  }
+}
+
+/** Formats a latency, which is infinite if no leader was elected. */
+export function latencyInMs(ms: number): string {
+  return ms === Infinity ? '∞' : inMs(ms);
+}
+
+/** Formats a number of events per minute with two significant digits, or as a whole number. */
+export function formatRate(perMinute: number): string {
+  return String(perMinute >= 10 ? Math.round(perMinute) : Number(perMinute.toPrecision(2)));
+}
+
+/** Formats the length of a measurement in seconds, minutes or hours. */
+export function formatDuration(minutes: number): string {
+  if (minutes < 2) return `${formatRate(60 * minutes)} s`;
+  return minutes < 120 ? `${formatRate(minutes)} minutes` : `${formatRate(minutes / 60)} hours`;
+}

@@ -1,0 +1,53 @@
+/** Finds out whether this machine and user can apply a contention, and what comes nearest if not. */
+import { ElectorateError } from '../../base/errors.js';
+import { declaredLoads, readContention } from './contentions.js';
+import type { LoadGenerator } from './load-generator.js';
+
+export interface Unavailable {
+  /** Why the contention cannot be applied, with the remedy if there is one. */
+  readonly reason: string;
+  /** The nearest contention that works here. It has no `@leader`, whose load the first election would leave behind. */
+  readonly nearest: string;
+}
+
+/**
+ * Tries each load of a contention. Resolves with null if all of them work.
+ * @throws {ElectorateError} `invalidOption`
+ */
+export async function whyUnavailable(contention: string): Promise<Unavailable | null> {
+  const { generators } = readContention(contention);
+  for (const refused of generators) {
+    if (refused.refusal === undefined) continue;
+    const reason = await refused.refusal();
+    if (reason === null) continue;
+    const others = generators.filter((each) => each !== refused && !servesQuota(each, refused));
+    const nearest = onEveryLeader([refused.substitute, ...others.map(({ text }) => text)].join('+'));
+    return { reason, nearest: (await whyUnavailable(nearest))?.nearest ?? nearest };
+  }
+  return null;
+}
+
+/** Rewrites each load with `@leader` so that it reaches every leader, and drops any that conflicts with an earlier one. */
+export function onEveryLeader(contention: string): string {
+  const kept: string[] = [];
+  for (const { selector, perNodeForm, text } of declaredLoads(contention)) {
+    const load = selector === 'leader' ? perNodeForm : text;
+    if (isValid([...kept, load].join('+'))) kept.push(load);
+  }
+  return kept.join('+') || 'none';
+}
+
+/** A node's burners are there to use up its quota. Without the quota, they would compete with all nodes. */
+function servesQuota({ kind, nodes }: LoadGenerator, refused: LoadGenerator): boolean {
+  return refused.kind === 'quota' && kind === 'burners' && nodes !== null;
+}
+
+function isValid(contention: string): boolean {
+  try {
+    readContention(contention);
+    return true;
+  } catch (error) {
+    if (error instanceof ElectorateError) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,48 @@
+/** Validates the list of scenarios of a stress test. Each scenario is one contention. */
+import { refuseOption } from '../../base/options/option-table.js';
+import { readContention } from './contentions.js';
+
+/**
+ * Returns the scenarios, with the baseline `none` first.
+ * @throws {ElectorateError} `invalidOption` if a scenario is invalid or listed twice.
+ */
+export function readScenarios(given: readonly string[]): string[] {
+  refuseBareLevels(
+    'contentions',
+    given.flatMap((text) => text.split(',')).map((text) => text.trim()),
+  );
+  const texts = ['none', ...given.map((text) => text.trim()).filter((text) => text !== 'none')];
+  const canonical = texts.map(canonicalText);
+  const twice = texts.find((_, at) => canonical.indexOf(canonical[at] ?? '') !== at);
+  // The scenario is the cell's name, so it must be unique.
+  if (twice !== undefined)
+    refuseOption('contentions', texts, `to have no duplicates (\`${twice}\` appears twice)`);
+  return texts;
+}
+
+/** Returns a text that is the same for all spellings of a scenario. */
+export function canonicalText(scenario: string): string {
+  return readContention(scenario)
+    .generators.map(({ text }) => text)
+    .join('+');
+}
+
+/** Refuses a list of levels after one kind, such as `burners:1,2,4`, and spells out what was meant. */
+export function refuseBareLevels(option: string, texts: readonly string[]): void {
+  const groups: { readonly prefix: string; readonly levels: string[] }[] = [];
+  for (const text of texts) {
+    const last = groups.at(-1);
+    if (/^\d/u.test(text) && last !== undefined && last.prefix !== '') last.levels.push(text);
+    else {
+      const prefix = /^(?:.*\+)?[a-z]+:/iu.exec(text)?.[0] ?? '';
+      groups.push({ prefix, levels: [text.slice(prefix.length)] });
+    }
+  }
+  if (groups.length === texts.length) return;
+  const meant = groups.flatMap(({ prefix, levels }) => {
+    const needed = /hog:$/iu.test(prefix) ? '@current-leader' : /starve:$/iu.test(prefix) ? '@all' : '';
+    const target = /@[^+,]*/u.exec(levels.join(','))?.[0] ?? needed;
+    return levels.map((level) => prefix + (level.includes('@') ? level : level.replace(/(?=\+)|$/u, target)));
+  });
+  refuseOption(option, texts.join(','), `to name the kind before each level (write ${meant.join(',')})`);
+}

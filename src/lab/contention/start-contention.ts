@@ -1,0 +1,62 @@
+/** Starts the parts of a contention that run inside the cluster's process. */
+import { seedOf } from '../../base/random-streams.js';
+import type { Cluster } from '../../cluster/cluster.js';
+import type { NodeId } from '../../raft/brands.js';
+import type { Contention } from './contentions.js';
+import { waitEvidence } from './evidence.js';
+import { followLeader } from './follow-leader.js';
+import { chosenNodes } from './level.js';
+import type { Pressure, Evidence } from './pressure.js';
+import { endAll, type RunningLoad } from './running-load.js';
+
+interface RunningContention extends RunningLoad {
+  /** Returns the evidence for each part of the contention. */
+  evaluate(pressure: Pressure): readonly (Evidence & { readonly text: string })[];
+}
+
+/**
+ * Resolves when all loads are running. `leader` is the current leader, and `seed` seeds the random intervals.
+ *
+ * @throws The error of a load that could not start, after the others have been stopped.
+ */
+export async function startContention(
+  { generators }: Contention,
+  cluster: Cluster,
+  { leader, seed }: { readonly leader: NodeId; readonly seed: number },
+): Promise<RunningContention> {
+  const running: RunningLoad[] = [];
+  try {
+    for (const generator of generators) {
+      if (!('begin' in generator)) continue;
+      const choice = generator.nodes ?? 'all';
+      let moves = 0;
+      running.push(
+        choice === 'current-leader'
+          ? await followLeader(cluster, leader, (id) =>
+              generator.begin({ cluster, nodes: [id], seed: seedOf(seed, `${generator.text} ${moves++}`) }),
+            )
+          : await generator.begin({
+              cluster,
+              nodes: chosenNodes(choice, leader, cluster.nodeIds),
+              seed: seedOf(seed, generator.text),
+            }),
+      );
+    }
+  } catch (error) {
+    await endAll(running);
+    throw error;
+  }
+  return {
+    end: async () => {
+      const failure = (await endAll(running)).find(({ status }) => status === 'rejected');
+      if (failure?.status === 'rejected') throw failure.reason;
+    },
+    evaluate: (pressure) => {
+      // Without contention, still report the run-queue wait as the baseline for other runs.
+      if (generators.length === 0) return [{ ...waitEvidence(pressure), text: 'none', exerted: true }];
+      return generators.flatMap((generator) =>
+        'evaluate' in generator ? [{ text: generator.text, ...generator.evaluate(pressure) }] : [],
+      );
+    },
+  };
+}

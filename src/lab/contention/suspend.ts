@@ -1,0 +1,115 @@
+/**
+ * The `stop` and `freeze` contentions, which periodically pause the cluster's process with SIGSTOP or the
+ * cgroup freezer.
+ */
+import { sharedNowMs } from '../../base/time/clock.js';
+import { TreeSuspender } from '../../base/process/tree-suspender.js';
+import { inMs } from '../../base/text/format.js';
+import { minShare, minBusyMs, overrunOf } from './evidence.js';
+import type { LoadGenerator } from './load-generator.js';
+import { holdInCgroup, refusalOf, type HeldProcess } from './cgroup/hold-in-cgroup.js';
+import { stopOn } from './containers/container-loads.js';
+import {
+  dutyCycleOf,
+  dutyCycleText,
+  nodesOf,
+  pauseTargetText,
+  refuse,
+  targetText,
+  type Level,
+} from './level.js';
+import { passed, repeat, type RunningLoad } from './running-load.js';
+
+interface Suspender {
+  readonly refusal: () => Promise<string | null>;
+  readonly hold: (
+    held: HeldProcess,
+  ) => Promise<AsyncDisposable & { readonly halt: (isHalted: boolean) => void | Promise<void> }>;
+}
+
+const suspenders: Readonly<Record<'stop' | 'freeze', Suspender>> = {
+  stop: {
+    refusal: async () => (process.platform === 'win32' ? "processes can't be suspended on Windows" : null),
+    hold: async ({ pid }) => {
+      const tree = new TreeSuspender(() => [pid]);
+      return {
+        halt: async (isHalted) => {
+          if (!isHalted) return tree.resume();
+          // This throws if the process has exited.
+          process.kill(pid, 0);
+          await tree.suspend();
+        },
+        [Symbol.asyncDispose]: async () => {},
+      };
+    },
+  },
+  freeze: {
+    refusal: () => refusalOf('freezer', (group) => group.freeze(true)),
+    hold: async (held) => {
+      const cgroup = await holdInCgroup(held, { controller: 'freezer', isAbove: false });
+      return {
+        halt: (isHalted) => cgroup.group.freeze(isHalted),
+        [Symbol.asyncDispose]: async () => await cgroup[Symbol.asyncDispose](),
+      };
+    },
+  },
+};
+
+/** @throws {ElectorateError} `invalidOption` */
+export function suspend(kind: keyof typeof suspenders, level: Level): LoadGenerator {
+  const cycle = dutyCycleOf(level);
+  const text = `${kind}:${dutyCycleText(cycle)}`;
+  if (kind === 'freeze' && level.target !== null)
+    refuse(level, 'to have no @target, because it applies to the whole process (stop takes a target)');
+  const nodes = level.target === null ? null : nodesOf(level, null);
+  const substitute = `${kind === 'freeze' ? 'stop' : 'hog'}:${dutyCycleText(cycle)}${pauseTargetText(nodes)}`;
+  const common = { kind, takes: 'all', substitute, refusal: suspenders[kind].refusal } as const;
+  if (nodes !== null) return { ...common, text: text + targetText(nodes), ...stopOn(nodes, cycle) };
+  return {
+    ...common,
+    text,
+    nodes: null,
+    hold: async (process) => {
+      const held = await suspenders[kind].hold(process);
+      let running: RunningLoad | null = null;
+      let beganMs = 0;
+      const pausesMs: number[] = [];
+      return {
+        begin: (seed) => {
+          beganMs = sharedNowMs();
+          running = repeat(cycle, seed, async (signal) => {
+            if (!(await isThere(() => held.halt(true)))) return;
+            const fromMs = sharedNowMs();
+            await passed(cycle.forMs, signal);
+            await isThere(() => held.halt(false));
+            pausesMs.push(sharedNowMs() - fromMs);
+          });
+        },
+        end: async () => {
+          const durationMs = sharedNowMs() - beganMs;
+          await running?.end();
+          const [times, totalMs] = [pausesMs.length, pausesMs.reduce((sum, ms) => sum + ms, 0)];
+          return {
+            exerted: times > 0 && totalMs >= minShare * minBusyMs(cycle, durationMs),
+            evidence: `suspended ${times === 1 ? 'once' : `${times} times`}, for ${inMs(totalMs)} in total`,
+            overrun: overrunOf(pausesMs, cycle.forMs),
+          };
+        },
+        [Symbol.asyncDispose]: async () => {
+          await running?.end();
+          await held[Symbol.asyncDispose]();
+        },
+      };
+    },
+  };
+}
+
+/** Runs `act`, and returns false if it throws because the process has exited. */
+async function isThere(act: () => void | Promise<void>): Promise<boolean> {
+  try {
+    await act();
+    return true;
+  } catch {
+    return false;
+  }
+}

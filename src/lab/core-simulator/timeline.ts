@@ -1,0 +1,31 @@
+/** The virtual clock of a simulated world, and its queue of future events. */
+import type { TimerName } from '../../raft/inputs.js';
+import type { Message } from '../../raft/messages.js';
+import { EventQueue } from '../../base/time/event-queue.js';
+import type { ExitNotice, WorldEvent, SimulatedNode } from './node.js';
+
+export class Timeline {
+  /** The current virtual time. Only `World.run` advances it. */
+  nowNs = 0;
+  readonly queue: EventQueue<WorldEvent> = new EventQueue();
+
+  get nowMs(): number {
+    return this.nowNs / 1e6;
+  }
+
+  /** Queues an event for a node at the virtual time `atNs`. */
+  schedule(
+    atNs: number,
+    type: WorldEvent['type'],
+    node: SimulatedNode,
+    message: Message | null = null,
+    sender: SimulatedNode | null = null,
+    cuts = 0,
+    timer: TimerName | null = null,
+    exit: ExitNotice | null = null,
+  ): void {
+    const { epoch } = node;
+    const sinceNs = this.nowNs;
+    this.queue.push({ atNs, order: 0, sinceNs, type, node, epoch, message, sender, cuts, timer, exit });
+  }
+}

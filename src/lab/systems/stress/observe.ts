@@ -1,0 +1,144 @@
+/** Observes a running group under load. Every system gets the same client and the same polls. */
+import type { ElectorateError } from '../../../base/errors.js';
+import type { TreeTimes } from '../../../base/process/process-tree.js';
+import { sharedNowMs } from '../../../base/time/clock.js';
+import { heldEventLoop } from '../../../base/time/held-timers.js';
+import type { Span } from '../../analysis/spans.js';
+import { ScheduledClient, writeDeadlineMs, type ClientReport } from '../../client/scheduled-client.js';
+import { pause } from '../../faults/waiting.js';
+import { isLoadedBench } from '../../result/cell.js';
+import { watchWithheldCpu } from '../../result/machine.js';
+import type { Run, SystemRun } from '../../result/run.js';
+import type { Found } from '../../run/cell-log.js';
+import { asNodeId, type NodeId } from '../../../raft/brands.js';
+import { plainText } from '../../../base/text/plain-text.js';
+import { GroupObserver } from '../group-observer.js';
+import { inTime, scoped } from '../scoped.js';
+import { benchmarkUnderLoad, injectFaults, type RunningGroup } from './faults.js';
+import { LeaderWatch, pollMs } from './leader-watch.js';
+import type { MemberTimes } from './member-times.js';
+import { MemberWriter } from './member-writer.js';
+
+interface LoadedGroup extends RunningGroup {
+  readonly beginLoad: (leader: NodeId) => Promise<void>;
+  /** Makes the loads follow a new leader. A failure aborts the processes' signal. */
+  readonly moveLoad: (leader: NodeId) => Promise<void>;
+}
+
+export interface Observation
+  extends Pick<SystemRun, 'interruptions' | 'stoppedServing'>, Pick<Run, 'commandQuota'> {
+  readonly measured: Span;
+  readonly leaderships: ReturnType<LeaderWatch['leaderships']>;
+  readonly used: ReadonlyMap<string, TreeTimes>;
+  readonly served: ClientReport | null;
+  readonly failovers: readonly Found[];
+  /** Why the group of a benchmark did not settle, or null. */
+  readonly unsettled: ElectorateError | null;
+}
+
+/**
+ * Begins the load, and returns when the run's writes have ended under it, or at once when the task's signal aborts.
+ * @throws The abort reason of the processes' signal, unless the task was interrupted under the load.
+ */
+export async function observe(loaded: LoadedGroup, leader: NodeId): Promise<Observation> {
+  const { cell, task, group, processes, times } = loaded;
+  const { signal } = processes;
+  const ids = cell.cluster.voters;
+  const unlessInterrupted = (error: unknown): null => {
+    if (!task.signal.aborted) throw error;
+    return null;
+  };
+  const countBefore = await countLeaderships(loaded);
+  await loaded.beginLoad(leader);
+  signal.throwIfAborted();
+
+  times.take();
+  const withheld = watchWithheldCpu();
+  const fromMs = sharedNowMs();
+  const leads = (id: NodeId): Promise<boolean | null> =>
+    scoped(signal, (limit) => group.leads(id, limit), writeDeadlineMs).catch(() => null);
+  using writer = new MemberWriter(group, ids, leader);
+  const onLeader = (id: NodeId): void => {
+    writer.follow(id);
+    void loaded.moveLoad(id);
+  };
+  using watch = new LeaderWatch({ ids, leads, onLeader }, leader, heldEventLoop);
+  processes.onExit = (id) => watch.exited(asNodeId(id));
+  let ackedMs = fromMs;
+  const write = async (abandoned: AbortSignal): Promise<void> => {
+    await writer.write(abandoned);
+    ackedMs = sharedNowMs();
+  };
+  using client = cell.clients && new ScheduledClient(write, cell.clients, task.seed, heldEventLoop);
+  const endMs = fromMs + (cell.durationMs ?? 0);
+  const failovers: Found[] = [];
+  const report = (found: Found): void => void failovers.push(found);
+  const faults = isLoadedBench(cell)
+    ? benchmarkUnderLoad(loaded, watch, fromMs, report)
+    : injectFaults(loaded, watch, { fromMs, untilMs: endMs }, report).then(() => null);
+  const unsettled = await faults.catch(unlessInterrupted);
+  await pause(endMs - sharedNowMs(), signal).catch(unlessInterrupted);
+
+  const untilMs = sharedNowMs();
+  const [used, commandQuota] = [times.take(), withheld().cpuQuota];
+  const [leaderships, polled] = [watch.leaderships(untilMs), watch.interruptions];
+  processes.onExit = () => {};
+  const draining = client?.end() ?? null;
+  // A last write shows whether the system still serves, even if the run has no client.
+  const prober = new GroupObserver(group, pollMs);
+  const ending = await Promise.all([
+    countLeaderships(loaded),
+    inTime(signal, (limit) => prober.firstWrite(ids, limit), writeDeadlineMs),
+    scoped(signal, async () => await draining),
+  ]).catch(unlessInterrupted);
+  // Ctrl-C also ends the members, so their open writes have not failed because of the load.
+  if (ending === null) client?.cutShort();
+  const [countAfter = null, probedMs] = ending ?? [];
+  const counted = countBefore === null || countAfter === null ? null : countAfter - countBefore;
+  const exact = counted !== null && counted >= 0;
+  const lastError = prober.lastProblem === 'none' ? '' : ` (${prober.lastProblem})`;
+  return {
+    measured: { fromMs, untilMs },
+    leaderships,
+    used,
+    commandQuota,
+    served: await draining,
+    failovers,
+    unsettled,
+    // Only the polls see a leadership that ended without a successor.
+    interruptions: { count: Math.max(polled, counted ?? 0), exact },
+    stoppedServing:
+      probedMs === null && ackedMs < untilMs
+        ? plainText(
+            `${group.writes === 'none' ? 'no member led' : 'no write was acknowledged'} in ${writeDeadlineMs / 1000} s${lastError}`,
+          )
+        : null,
+  };
+}
+
+/** Returns what is known of a group that has been trying to start since `fromMs`. */
+export function unstarted(fromMs: number, times: MemberTimes, stoppedServing: string): Observation {
+  const measured = { fromMs, untilMs: sharedNowMs() };
+  return {
+    measured,
+    leaderships: [],
+    used: times.take(),
+    served: null,
+    failovers: [],
+    unsettled: null,
+    interruptions: null,
+    stoppedServing,
+  };
+}
+
+/** Returns the system's own count, or null if it gives none. */
+async function countLeaderships({ cell, group, processes }: RunningGroup): Promise<number | null> {
+  // The count would include the elections after the faults, each of which may take several terms.
+  if (cell.fault !== null) return null;
+  const count = await inTime(
+    processes.signal,
+    async (limit) => await group.leaderships(limit),
+    writeDeadlineMs,
+  );
+  return typeof count === 'number' && Number.isInteger(count) ? count : null;
+}

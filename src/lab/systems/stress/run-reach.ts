@@ -1,0 +1,43 @@
+/** Tells the check of `../reach.ts` which members the loads and faults of a run were meant to reach. */
+import type { NodeContainers } from '../../contention/containers/node-containers.js';
+import { declaredLoads, type Contention } from '../../contention/contentions.js';
+import type { NodeId } from '../../../raft/brands.js';
+import { whyMissed } from '../reach.js';
+import type { Started } from '../settling.js';
+import type { Observation } from './observe.js';
+
+/**
+ * Resolves with a clause that names the members which the run missed, or with null.
+ * @throws The abort reason of the processes' signal.
+ */
+export function whyRunMissed(
+  started: Started,
+  contention: Contention,
+  containers: NodeContainers,
+  seen: Observation,
+): Promise<string | null> {
+  const targets = targetsOf(started.cell.cluster.voters, contention, containers, seen);
+  const { fromMs, untilMs } = seen.measured;
+  const maxPauses = declaredLoads(contention.text).reduce(
+    (sum, { periodMs = Infinity }) => sum + (untilMs - fromMs) / periodMs,
+    seen.failovers.length,
+  );
+  return whyMissed(started, targets, (id) => seen.used.get(id)?.ranMs, maxPauses);
+}
+
+/** Returns the members that each pause, quota or fault without a successor acted on as one. */
+function targetsOf(
+  ids: readonly NodeId[],
+  { generators }: Contention,
+  { pauses, limited }: NodeContainers,
+  { failovers }: Observation,
+): (readonly string[])[] {
+  const paused = pauses.flatMap(({ cause, node }) => (cause === 'suspended' ? node : []));
+  const unreplaced = failovers.flatMap(({ election }) =>
+    election.winner === null ? (election.leader ?? []) : [],
+  );
+  return [
+    ...[...new Set([...paused, ...limited, ...unreplaced])].map((id) => [id]),
+    generators.some((each) => 'hold' in each) ? ids : [],
+  ];
+}

@@ -1,0 +1,78 @@
+/** Adds arriving events to the timeline, the event log, the equivalent script and the list of elections. */
+import { attachDialog } from '../../browser/dialog.js';
+import { call, used } from './controls.js';
+import { headlineOf } from './headline.js';
+import { allowedMethods, clock, find, isRecording, timeline } from './page-state.js';
+import { headline, replaySlowly, showElection } from './playback.js';
+import { attachSliders } from './sliders.js';
+import type { TimelineEvent } from './timeline.js';
+
+const elections: NonNullable<TimelineEvent['election']>[] = [];
+const maxLines = isRecording ? Number.POSITIVE_INFINITY : 200;
+const resetSliders = attachSliders(allowedMethods, call);
+
+/** Connects the buttons that copy the script and explain an election. */
+export function attachEventLog(): void {
+  const openElection = attachDialog(elections);
+  find('copy').addEventListener('click', async () => {
+    await navigator.clipboard.writeText(find('script').textContent ?? '');
+    find('copy').textContent = 'Copied';
+  });
+  find('steps').addEventListener('click', () => {
+    if (headline.watched?.election !== undefined) openElection(elections.indexOf(headline.watched.election));
+  });
+}
+
+/** Adds a batch of events, given as JSON. */
+export function addEvents(json: string): void {
+  const { firstMs } = timeline;
+  (JSON.parse(json) as TimelineEvent[]).forEach(addEvent);
+  if (timeline.firstMs === firstMs) return;
+  // Log lines whose events were evicted from the timeline stay readable, but can no longer be jumped to.
+  for (const time of find('told').querySelectorAll('button'))
+    time.disabled = Number(time.value) < timeline.firstMs;
+}
+
+function addEvent(event: TimelineEvent): void {
+  if (event.picture !== undefined) {
+    elections.length = 0;
+    for (const id of ['told', 'script']) find(id).textContent = '';
+  }
+  timeline.add(event);
+  if (event.node !== undefined) used.add(event.node);
+  if (event.text !== undefined) appendLogLine(event);
+  if (event.origin !== undefined) find('origin').textContent = ` · ${event.origin}`;
+  if (isRecording && event.failure !== undefined)
+    find('answer').textContent = headline.failure ??= headlineOf(event.failure);
+  if (event.script !== undefined) {
+    const line = document.createElement('code');
+    line.textContent = `${event.script}\n`;
+    find('script').append(line);
+    // Keep the first line, which starts the cluster.
+    if (find('script').childElementCount > maxLines) find('script').children[1]?.remove();
+    find('copy').textContent = 'Copy';
+  }
+  if (event.script?.includes('heal()') === true) resetSliders();
+  if (event.election === undefined) return;
+  elections.push(event.election);
+  if (elections.length > maxLines) elections.shift();
+  headline.newest = event;
+  // Do not change the headline while the user is viewing the past.
+  if (clock.mode === 'live') showElection(event);
+}
+
+function appendLogLine(event: TimelineEvent): void {
+  const { atMs, text = '', election } = event;
+  const line = document.createElement('li');
+  const time = document.createElement('button');
+  time.textContent = `${(atMs / 1000).toFixed(3)} s`;
+  time.value = String(election?.lostMs ?? atMs);
+  time.addEventListener('click', () => {
+    if (election === undefined) return clock.pause(atMs);
+    showElection(event);
+    replaySlowly();
+  });
+  line.append(time, ` ${text}`);
+  find('told').prepend(line);
+  if (find('told').childElementCount > maxLines) find('told').lastElementChild?.remove();
+}

@@ -1,0 +1,231 @@
+/** Renders a cluster at one point in time as SVG: a ring of nodes, active and broken links, and messages. */
+import { escapeMarkup } from '../../browser/escape.js';
+import { isReplicationEvent } from './timeline.js';
+import type { TimelineEvent, NodeView, ClusterView, ClusterTimeline } from './timeline.js';
+
+/** The point in time to draw, and the user's selection. */
+export interface SceneOptions {
+  readonly atMs: number;
+  /** The playback speed: 1 is real time and 0 is paused. */
+  readonly speed: number;
+  readonly selected: string | null;
+  readonly marked: ReadonlySet<string>;
+}
+
+export interface NodePosition {
+  readonly id: string;
+  readonly x: number;
+  readonly y: number;
+  readonly radius: number;
+}
+
+/** How long a message stays on screen, in ms. Most messages are in flight too briefly to be seen. */
+const trailMs = 450;
+
+/** Places the nodes on a ring, clockwise from the top. */
+function layoutNodes({ nodes }: ClusterView, width: number, height: number): NodePosition[] {
+  const ids = Object.keys(nodes).toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  const [centreX, centreY] = [width / 2, height / 2];
+  const circumference = Math.PI * Math.min(width, height) * 0.8;
+  const radius = Math.max(13, Math.min(width < 500 ? 27 : 36, circumference / ids.length / 2.6));
+  return ids.map((id, at) => {
+    const angle = (2 * Math.PI * at) / ids.length - Math.PI / 2;
+    const [x, y] = [Math.cos(angle) * (centreX - radius - 32), Math.sin(angle) * (centreY - radius - 30)];
+    return { id, radius, x: Math.round(centreX + x), y: Math.round(centreY + y) };
+  });
+}
+
+/** The SVG fragments of one frame, used by the page and by the animated export. */
+interface Scene {
+  /** The fragments for links, messages, election timers and disk writes. */
+  readonly between: readonly string[];
+  readonly nodes: readonly (NodePosition & {
+    readonly classes: string;
+    /** The description for screen readers. */
+    readonly label: string;
+    /** The node's SVG, centered on (0, 0). */
+    readonly markup: string;
+  })[];
+}
+
+export function sceneOf(
+  timeline: ClusterTimeline,
+  options: SceneOptions,
+  width: number,
+  height: number,
+): Scene {
+  const cluster = timeline.viewAt(options.atMs);
+  const places = layoutNodes(cluster, width, height);
+  return {
+    between: betweenNodes(cluster, places, timeline, options),
+    nodes: places.map((place) => {
+      const view = cluster.nodes[place.id] as NodeView;
+      const chosen = options.selected === place.id ? ' selected' : '';
+      return {
+        ...place,
+        classes: `node ${roleOf(view)}${chosen}${options.marked.has(place.id) ? ' marked' : ''}`,
+        label: describeNode(place.id, view, options.atMs),
+        markup: nodeMarkup(place, view, options.atMs),
+      };
+    }),
+  };
+}
+
+export function roleOf({ state, role }: NodeView): string {
+  return state === 'up' ? role : state;
+}
+
+/** Describes a node's state in one line, for screen readers and the control panel. */
+export function describeNode(id: string, view: NodeView, atMs: number): string {
+  const { term, last, committed, leader, state } = view;
+  const follows = state === 'up' && view.role === 'follower' && leader !== null ? ` of ${leader}` : '';
+  const log = last > committed ? `, ${last - committed} not committed` : '';
+  const seconds = unfitSeconds(view, atMs);
+  const unfit = seconds > 0 ? `, unfit to lead for ${seconds} s (${view.unfit?.cause})` : '';
+  return `${id}, ${roleOf(view)}${follows}, term ${term}, ${last} ${last === 1 ? 'entry' : 'entries'}${log}${unfit}`;
+}
+
+/** Returns the rest of a node's unfit period in whole seconds, or 0 if the node is fit. */
+function unfitSeconds({ state, unfit }: NodeView, atMs: number): number {
+  return state === 'down' ? 0 : Math.max(0, Math.ceil(((unfit?.untilMs ?? atMs) - atMs) / 1000));
+}
+
+function nodeMarkup({ id, radius }: NodePosition, view: NodeView, atMs: number): string {
+  const isSmall = radius < 24;
+  const role = escapeMarkup(roleOf(view));
+  const term = isSmall ? '' : `<text class="term" y="14">term ${escapeMarkup(view.term)}</text>`;
+  const seconds = unfitSeconds(view, atMs);
+  const unfit =
+    seconds > 0 ? `<text class="unfit" y="${isSmall ? -radius - 8 : -15}">unfit ${seconds} s</text>` : '';
+  return `<circle class="halo" r="${radius + 9}"/><circle class="body" r="${radius}"/>
+    <text class="name" y="${isSmall ? 4 : 0}">${escapeMarkup(id)}</text>${term}${unfit}
+    ${isSmall ? '' : `<text class="role" y="${-radius - 12}">${role}</text>${logMarkup(view, radius + 12)}`}`;
+}
+
+/**
+ * Draws a node's log as a row of blocks: the snapshot, then the latest entries. Committed entries are filled.
+ */
+function logMarkup({ last, committed, snapshot }: NodeView, top: number): string {
+  const from = Math.max(snapshot, last - 5) + 1;
+  const entries = Array.from({ length: Math.max(0, last - from + 1) }, (_, at) => from + at);
+  const width = 10 * entries.length + (snapshot > 0 ? 18 : 0);
+  const blocks = entries.map(
+    (index, at) =>
+      `<rect class="${index <= committed ? 'committed' : 'open'}" x="${width / 2 - 10 * (entries.length - at)}" y="${top}" width="8" height="8"/>`,
+  );
+  const kept =
+    snapshot > 0 ? `<rect class="snapshot" x="${-width / 2}" y="${top}" width="15" height="8"/>` : '';
+  return `${kept}${blocks.join('')}<text class="index" x="${width / 2 + 4}" y="${top + 8}">${escapeMarkup(last)}</text>`;
+}
+
+function betweenNodes(
+  cluster: ClusterView,
+  places: readonly NodePosition[],
+  timeline: ClusterTimeline,
+  options: SceneOptions,
+): readonly string[] {
+  const { atMs, speed } = options;
+  const at = new Map(places.map((place) => [place.id, place]));
+  const line = (kind: string, from: string, to: string, share = 1, opacity = 1): string => {
+    const [a, b] = [at.get(from), at.get(to)];
+    if (a === undefined || b === undefined) return '';
+    const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
+    // Interpolates between the edges of the two circles, not their centers.
+    const along = (ms: number): string[] => {
+      const part = (a.radius + 7 + ms * (length - a.radius - b.radius - 14)) / length;
+      return [(a.x + part * (b.x - a.x)).toFixed(1), (a.y + part * (b.y - a.y)).toFixed(1)];
+    };
+    const [[x1, y1], [x2, y2]] = [along(0), along(share)];
+    const head = ['link', 'flow', 'broken'].includes(kind) ? '' : `<circle cx="${x2}" cy="${y2}" r="4"/>`;
+    return `<g class="${escapeMarkup(kind)}" opacity="${opacity.toFixed(2)}"><line x1="${x1}" y1="${y1}" x2="${x2}" y2="${y2}"/>${head}</g>`;
+  };
+  const broken = cluster.broken.filter((link) => {
+    const [from = '', to = ''] = link.split('>');
+    return from < to || !cluster.broken.includes(`${to}>${from}`);
+  });
+  const nodes = Object.entries(cluster.nodes);
+  const follows = nodes.filter(
+    ([id, { state, leader }]) =>
+      state === 'up' &&
+      cluster.nodes[leader ?? id]?.state === 'up' &&
+      leader !== id &&
+      !cluster.broken.includes(`${leader}>${id}`),
+  );
+  const trail = trailMs * (speed || 0.01);
+  // At full speed there are too many messages to see. An animated flow replaces them, and the status line
+  // shows their rate.
+  const isFast = speed >= 1;
+  /** Draws a message that is in flight, or fading out just after it arrived. */
+  const messageLine = (kind: string, from: string, to: string, sentMs: number, arrivedMs: number): string => {
+    if (atMs < sentMs || atMs > arrivedMs + trail) return '';
+    const share = arrivedMs > atMs ? (atMs - sentMs) / (arrivedMs - sentMs) : 1;
+    return line(kind, from, to, share, 1 - Math.max(0, atMs - arrivedMs) / trail);
+  };
+  const near = timeline.events.slice(timeline.indexAfter(atMs - trail), timeline.indexAfter(atMs + 100));
+  return [
+    ...follows.map(([id, { leader }]) => line('link', leader ?? '', id)),
+    ...broken.map((link) => line('broken', link.split('>')[0] ?? '', link.split('>')[1] ?? '')),
+    ...follows.flatMap(([id, { leader }]) => {
+      const heard = timeline.heartbeatTimes(id, atMs - (isFast ? 100 : trail), atMs);
+      if (isFast) return heard.length === 0 ? [] : [line('flow', leader ?? '', id)];
+      return heard.map((heardMs) => messageLine('heartbeat', leader ?? '', id, heardMs, heardMs));
+    }),
+    ...(isFast ? near.filter((event) => !isReplicationEvent(event)) : near).map(({ message, node }) =>
+      message === undefined || node === undefined
+        ? ''
+        : messageLine(message.kind, message.from, node, message.sentMs, message.arrivedMs),
+    ),
+    ...places.map((place) => leaseMarkup(place, cluster.nodes[place.id] as NodeView, timeline, options)),
+    ...(isFast ? [] : near).map((event) => writeMarkup(event, at, atMs, trail)),
+  ];
+}
+
+/** Draws a follower's election timer as a ring, which drains over time and refills on each heartbeat. */
+function leaseMarkup(
+  { id, x, y, radius }: NodePosition,
+  view: NodeView,
+  timeline: ClusterTimeline,
+  options: SceneOptions,
+): string {
+  if (view.state !== 'up' || view.role !== 'follower') return '';
+  const { atMs, speed } = options;
+  const lastMs = timeline.heartbeatTimes(id, atMs - view.timeoutMs, atMs).at(-1);
+  const left = lastMs === undefined ? 0 : 1 - (atMs - lastMs) / view.timeoutMs;
+  // At full speed, keep the ring full until half of the timeout has passed. Otherwise it would flicker with
+  // each heartbeat.
+  const shownShare = speed >= 1 && left > 0.5 ? 1 : Math.max(0, left);
+  return `<circle class="lease" cx="${x}" cy="${y}" r="${radius + 5}" pathLength="100" stroke-dasharray="${(100 * shownShare).toFixed(1)} 100" transform="rotate(-90 ${x} ${y})"/>`;
+}
+
+/** Draws a disk write as a progress bar. */
+function writeMarkup(
+  { node, wroteMs, atMs: endMs }: TimelineEvent,
+  places: ReadonlyMap<string, NodePosition>,
+  atMs: number,
+  trail: number,
+): string {
+  const place = places.get(node ?? '');
+  if (place === undefined || wroteMs === undefined || atMs < endMs - wroteMs || atMs > endMs + trail)
+    return '';
+  const share = Math.min(1, 1 - (endMs - atMs) / (wroteMs || 1));
+  const [x, y] = [place.x + place.radius * 0.75, place.y - place.radius * 0.75];
+  return `<g class="disk" transform="translate(${x.toFixed(1)} ${y.toFixed(1)})"><rect width="22" height="8"/><rect class="done" width="${(22 * share).toFixed(1)}" height="8"/></g>`;
+}
+
+/**
+ * Returns the rate at which followers acknowledged heartbeats in the two seconds before `atMs`. It is null until the
+ * leader has been polled twice, and in recordings of earlier releases.
+ */
+export function heartbeatsPerSecond(timeline: ClusterTimeline, atMs: number): number | null {
+  const { leader } = timeline.viewAt(atMs);
+  if (leader === null) return 0;
+  const polls = timeline.events
+    .slice(timeline.indexAfter(atMs - 2000), timeline.indexAfter(atMs))
+    .filter(({ node, heartbeats }) => node === leader && heartbeats !== undefined);
+  const spanMs = (polls.at(-1)?.atMs ?? 0) - (polls[0]?.atMs ?? 0);
+  // The count falls with a new term, and when a peer is removed.
+  const added = polls
+    .slice(1)
+    .reduce((sum, { heartbeats = 0 }, at) => sum + Math.max(0, heartbeats - (polls[at]?.heartbeats ?? 0)), 0);
+  return spanMs === 0 ? null : Math.round((1000 * added) / spanMs);
+}

@@ -1,0 +1,278 @@
+/**
+ * Writes the output files of the commands and of `writeReport`. Paths are validated before anything is written.
+ * Files are replaced atomically where possible, and any other destination gets one document.
+ */
+import {
+  accessSync,
+  closeSync,
+  constants,
+  existsSync,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readSync,
+  statSync,
+  writeFileSync,
+  type Stats,
+} from 'node:fs';
+import { dirname, join, parse, resolve, sep } from 'node:path';
+import { makeFolder, putFile } from '../../base/files/files.js';
+import { isSystemFile } from '../../base/files/system-files.js';
+import { checkValue, refuseOption } from '../../base/options/option-table.js';
+import { isResultCsv } from '../render/csv.js';
+import { signature } from '../render/signature.js';
+import { unwritable } from '../../lab/result/shape.js';
+import { attempt, destinationOf, identityOf } from './destination.js';
+import { isWritableDescriptor, writeStream } from './stream-output.js';
+
+/** Absolute output paths by option, or null for an output that is not written. `-` stands for stdout. */
+export type Paths<Option extends string> = Readonly<Record<Option, string | null>>;
+
+/**
+ * Resolves and validates the output paths. Creates no files, so an interrupted command leaves nothing behind.
+ *
+ * @param given The paths by option. An option other than `json`, `csv` and `svg` names an HTML page.
+ * @param kind An existing JSON file may be overwritten only if this text appears near its start.
+ * @throws {ElectorateError} `invalidOption` if a path is unusable or given twice.
+ */
+export function resolvePaths<Option extends string>(
+  given: Readonly<Record<Option, string | undefined>>,
+  force: boolean,
+  kind: string,
+): Paths<Option> {
+  const paths = Object.entries<string | undefined>(given).map(([option, path]) => {
+    if (path === undefined) return [option, null] as const;
+    const resolved = outputPath(checkValue(option, { type: 'path' }, path));
+    // A final separator asks for a folder, whatever its name.
+    return [option, option === 'svg' && /\.svg[/\\]$/iu.test(path) ? resolved + sep : resolved] as const;
+  });
+  const taken = new Map<string, string>();
+  for (const [option, path] of paths) {
+    if (path === null) continue;
+    const identity = identityOf(path);
+    const other = identity === null ? undefined : taken.get(identity);
+    if (other !== undefined) refuseOption(option, path, `to differ from \`${other}\``);
+    if (identity !== null) taken.set(identity, option);
+    checkOutput(option, path, force, kind);
+  }
+  return Object.fromEntries(paths) as Paths<Option>;
+}
+
+/** Makes the value of an output flag absolute, unless it is `-`. */
+export function outputPath(given: string): string {
+  return given === '-' ? given : resolve(given);
+}
+
+/** Whether `--svg` names one file for all charts instead of a folder. */
+export function isPictureFile(path: string): boolean {
+  return /\.svg$/iu.test(path) && statOf(path)?.isDirectory() !== true;
+}
+
+/** Whether an output is a file, which a later write replaces. Any other output must be written only once. */
+export function isFile(path: string): boolean {
+  return destinationOf(path).type === 'file';
+}
+
+/**
+ * Checks that a path is writable and, unless `force` is set, that writing would overwrite only this command's
+ * earlier output. Changes nothing on disk.
+ *
+ * @param kind See {@link resolvePaths}.
+ * @throws {ElectorateError} `invalidOption` if either check fails.
+ */
+export function checkOutput(option: string, path: string, force: boolean, kind = ''): void {
+  checkWritable(option, path);
+  if (force || !isFile(path)) return;
+  for (const file of option === 'svg' && !isPictureFile(path) ? picturesIn(path) : [path]) {
+    if (readAt(file, 0) === '' || isOwnOutput(option, file, kind)) continue;
+    refuseOption(
+      option,
+      file,
+      'to be a new file or an earlier output of the same kind (use `force` to overwrite it)',
+    );
+  }
+}
+
+function isOwnOutput(option: string, file: string, kind: string): boolean {
+  if (option === 'json') return beginningOf(file).includes(kind);
+  return option === 'csv' ? isResultCsv(readAt(file, 0)) : readAt(file, -100).trimEnd().endsWith(signature);
+}
+
+/**
+ * Writes a document. A file is written synchronously, so that a signal cannot leave it half written.
+ *
+ * @param pieces Returns the text. It is called again if a file turns out not to be replaceable.
+ * @param signal Ends the wait for the reader of a named pipe.
+ * @throws {ElectorateError} `resultUnwritable` if the write fails. A replaceable file is then unchanged.
+ */
+export async function writeDocument(
+  file: string,
+  pieces: () => Iterable<string>,
+  signal?: AbortSignal,
+): Promise<void> {
+  try {
+    const destination = destinationOf(file);
+    if (destination.type === 'file') writeFile(destination.path, pieces);
+    else await writeStream(destination, pieces(), signal);
+  } catch (error) {
+    throw unwritable(file, error);
+  }
+}
+
+/**
+ * The errors that prevent replacing a file but not writing to it: its folder is read-only or sticky, it is mounted
+ * into a container, or its name leaves no room for the suffix of a temporary file.
+ */
+const notReplaceable = new Set(['EACCES', 'EPERM', 'EROFS', 'EBUSY', 'ENAMETOOLONG']);
+
+function writeFile(path: string, pieces: () => Iterable<string>): void {
+  const stats = statOf(path);
+  try {
+    // A new file would not be seen through the other hard links.
+    if ((stats?.nlink ?? 1) <= 1) return putFile(path, pieces(), { mode: stats?.mode ?? 0o666 });
+  } catch (error) {
+    if (!notReplaceable.has(String((error as NodeJS.ErrnoException).code))) throw error;
+  }
+  const file = openSync(path, 'w');
+  try {
+    for (const piece of pieces()) writeFileSync(file, piece);
+  } finally {
+    closeSync(file);
+  }
+}
+
+/**
+ * Writes a JSON result, to {@link partialPathOf} if it is partial.
+ *
+ * @returns The path that was written.
+ * @throws {ElectorateError} `resultUnwritable` if the write fails.
+ */
+export async function writeResult(
+  file: string,
+  result: { readonly complete: boolean },
+  signal?: AbortSignal,
+): Promise<string> {
+  const target = result.complete ? file : partialPathOf(file);
+  await writeDocument(target, () => [`${JSON.stringify(result)}\n`], signal);
+  return target;
+}
+
+/** Returns where a partial JSON result goes. It never overwrites another run's result, complete or not. */
+export function partialPathOf(file: string): string {
+  return isFile(file) && beginningOf(file).includes('"schema":"electorate') ? unfinishedPathOf(file) : file;
+}
+
+/** Whether a file holds a complete result, which another run may have put there at any time. */
+export function holdsCompleteResult(file: string): boolean {
+  return isFile(file) && beginningOf(file).includes('"complete":true');
+}
+
+/** Returns the path of any other output of a run that ended early, which leaves earlier output as it is. */
+export function besideEarlierOutput(path: string): string {
+  const stats = isFile(path) ? statOf(path) : undefined;
+  const isTaken = stats?.isDirectory() === true ? picturesIn(path).length > 0 : (stats?.size ?? 0) > 0;
+  return isTaken ? unfinishedPathOf(path) : path;
+}
+
+/** Returns the first free name of `NAME.unfinished.EXTENSION`, `NAME.unfinished-2.EXTENSION` and so on. */
+function unfinishedPathOf(path: string): string {
+  const { dir, name, ext } = parse(path);
+  for (let count = 1; ; count += 1) {
+    const free = join(dir, `${name}.unfinished${count === 1 ? '' : `-${count}`}${ext}`);
+    if (!existsSync(free)) return free;
+  }
+}
+
+/**
+ * Writes an HTML or SVG document and appends the signature.
+ *
+ * @throws {ElectorateError} `resultUnwritable` if the write fails.
+ */
+export async function writePage(file: string, page: string, signal?: AbortSignal): Promise<void> {
+  await writeDocument(file, () => [`${page.trimEnd()}\n${signature}\n`], signal);
+}
+
+/**
+ * Writes each chart to `NAME.svg` in the folder.
+ *
+ * @throws {ElectorateError} `resultUnwritable` if a write fails.
+ */
+export async function writePictures(folder: string, pictures: ReadonlyMap<string, string>): Promise<void> {
+  try {
+    const destination = destinationOf(folder);
+    if (destination.type === 'file') makeFolder(destination.path);
+  } catch {
+    // Writing the first chart will fail too, and reports the error.
+  }
+  for (const [name, picture] of pictures) await writePage(join(folder, `${name}.svg`), picture);
+}
+
+function checkWritable(option: string, path: string): void {
+  const destination = destinationOf(path);
+  const isFolder = option === 'svg' && !isPictureFile(path);
+  if (destination.type === 'descriptor' && !isFolder) {
+    if (!isWritableDescriptor(destination.fd))
+      refuseOption(option, path, 'to be a descriptor that is open for writing');
+  } else if (destination.type === 'descriptor' || !canWrite(destination.path, isFolder)) {
+    const parent = dirname(destination.type === 'descriptor' ? path : destination.path);
+    const why = isMissing(parent) ? ` (the folder ${parent} does not exist)` : '';
+    refuseOption(option, path, `to be ${isFolder ? 'a' : 'a file in a'} writable folder${why}`);
+  }
+}
+
+/** A path that may not be inspected does not count as missing. */
+function isMissing(path: string): boolean {
+  return attempt(() => statSync(path, { throwIfNoEntry: false }) === undefined) === true;
+}
+
+function canWrite(path: string, isFolder: boolean): boolean {
+  const stats = attempt(() => lstatSync(path));
+  if (stats === undefined) return statOf(dirname(path))?.isDirectory() === true && isWritable(dirname(path));
+  // A link that is left after following links is part of a loop.
+  if (stats.isSymbolicLink() || stats.isSocket() || stats.isDirectory() !== isFolder) return false;
+  return isWritable(path) || (stats.isFile() && isWritable(dirname(path)));
+}
+
+function isWritable(path: string): boolean {
+  try {
+    accessSync(path, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function picturesIn(folder: string): string[] {
+  if (statOf(folder) === undefined) return [];
+  const names = readdirSync(folder).filter((name) => name.endsWith('.svg') && !isSystemFile(name));
+  return names.map((name) => join(folder, name));
+}
+
+/** Returns the start of a JSON result, which names the experiment and says whether the result is complete. */
+function beginningOf(file: string): string {
+  const text = readAt(file, 0);
+  return text.startsWith('{') ? text : '';
+}
+
+/**
+ * Reads up to 500 bytes of a regular file. Returns an empty string for any other path, which has no content
+ * to protect.
+ *
+ * @param from The byte offset. A negative offset counts from the end.
+ */
+function readAt(file: string, from: number): string {
+  const stats = statOf(file);
+  if (stats?.isFile() !== true || stats.size === 0) return '';
+  const opened = openSync(file, 'r');
+  try {
+    const bytes = Buffer.alloc(500);
+    const read = readSync(opened, bytes, 0, bytes.length, from < 0 ? Math.max(0, stats.size + from) : from);
+    return bytes.toString('latin1', 0, read);
+  } finally {
+    closeSync(opened);
+  }
+}
+
+function statOf(path: string): Stats | undefined {
+  return attempt(() => statSync(path));
+}

@@ -1,0 +1,58 @@
+/** The body of `writeReport`, which imports the renderers. */
+import { fileURLToPath } from 'node:url';
+import { expectResult, restoreResult } from '../../lab/result/restore.js';
+import type { Result } from '../../lab/result/result.js';
+import { checkValue, refuseOption } from '../../base/options/option-table.js';
+import { renderText } from '../render/text.js';
+import { reportOf } from '../report.js';
+import { attempt } from './destination.js';
+import { resolvePaths } from './files.js';
+import { ResultFile } from './result-file.js';
+import { ResultOutputs } from './result-outputs.js';
+import type { ReportOptions } from './write-report.js';
+
+/** A command waits for the reader of a named pipe until Ctrl-C. A script needs a time limit instead. */
+const maxPipeWaitMs = 10_000;
+
+/** See `writeReport`. */
+export async function writeScriptReport(
+  given: Result,
+  { json, html, svg, csv, force = false }: ReportOptions,
+): Promise<string> {
+  expectResult(given);
+  checkValue('force', { type: 'switch' }, force);
+  const paths = resolvePaths(
+    {
+      json: pathOf('json', json),
+      html: pathOf('html', html),
+      svg: pathOf('svg', svg),
+      csv: pathOf('csv', csv),
+    },
+    force,
+    `"experiment":${JSON.stringify(given.experiment)}`,
+  );
+  const result = restoreResult(given, 'The result', reportOf);
+  const signal = AbortSignal.timeout(maxPipeWaitMs);
+  const resultFile = paths.json === null ? null : new ResultFile(paths.json, signal);
+  const outputs = new ResultOutputs(result, paths, signal);
+  await outputs.writeData(resultFile && (() => resultFile.save(inFileOrder(given))));
+  const report = reportOf(result);
+  await outputs.writePages(report);
+  outputs.throwIfFailed();
+  return renderText(report);
+}
+
+/** Converts a `file:` URL, which `import.meta.resolve` returns as a string. */
+function pathOf(option: string, given: string | URL | undefined): string | undefined {
+  if (given instanceof URL || (typeof given === 'string' && given.startsWith('file://')))
+    return (
+      attempt(() => fileURLToPath(given)) ??
+      refuseOption(option, String(given), 'to be a path or a valid `file:` URL')
+    );
+  return given;
+}
+
+/** A later write recognizes a result by the start of its file, and `readResult` returns the fields in another order. */
+function inFileOrder({ schema, version, experiment, machine, complete, cells, ...others }: Result): Result {
+  return { schema, version, experiment, machine, complete, cells, ...others };
+}

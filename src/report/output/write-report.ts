@@ -1,0 +1,45 @@
+/** `writeReport` of `electorate/lab`. It loads the renderers on its first call, because most scripts need none. */
+import type { Result } from '../../lab/result/result.js';
+
+/** The files that {@link writeReport} writes. Each is an optional path or `file:` URL, whose parent folder must exist. */
+export interface ReportOptions {
+  /** The path of a self-contained HTML report, as `--report` writes it. */
+  readonly html?: string | URL | undefined;
+  /** A folder for one SVG file per chart, or a path that ends in `.svg` for one file with all charts. */
+  readonly svg?: string | URL | undefined;
+  /** The path of a CSV file with one row per election or run. */
+  readonly csv?: string | URL | undefined;
+  /** The path of the result itself, which `readResult` and the commands read. */
+  readonly json?: string | URL | undefined;
+  /**
+   * Whether to overwrite files that are not earlier outputs of the same kind.
+   * @default false
+   */
+  readonly force?: boolean | undefined;
+}
+
+/**
+ * Writes the files that the commands write for a result, and resolves with its text report. It prints only an
+ * output that you send to stdout or stderr, as with `csv: '-'`.
+ *
+ * A result with `complete: false` replaces no earlier output. If a path is taken, the output goes to
+ * `NAME.unfinished.EXTENSION` instead.
+ *
+ * @param result The result of an experiment or of `readResult`.
+ * @param options The files to write. Without any, the call only returns the text.
+ * @returns The report that the commands print, in 80 columns and without color.
+ * @throws {ElectorateError} `invalidOption` if an argument is wrong, or if a path is unwritable, given twice or holds
+ * another kind of file; `resultUnreadable` if the result lacks data that the report needs. Nothing has been written then.
+ * @throws {ElectorateError} `resultUnwritable` if a write fails. The other files have been written then.
+ * @example
+ * ```js
+ * import { runExperiment, writeReport } from 'electorate/lab';
+ *
+ * const result = await runExperiment('bench', [{ engine: 'simulation', elections: 100 }]);
+ * console.log(await writeReport(result, { html: 'failover.html', svg: 'charts' }));
+ * ```
+ */
+export async function writeReport(result: Result, options: ReportOptions = {}): Promise<string> {
+  const { writeScriptReport } = await import('./script-report.js');
+  return await writeScriptReport(result, options);
+}

@@ -1,0 +1,187 @@
+/**
+ * Sends proposals and reads to the leader. A call waits until there is one, and is retried at the next leader as long
+ * as it had no effect.
+ */
+import { ElectorateError } from '../../base/errors.js';
+import { maxDurationMs, maxProposalsAtOnce, maxWaitingCalls } from '../../base/limits.js';
+import type { Platform } from '../../base/platform.js';
+import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
+import { toJson } from '../../base/options/json.js';
+import type { NodeId } from '../../raft/brands.js';
+import type { Proposal } from '../../raft/log.js';
+import { longestTimeout } from '../../raft/options.js';
+import { Admission } from './admission.js';
+import { ResultWindow } from './result-window.js';
+import { SessionClient } from './session-client.js';
+import type { Failures } from './failures.js';
+import type { LeaderView, Leader } from '../supervision/leader-view.js';
+import { onAbort, type RaceOptions } from '../../base/pending-calls.js';
+import { outcomeUnknown, type RemoteNode, type Applied } from './remote-node.js';
+
+type CallOptions = Pick<RaceOptions, 'signal'>;
+
+/** The part of `Nodes` that the calls use. */
+interface KnownNodes {
+  readonly options: ResolvedClusterOptions;
+  readonly platform: Platform;
+  readonly view: LeaderView;
+  readonly failures: Failures;
+  remote(id: NodeId): RemoteNode;
+  findLeader(check: () => Leader | null, options: CallOptions): Promise<Leader>;
+  nextHeartbeat(options: CallOptions): Promise<void>;
+}
+
+/** The calls of one client to the leader. */
+export class LeaderCalls {
+  readonly proposals: Admission;
+  readonly #reads: Admission;
+  readonly #nodes: KnownNodes;
+  readonly #client = new SessionClient((proposal, options, isRetry) =>
+    this.#propose(proposal, options, isRetry),
+  );
+
+  constructor(nodes: KnownNodes) {
+    this.#nodes = nodes;
+    this.proposals = this.admissionOf('proposals');
+    this.#reads = this.admissionOf('reads');
+  }
+
+  /**
+   * Sends a read to the leader of the highest known term, and retries at the next leader as long as the
+   * request had no effect.
+   */
+  async ask<T>(ask: (leader: RemoteNode) => Promise<T>, options: CallOptions): Promise<T> {
+    for (;;) {
+      options.signal?.throwIfAborted();
+      this.#nodes.failures.checkQuorum();
+      const leader =
+        this.#nodes.view.elected ?? (await this.#nodes.findLeader(() => this.#nodes.view.elected, options));
+      try {
+        return await ask(this.#nodes.remote(leader.id));
+      } catch (error) {
+        if (!(error instanceof ElectorateError)) throw error;
+        // An outage abandons the requests of a leader that is still in office, and that must not be forgotten.
+        if (error.code === 'nodeDown') this.#nodes.failures.checkQuorum();
+        if (error.code === 'leaderUnconfirmed') await this.#nodes.nextHeartbeat(options);
+        else if (mayRetryElsewhere(error, leader)) this.#nodes.view.retire(leader);
+        else throw error;
+      }
+    }
+  }
+
+  /**
+   * Proposes a command to the leader. An invalid value throws synchronously, and refused calls may share a promise.
+   *
+   * @param retry If false, the command is not resent after an unknown outcome, and the call rejects with
+   * `outcomeUnknown`.
+   */
+  propose(value: unknown, options: CallOptions, retry = true): Promise<Applied<unknown>> {
+    if (this.proposals.isFull) return this.proposals.refuse(options.signal);
+    const json = toJson(value, this.#nodes.options.maxValueBytes);
+    return this.proposals.run(json.length, options.signal, () =>
+      retry ? this.#client.propose(json, options) : this.#propose({ type: 'command', json }, options, false),
+    );
+  }
+
+  /** Runs a linearizable query on the leader's state machine. */
+  query(query: unknown, options: CallOptions): Promise<unknown> {
+    if (this.#reads.isFull) return this.#reads.refuse(options.signal);
+    const json = toJson(query, this.#nodes.options.maxValueBytes);
+    return this.#reads.run(
+      0,
+      options.signal,
+      async () => (await this.ask((leader) => leader.query(json, null, options), options)).answer,
+    );
+  }
+
+  /** Resolves once the proposals and the reads have each had a moment without a pending call. */
+  async idle(): Promise<void> {
+    await Promise.all([this.proposals.idle(), this.#reads.idle()]);
+  }
+
+  /** Creates a queue for one kind of calls to a node. */
+  admissionOf(kind: keyof typeof maxWaitingCalls): Admission {
+    const laneSize = this.#nodes.options.mailbox.data;
+    // Proposals and reads each get half of the leader's data lane. Even a smaller lane takes one whole batch.
+    const maxRunning = Math.max(maxProposalsAtOnce, Math.floor(laneSize / 2));
+    const hasResults = kind === 'proposals' && this.#nodes.options.stateMachine !== null;
+    const window = hasResults ? new ResultWindow(() => this.#nodes.platform.nowMs()) : undefined;
+    const overloaded = (): ElectorateError => {
+      const why = `The request was rejected because too many ${kind} are pending (see the \`mailbox.data\` option). Retry when earlier requests have completed`;
+      const leader = this.#nodes.view.elected;
+      return new ElectorateError('mailboxFull', why, { details: leader === null ? {} : { node: leader.id } });
+    };
+    const maxPending = laneSize + maxWaitingCalls[kind];
+    return new Admission({ maxRunning, maxPending, window }, overloaded, this.#nodes.platform);
+  }
+
+  /**
+   * Proposes to the leader of the highest known term, and moves on to the next leader as long as nothing was
+   * replicated.
+   *
+   * @param isRetry Whether an earlier attempt may have been replicated. If so, a full mailbox is waited out,
+   * and the wait for a leader has a timeout.
+   */
+  async #propose(proposal: Proposal, options: CallOptions, isRetry: boolean): Promise<Applied<unknown>> {
+    let leaderlessSinceMs: number | null = null;
+    for (;;) {
+      options.signal?.throwIfAborted();
+      this.#nodes.failures.checkQuorum();
+      let leader = this.#nodes.view.proposedTo;
+      if (leader === null) {
+        leaderlessSinceMs ??= this.#nodes.platform.nowMs();
+        leader = await (isRetry
+          ? this.#findInTime(options, leaderlessSinceMs)
+          : this.#findProposalTarget(options));
+      }
+      // A candidate is not a leader, or one that keeps losing would extend the wait forever.
+      if (leader === this.#nodes.view.elected) leaderlessSinceMs = null;
+      try {
+        return await this.#nodes.remote(leader.id).propose(proposal, options);
+      } catch (error) {
+        // The node may have accepted the proposal before the signal aborted.
+        if (error === options.signal?.reason)
+          throw outcomeUnknown(leader.id, 'the call was cancelled', error);
+        if (!(error instanceof ElectorateError)) throw error;
+        const isBusy = error.code === 'leaderUnconfirmed' || (isRetry && error.code === 'mailboxFull');
+        if (isBusy) await this.#nodes.nextHeartbeat(options);
+        else if (mayRetryElsewhere(error, leader)) this.#nodes.view.retire(leader);
+        else throw error;
+      }
+    }
+  }
+
+  /** Waits for a node to propose to. Rejects if there is none within 100 election timeouts of `sinceMs`. */
+  async #findInTime({ signal }: CallOptions, sinceMs: number): Promise<Leader> {
+    const withinMs = Math.min(maxDurationMs, 100 * longestTimeout(this.#nodes.options));
+    const late = new AbortController();
+    const end = (): void => late.abort(signal?.reason);
+    const cancel = this.#nodes.platform.after(sinceMs + withinMs - this.#nodes.platform.nowMs(), () =>
+      late.abort(new Error(`No node became leader within ${withinMs} ms`)),
+    );
+    const removeListener = onAbort(signal, end);
+    try {
+      signal?.throwIfAborted();
+      return await this.#findProposalTarget({ signal: late.signal });
+    } finally {
+      cancel();
+      removeListener();
+    }
+  }
+
+  /**
+   * Waits for a node that accepts proposals. A leader does so before it is ready, and commits them along with
+   * the first entry of its term.
+   */
+  async #findProposalTarget(options: CallOptions): Promise<Leader> {
+    return await this.#nodes.findLeader(() => this.#nodes.view.proposedTo, options);
+  }
+}
+
+/**
+ * Whether the error shows that the supposed leader replicated nothing and no longer leads, so that another
+ * node can be tried.
+ */
+export function mayRetryElsewhere({ code, details }: ElectorateError, asked: Leader): boolean {
+  return details['node'] === asked.id && ['notLeader', 'nodeDown', 'storeFailed'].includes(code);
+}

@@ -1,0 +1,536 @@
+/** The client side of one incarnation of a node: sends calls to it and receives its events. */
+import type { MessagePort } from 'node:worker_threads';
+import type { Remote } from 'comlink';
+import type { Halted, HeldResult, NodeControl, NodeEvent, NodeStatus, Strain } from '../actor/node-ports.js';
+import { callsTo } from '../actor/remote-calls.js';
+import { ElectorateError } from '../../base/errors.js';
+import type { JsonValue } from '../../base/json-value.js';
+import { isRefusedResult, readResult, readThrown } from '../machine/results.js';
+import { lengthOf } from '../machine/large-result.js';
+import type { MachineResult } from '../machine/state-machine.js';
+import type { LogIndex, NodeId, Term } from '../../raft/brands.js';
+import type { Configuration, Members } from '../../raft/configuration.js';
+import type { CampaignOutcome, MembershipOutcome, TransferFailure } from '../../raft/effects.js';
+import { unreachable } from '../../raft/invariant.js';
+import type { Entry, Proposal, Ticket } from '../../raft/log.js';
+import { drain } from '../supervision/drain.js';
+import type { Admission } from './admission.js';
+import type { KeepAlive } from './keep-alive.js';
+import { PendingCalls, timeLimit, type RaceOptions } from '../../base/pending-calls.js';
+import { callerPlatform, type Platform } from '../../base/platform.js';
+import { isHeld, Requests, type NodeReply } from './requests.js';
+import { SliceFetcher } from './slice-fetcher.js';
+
+/** The position of a committed value in the log. */
+export interface Committed {
+  /** The index of the log entry. */
+  readonly index: LogIndex;
+  /** The term of the log entry. */
+  readonly term: Term;
+}
+
+/** The result of `propose()`: the position of the committed value, and the state machine's result. */
+export interface Applied<Result> extends Committed {
+  /** The return value of the state machine's `apply` method, or undefined if there is no state machine. */
+  readonly result: Result;
+  /**
+   * Present only if the command took effect but its return value could not be serialized, for example because
+   * it has a cycle. It gives the reason, and `result` is undefined.
+   */
+  readonly resultLost?: string;
+}
+
+/** The result of a query on one node, with the log index that it reflects. */
+export interface Answered<A> {
+  /** The index of the last entry that the state machine had applied when it ran the query. */
+  readonly index: LogIndex;
+  /** The return value of the state machine's `query` method. */
+  readonly answer: A;
+}
+
+/**
+ * A log entry, as returned by {@link NodeHandle.log}: a proposed value, a client session, or a cluster
+ * configuration. Narrow it by `type`.
+ */
+export type LogEntry = {
+  /** The position of the entry in the log, starting at 1. */
+  readonly index: LogIndex;
+  /** The term of the leader that created the entry. */
+  readonly term: Term;
+  /** Whether this node knows that the entry is committed. An uncommitted entry may still be overwritten. */
+  readonly committed: boolean;
+} &
+  /** A value that a client proposed. */
+  (
+    | {
+        readonly type: 'command';
+        /** The proposed value. */
+        readonly value: JsonValue;
+        /**
+         * The client session and sequence number of the command, if it was proposed with retries. An entry that
+         * repeats the session and number of an earlier one is a retry and is not applied again.
+         */
+        readonly ticket?: Ticket;
+      }
+    /** Opens a client session, which lets nodes detect retried commands. */
+    | {
+        readonly type: 'session';
+        /** The maximum number of sessions that nodes keep. Older sessions expire. */
+        readonly limit: number;
+      }
+    /** Records the membership of the cluster. */
+    | {
+        readonly type: 'configuration';
+        /** The voters and learners from this entry on. */
+        readonly configuration: Configuration;
+      }
+  );
+
+type CallOptions = Pick<RaceOptions, 'signal'>;
+
+/**
+ * Every call settles: when the node replies, when the incarnation ends, or when the caller's signal aborts.
+ */
+export class RemoteNode {
+  readonly incarnation: number;
+  /** The queue of the `paced` proposals, which the node's handle creates on demand. `depose` drops it. */
+  queue: Admission | null = null;
+  readonly #id: NodeId;
+  readonly #pending = new PendingCalls();
+  readonly #calls: ReturnType<typeof callsTo<NodeControl>>;
+  readonly #ports: readonly MessagePort[];
+  readonly #keepAlive: KeepAlive;
+  readonly #platform: Platform;
+  readonly #requests: Requests;
+  readonly #slices: SliceFetcher;
+  readonly #onResult: ((length: number) => void) | undefined;
+  /** The counters that `peek` has taken from the node, which belong to the next `status`. */
+  #strain: Strain | null = null;
+  #peek: Promise<NodeStatus> | null = null;
+  /** Resolves when the node has finished the membership changes whose callers have stopped waiting. */
+  #abandonedChanges: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    origin: {
+      readonly node: NodeId;
+      readonly incarnation: number;
+      readonly controlPort: MessagePort;
+      readonly requestPort: MessagePort;
+      readonly eventPort: MessagePort;
+    },
+    keepAlive: KeepAlive,
+    listener: {
+      onEvents(events: readonly NodeEvent[]): void;
+      /** A command's result or error of this many characters has arrived. */
+      onResult?(length: number): void;
+      /**
+       * The node's thread has exited. Pending calls wait for `end`. Events that the node had already posted
+       * may still arrive.
+       */
+      onClosed(): void;
+    },
+    platform: Platform = callerPlatform,
+  ) {
+    this.#platform = platform;
+    const { node, incarnation, controlPort, requestPort, eventPort } = origin;
+    this.#id = node;
+    this.incarnation = incarnation;
+    this.#keepAlive = keepAlive;
+    this.#onResult = listener.onResult;
+    this.#ports = [controlPort, requestPort, eventPort];
+    eventPort.on('message', (events: readonly NodeEvent[]) => listener.onEvents(events));
+    this.#calls = callsTo<NodeControl>(controlPort);
+    this.#requests = new Requests(requestPort, keepAlive, platform);
+    this.#slices = new SliceFetcher(this.#requests);
+    // Deliver pending events along with each reply. A client may retry at once, and must know by then that
+    // this node has transferred leadership.
+    requestPort.on('message', () =>
+      drain(eventPort, (events: readonly NodeEvent[]) => listener.onEvents(events), platform),
+    );
+    // The reason for the exit comes from the supervisor, unless the supervisor has exited too.
+    controlPort.once('close', () => listener.onClosed());
+    // A port with a listener would keep the process alive. Only `keepAlive` may decide that.
+    for (const port of this.#ports) port.unref();
+  }
+
+  status(options?: RaceOptions): Promise<NodeStatus> {
+    return this.#call(async (node) => {
+      const status = await node.status();
+      const strain = addStrain(this.#strain, status.strain);
+      this.#strain = null;
+      return { ...status, strain };
+    }, options);
+  }
+
+  /**
+   * Like `status`, but the next `status` still reports the counters that this request resets. It does not keep
+   * the process alive, and a node that does not reply has only one such request pending.
+   */
+  peek(): Promise<NodeStatus> {
+    const ask = async (node: Remote<NodeControl>): Promise<NodeStatus> =>
+      this.keepCounters(await node.status());
+    return (this.#peek ??= this.#pending.race(this.#calls(ask)).finally(() => (this.#peek = null)));
+  }
+
+  /** Keeps the counters of a status that the script has not asked for, for its next `status`. Returns that status. */
+  keepCounters(status: NodeStatus): NodeStatus {
+    this.#strain = addStrain(this.#strain, status.strain);
+    return status;
+  }
+
+  /** Starts an election. Resolves when the node has opened the round. */
+  campaign(options?: RaceOptions): Promise<CampaignOutcome> {
+    return this.#call(async (node) => await node.campaign(), options);
+  }
+
+  /** Clears the node's records of failed leaderships and transfers, if its release can do so. */
+  async forgetFailures(options?: RaceOptions): Promise<void> {
+    try {
+      await this.#call((node) => node.forgetFailures(), options);
+    } catch (error) {
+      // On a host of release 0.5.0 or earlier, the node lacks the method.
+      if (!(error instanceof Error && error.name === 'TypeError')) throw error;
+    }
+  }
+
+  async log(from: number, limit: number, options?: RaceOptions): Promise<readonly LogEntry[]> {
+    const { entries, commitIndex } = await this.#call((node) => node.log(from, limit), options);
+    return entries.map((entry) => logEntryOf(entry, commitIndex));
+  }
+
+  /**
+   * Proposes to this node. Rejects with the reason for the exit if the incarnation has already ended, and
+   * with `outcomeUnknown` if it ends during the call.
+   */
+  async propose(proposal: Proposal, { signal }: CallOptions = {}): Promise<Applied<unknown>> {
+    this.#check(signal);
+    let reply = await this.#requests.propose(proposal, signal);
+    // A retry gets a lost result from the client's session.
+    if (reply.type === 'done' && isHeld(reply.result))
+      reply = (await this.#fetch(reply, reply.result, true, signal)) ?? { type: 'outcomeUnknown' };
+    if (reply.type === 'done') {
+      const { index, term } = reply;
+      if (proposal.type === 'command') this.#onResult?.(lengthOf(reply.result));
+      this.queue?.recordResult(lengthOf(reply.result));
+      const returned = reply.result as MachineResult;
+      const { value: result, lost } = resultOf(this.#id, 'commandFailed', returned, reply);
+      return lost === undefined ? { index, term, result } : { index, term, result, resultLost: lost };
+    }
+    const { ended } = this.#pending;
+    if (reply.type === 'outcomeUnknown' && ended !== null)
+      throw ended.code === 'auditFailed' ? ended : outcomeUnknown(this.#id, 'the node exited', ended);
+    throw refusalOf(this.#id, reply);
+  }
+
+  /**
+   * Returns the read index: the log index that a state machine must have applied to serve a linearizable
+   * read.
+   */
+  async readIndex({ signal }: CallOptions = {}): Promise<LogIndex> {
+    this.#check(signal);
+    return this.#indexOf(await this.#requests.readIndex(signal));
+  }
+
+  /**
+   * Queries this node's state machine.
+   *
+   * @param index The log index that must be applied first. With null, the node must be the leader and
+   * determines the read index itself.
+   */
+  async query(
+    json: string,
+    index: LogIndex | null,
+    { signal }: CallOptions = {},
+  ): Promise<Answered<unknown>> {
+    const isForLeader = index === null;
+    let reply: NodeReply | null;
+    do {
+      const hasRoom =
+        !this.#slices.isFull || (await this.#pending.race(this.#slices.room(isForLeader), { signal }));
+      this.#check(signal);
+      reply = hasRoom ? await this.#requests.query(json, index, signal) : { type: 'outcomeUnknown' };
+      if (reply.type === 'done' && isHeld(reply.result))
+        reply = await this.#fetch(reply, reply.result, isForLeader, signal);
+    } while (reply === null || 'isDeferred' in reply);
+    const result = reply.type === 'done' ? (reply.result as MachineResult) : null;
+    const { value, lost } = resultOf(this.#id, 'queryFailed', result);
+    if (lost === undefined) return { index: this.#indexOf(reply), answer: value };
+    const why = `The result of \`query\` cannot be serialized: ${lost}`;
+    throw new ElectorateError('queryFailed', why, { details: { node: this.#id } });
+  }
+
+  /**
+   * Returns the node's configuration once it has finished every aborted `changeMembers`, because a leader cannot
+   * cancel a change and refuses a second one. It does not keep the process alive.
+   */
+  async configuration(options: CallOptions): Promise<Configuration> {
+    for (;;) {
+      const abandoned = this.#abandonedChanges;
+      const status = await this.#pending.race(
+        abandoned.then(() => this.peek()),
+        options,
+      );
+      if (abandoned === this.#abandonedChanges) return status.configuration;
+    }
+  }
+
+  /**
+   * Resolves when the membership equals `target`. Rejects with `nodeDown` if the node exits first; the caller
+   * should then retry at the next leader. It does not keep the process alive.
+   */
+  async changeMembers(target: Members, known: Members, options: CallOptions = {}): Promise<void> {
+    this.#check(options.signal);
+    const change = this.#calls(async (node) => await node.changeMembers(target, known));
+    const reply = await this.#pending.race(change, options).catch((error: unknown) => {
+      this.#abandonedChanges = this.#abandonedChanges.then(() => change).catch(() => {});
+      throw error;
+    });
+    if (reply.type === 'membersChanged') return;
+    throw refusalOf(this.#id, reply);
+  }
+
+  /**
+   * Starts a leadership transfer. Resolves with the successor's id once this node has stepped down and told
+   * the successor to campaign.
+   */
+  async transfer(to: NodeId | null, options?: RaceOptions): Promise<NodeId> {
+    this.#requests.flush();
+    const outcome = await this.#call(async (node) => await node.transfer(to), options);
+    switch (outcome.type) {
+      case 'handedOver':
+        return outcome.to;
+      case 'notLeader':
+        throw notLeader(this.#id, outcome.leaderId);
+      case 'transferFailed':
+        throw transferFailed(this.#id, transferFailureReasons[outcome.reason]);
+      case 'storeFailed':
+        throw refusal('storeFailed', this.#id, 'its store failed');
+    }
+  }
+
+  /** Runs a wait for other nodes. Rejects and aborts it if this incarnation ends or the signal aborts. */
+  async whileRunning<T>(wait: (options: CallOptions) => Promise<T>, { signal }: CallOptions): Promise<T> {
+    this.#check(signal);
+    const over = new AbortController();
+    try {
+      return await this.#pending.race(wait({ signal: over.signal }), { signal });
+    } catch (error) {
+      over.abort(error);
+      throw error;
+    }
+  }
+
+  /** Has a leader compare its results with its followers. It also works after `end`, and never fails. */
+  async compareOutcomes(limitMs: number): Promise<void> {
+    const comparing = this.#calls((node) => node.compareOutcomes(limitMs));
+    await new PendingCalls().race(comparing, { signal: timeLimit(limitMs, this.#platform) }).catch(() => {});
+  }
+
+  /**
+   * Abandons the requests that only a leader can serve. Called when another node becomes leader, because this
+   * one may be hung and never reply.
+   */
+  depose(): void {
+    this.queue?.liftWindow();
+    this.queue = null;
+    this.#requests.abandon('forLeader');
+    this.#slices.abandon('forLeader');
+  }
+
+  /** Rejects the pending proposals with `outcomeUnknown`, so that their sessions retry them elsewhere. */
+  abandonProposals(): void {
+    this.#requests.abandon('proposals');
+  }
+
+  /** Rejects pending and future calls with this error. */
+  end(error: ElectorateError): void {
+    this.#pending.end(error);
+    this.#requests.abandon('all');
+    this.#slices.abandon('all');
+  }
+
+  /** Closes the ports, so that no more events arrive. */
+  close(): void {
+    for (const port of this.#ports) port.close();
+  }
+
+  /** Throws if the incarnation has ended or the signal has aborted. */
+  #check(signal: AbortSignal | undefined): void {
+    if (this.#pending.ended !== null) throw this.#pending.ended;
+    signal?.throwIfAborted();
+  }
+
+  /** Replaces a held result by its text. Returns null if the node has dropped it, so that the call must be repeated. */
+  async #fetch(
+    reply: Extract<NodeReply, { type: 'done' }>,
+    held: HeldResult,
+    isForLeader: boolean,
+    signal: AbortSignal | undefined,
+  ): Promise<NodeReply | null> {
+    if (this.#pending.ended !== null) return { type: 'outcomeUnknown' };
+    const fetched = await new PendingCalls().race(this.#slices.fetch(held, { isForLeader, signal }), {
+      signal,
+    });
+    if (fetched === 'lost') return null;
+    return fetched === 'abandoned' ? { type: 'outcomeUnknown' } : { ...reply, result: fetched.text };
+  }
+
+  #indexOf(reply: NodeReply): LogIndex {
+    if (reply.type === 'done') return reply.index;
+    // A read has no side effects, so report an error that lets the caller retry elsewhere.
+    if (reply.type === 'outcomeUnknown') throw this.#pending.ended ?? nodeDown(this.#id);
+    throw refusalOf(this.#id, reply);
+  }
+
+  async #call<T>(invoke: (node: Remote<NodeControl>) => Promise<T>, options: RaceOptions = {}): Promise<T> {
+    this.#check(options.signal);
+    return await this.#keepAlive.during(this.#pending.race(this.#calls(invoke), options));
+  }
+}
+
+/** Combines the counters of two consecutive periods. The lists are limited as they are in a node. */
+function addStrain(earlier: Strain | null, later: Strain): Strain {
+  if (earlier === null) return later;
+  const late = [...(earlier.heartbeats?.late ?? []), ...(later.heartbeats?.late ?? [])];
+  // The type makes a new counter a compile error here, until it is combined too.
+  const sum: Required<Strain> = {
+    maxWaiting: {
+      control: Math.max(earlier.maxWaiting.control, later.maxWaiting.control),
+      data: Math.max(earlier.maxWaiting.data, later.maxWaiting.data),
+    },
+    maxAgeMs: Math.max(earlier.maxAgeMs, later.maxAgeMs),
+    blockedMs: earlier.blockedMs + later.blockedMs,
+    allocatedMb: earlier.allocatedMb + later.allocatedMb,
+    heartbeatGaps: [...earlier.heartbeatGaps, ...later.heartbeatGaps].slice(0, 4096),
+    heartbeats: {
+      onTimeMs: (earlier.heartbeats?.onTimeMs ?? 0) + (later.heartbeats?.onTimeMs ?? 0),
+      late: late.toSorted((a, b) => b.gapMs - a.gapMs).slice(0, 1023),
+    },
+  };
+  return sum;
+}
+
+function logEntryOf({ index, term, payload }: Entry, commitIndex: LogIndex): LogEntry {
+  const place = { index, term, committed: index <= commitIndex };
+  if (payload.type !== 'command') return { ...place, ...payload };
+  const { json, ...rest } = payload;
+  return { ...place, value: JSON.parse(json) as JsonValue, ...rest };
+}
+
+export function nodeDown(id: NodeId): ElectorateError {
+  return new ElectorateError('nodeDown', `Node ${id} is not running`, { details: { node: id } });
+}
+
+export function outcomeUnknown(id: NodeId, why: string, cause?: unknown): ElectorateError {
+  const what = `The proposal was pending on ${id} when ${why}. It may or may not be committed`;
+  return new ElectorateError('outcomeUnknown', what, { details: { node: id }, cause });
+}
+
+/**
+ * Parses the state machine's result.
+ *
+ * @param entry The log entry of a command.
+ * @throws {ElectorateError} `code` if the state machine threw; `outcomeUnknown` if the session has expired.
+ */
+function resultOf(
+  id: NodeId,
+  code: 'commandFailed' | 'queryFailed',
+  result: MachineResult,
+  entry?: { readonly index: number; readonly term: number },
+): ReturnType<typeof readResult> {
+  if (result === null || typeof result === 'string') return readResult(result);
+  if ('error' in result) {
+    if (isRefusedResult(result)) return { value: undefined, lost: result.error };
+    const details = { node: id, ...(entry && { index: entry.index, term: entry.term }) };
+    if (result.isStuck === true) throw new ElectorateError(code, result.error, { details });
+    const context = { details, cause: readThrown(result) };
+    const what = result.isFatal === true ? 'died while it ran this query' : 'threw';
+    throw new ElectorateError(code, `The state machine ${what}: ${result.error}`, context);
+  }
+  const why = 'The client session has expired. The proposal may or may not be committed';
+  throw new ElectorateError('outcomeUnknown', why, { details: { node: id, sessionExpired: true } });
+}
+
+function refusalOf(
+  id: NodeId,
+  reply: Exclude<NodeReply | MembershipOutcome, { type: 'done' | 'membersChanged' }>,
+): ElectorateError {
+  if ('waitsFor' in reply) return halted(id, reply);
+  if ('stuck' in reply) return refusal('mailboxFull', id, `it waits for ${reply.stuck}`);
+  switch (reply.type) {
+    case 'notLeader':
+      return notLeader(id, reply.leaderId);
+    case 'outcomeUnknown':
+      return outcomeUnknown(id, 'the node lost leadership');
+    case 'changeInProgress':
+      return new ElectorateError('changeInProgress', 'Another membership change is in progress');
+    case 'configurationChanged':
+      return new ElectorateError(reply.type, 'The membership was changed by another caller in the meantime');
+    case 'newQuorumMissing':
+      return new ElectorateError(
+        'newQuorumMissing',
+        'The new membership would have no quorum: too few of its voters are reachable and up to date',
+      );
+    case 'catchUpFailed':
+      return new ElectorateError(
+        'catchUpFailed',
+        `The membership is unchanged because ${reply.nodes.join(', ')} did not catch up with the log in time`,
+        { details: { nodes: reply.nodes } },
+      );
+    case 'leaderUnconfirmed':
+      return refusal('leaderUnconfirmed', id, 'it cannot confirm that it is still the leader');
+    case 'storeFailed':
+      return refusal('storeFailed', id, 'its store failed');
+    case 'mailboxFull':
+      return refusal(
+        'mailboxFull',
+        id,
+        'its mailbox is full (see the `mailbox.data` option). Retry when earlier requests have completed',
+      );
+    default:
+      return unreachable(reply);
+  }
+}
+
+function halted(id: NodeId, { type, waitsFor }: Halted): ElectorateError {
+  const why = `Node ${id} waits for ${waitsFor}`;
+  const context = { details: { node: id } };
+  return type === 'outcomeUnknown'
+    ? new ElectorateError(type, `The proposal is committed, but has no result yet. ${why}`, context)
+    : new ElectorateError('unknownCommand', why, context);
+}
+
+export function notLeader(id: NodeId, leaderId: NodeId | null): ElectorateError {
+  const hint = leaderId === null ? 'it knows of no leader' : `it follows ${leaderId}`;
+  const why = `Node ${id} is not the leader: ${hint}`;
+  return new ElectorateError('notLeader', why, { details: { node: id, leaderId } });
+}
+
+/**
+ * Creates a `transferFailed` error.
+ *
+ * @param leaderId The current leader.
+ */
+export function transferFailed(leaderId: NodeId, why: string): ElectorateError {
+  return new ElectorateError(
+    'transferFailed',
+    `Leadership transfer failed, and ${leaderId} is the leader: ${why}`,
+    { details: { leaderId } },
+  );
+}
+
+const transferFailureReasons: Readonly<Record<TransferFailure, string>> = {
+  noSuchVoter: 'no other voter matches the request',
+  inProgress: 'another transfer is in progress',
+  notAnswering: 'the target has not replied for an election timeout',
+  halted: "the target's state machine has halted or is stuck",
+  notCaughtUp: 'the target did not catch up with the log within an election timeout',
+};
+
+function refusal(
+  code: 'leaderUnconfirmed' | 'storeFailed' | 'mailboxFull',
+  id: NodeId,
+  why: string,
+): ElectorateError {
+  return new ElectorateError(code, `Node ${id} rejected the request: ${why}`, { details: { node: id } });
+}

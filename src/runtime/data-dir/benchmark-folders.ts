@@ -1,0 +1,77 @@
+/** The subfolders that an experiment creates in `dataDir`, one for each of its clusters. */
+import { once } from 'node:events';
+import { existsSync, readdirSync, renameSync, rmdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
+import { flushFolder } from '../../base/files/files.js';
+import { ownThreadOptions } from '../../base/process/launch.js';
+import { randomId } from '../../base/real-random.js';
+import { realDateNow } from '../../base/time/real-timers.js';
+import { isSystemFile } from '../../base/files/system-files.js';
+import { packageFiles } from '../../base/package-files.js';
+import { describeMembers, hasStore, storePathOf, unusable } from './data-dir.js';
+import { findIdentity, holdsIdentity, identityFileName, type Identity, type Members } from './identity.js';
+import { isTemporaryInUse } from './process-folder.js';
+
+const subfolderName = /^cluster-\d{8}T\d{9}Z-[\da-f]{8}$/u;
+
+/** Names a subfolder that no other cluster has used. The names sort by time. */
+export function freshSubfolder(dataDir: string): string {
+  const time = new Date(realDateNow()).toISOString().replaceAll(/[-:.]/gu, '');
+  return join(dataDir, `cluster-${time}-${randomId().slice(0, 8)}`);
+}
+
+/** Returns why a cluster with these members cannot start from the data in a folder, or null if it can. */
+export async function whyUnfit(folder: string, identity: Identity, members: Members): Promise<string | null> {
+  if (identity.replica !== null) return 'it belongs to a replica';
+  const [theirs, ours] = [describeMembers(identity), describeMembers(members)];
+  if (theirs !== ours) return `it belongs to a cluster with ${theirs}, and not to one with ${ours}`;
+  const paths = identity.nodes.map((id) => storePathOf(folder, id)).filter(hasStore);
+  return isTemporaryInUse(folder) || (await isAnyLocked(paths)) ? 'a running cluster uses it' : null;
+}
+
+async function isAnyLocked(paths: readonly string[]): Promise<boolean> {
+  // The probe needs LevelDB, which the application's thread never loads.
+  const probe = new Worker(packageFiles.lockProbe(), {
+    ...ownThreadOptions(),
+    workerData: { paths },
+    name: 'lock probe',
+  });
+  const [[isLocked]] = await Promise.all([once(probe, 'message'), once(probe, 'exit')]);
+  return isLocked === true;
+}
+
+/**
+ * If `dataDir` holds nothing but the subfolders of experiments, moves the newest cluster's data up into it. The
+ * benchmarks of earlier releases left their data there, so programs open that folder afterwards.
+ *
+ * @throws {ElectorateError} `dataDirUnusable`, or `storeForeign` if the subfolder's identity file is damaged.
+ */
+export async function adoptLastBenchmark(dataDir: string, members: Members): Promise<void> {
+  if (!existsSync(dataDir) || holdsIdentity(dataDir)) return;
+  try {
+    // Opening the folder explains this mistake.
+    if (!statSync(dataDir).isDirectory()) return;
+    const names = readdirSync(dataDir).filter((name) => !isSystemFile(name));
+    const last = names
+      .filter((name) => subfolderName.test(name))
+      .toSorted()
+      .at(-1);
+    if (last === undefined) return;
+    const folder = join(dataDir, last);
+    const identity = findIdentity(folder);
+    if (identity === null || (await whyUnfit(folder, identity, members)) !== null) return;
+    const inside = readdirSync(folder);
+    // An interrupted move has left some stores in `dataDir` already.
+    const moved = new Set([...identity.nodes, ...identity.removed].filter((id) => !inside.includes(id)));
+    if (!names.every((name) => subfolderName.test(name) || moved.has(name))) return;
+    for (const name of inside)
+      if (name !== identityFileName) renameSync(join(folder, name), join(dataDir, name));
+    flushFolder(dataDir);
+    renameSync(join(folder, identityFileName), join(dataDir, identityFileName));
+    flushFolder(dataDir);
+    rmdirSync(folder);
+  } catch (error) {
+    throw unusable(dataDir, error);
+  }
+}

@@ -1,0 +1,139 @@
+/** Loads the user's state machine class, on the state machine's thread or, in a simulation, on the caller's. */
+import nodeModule, { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { isMainThread } from 'node:worker_threads';
+import { messageOf } from '../../base/errors.js';
+import { application, restoreEnvironment, type Application } from '../../base/process/launch.js';
+import { loadModule } from '../../base/process/load-module.js';
+import { isPreload } from '../../base/process/node-flags.js';
+import { packageFiles } from '../../base/package-files.js';
+import type { MachineInit } from './machine-worker.js';
+import { redirectOutput } from './output.js';
+import type { StateMachine } from './state-machine.js';
+import {
+  findSource,
+  isTypeScript,
+  loadCompiled,
+  loadSync,
+  resolve,
+  resolveStripped,
+} from './typescript-hooks.js';
+
+/** The default export of a state machine module. */
+export type MachineClass = new () => StateMachine<unknown, unknown, unknown, unknown>;
+
+/**
+ * Prepares the thread for the user's code, and imports the module. Call it once per thread.
+ *
+ * @throws if the module fails to load, or its default export is not a class
+ */
+export async function loadClass({ module }: MachineInit): Promise<MachineClass> {
+  const app = application();
+  restoreEnvironment(app);
+  redirectOutput();
+  return await importClass(module, app);
+}
+
+/**
+ * Imports the module on the current thread.
+ *
+ * @throws if the module fails to load, or its default export is not a class
+ */
+export async function importClass(module: string, app: Application = application()): Promise<MachineClass> {
+  const url = module.startsWith('file:') ? findSource(module, module) : module;
+  let loaded: unknown;
+  try {
+    loaded = await importModule(url, app);
+  } catch (error) {
+    throw new Error(messageOf(error) + remedy(url, error), { cause: error });
+  }
+  // `import` presents the `exports` of a CommonJS module as its default, so a compiled default is one deeper.
+  for (let depth = 0; depth < 2 && typeof loaded === 'object'; depth += 1)
+    loaded = (loaded as { default?: unknown } | null)?.default;
+  if (typeof loaded !== 'function')
+    throw new Error('Expected the default export of the state machine module to be a class');
+  return loaded as MachineClass;
+}
+
+/** This thread's module hooks, which are registered only once. */
+let hooks: Promise<void> | undefined;
+
+async function importModule(url: string, app: Application): Promise<unknown> {
+  const tsx = findTsx(app);
+  const require = createRequire(import.meta.url);
+  if (tsx !== null) await (hooks ??= registerTsx(tsx));
+  else if (isTypeScript(url)) {
+    // A preload such as `ts-node/register` teaches only `require` to compile.
+    const hasRequireHook =
+      Symbol.for('ts-node.register.instance') in process ||
+      app.flags.some((flag) => /^--require=.*register/u.test(flag));
+    if ('.ts' in require.extensions && hasRequireHook)
+      try {
+        return require(fileURLToPath(url));
+      } catch (error) {
+        if (codeOf(error) !== 'ERR_REQUIRE_ESM') throw error;
+      }
+    hooks ??= Promise.resolve(addHooks(app));
+  }
+  return await loadModule(url);
+}
+
+/** Returns a place from which the application's tsx can be required, or null if it does not run under tsx. */
+function findTsx({ flags }: Application): string | null {
+  for (const flag of flags.filter(isPreload)) {
+    const preload = flag.slice(flag.indexOf('=') + 1);
+    if (/^tsx(?:\/|$)/u.test(preload)) return join(process.cwd(), 'index.js');
+    if (/[/\\]tsx[/\\]dist[/\\]/u.test(preload)) return preload;
+  }
+  return null;
+}
+
+/** On Node.js 20, the preload of tsx registers its hooks on the main thread only. */
+async function registerTsx(from: string): Promise<void> {
+  if (isMainThread) return;
+  // The CommonJS build of this API does not find its own hooks.
+  const api = createRequire(from)
+    .resolve('tsx/esm/api')
+    .replace(/\.cjs$/u, '.mjs');
+  ((await import(pathToFileURL(api).href)) as { register(): void }).register();
+}
+
+function addHooks({ isCompiledByTool }: Application): void {
+  const stripsTypes = Boolean((process.features as { typescript?: unknown }).typescript);
+  // `registerHooks` exists since Node.js 22.15, and later versions deprecate `register`.
+  const { registerHooks, register } = nodeModule as typeof nodeModule & {
+    registerHooks?(hooks: object): void;
+  };
+  if (registerHooks === undefined) register(packageFiles.typescriptHooks());
+  else if (!stripsTypes) registerHooks({ resolve, load: loadSync });
+  // Code that a tool compiles may use what type stripping cannot handle, such as enums.
+  else
+    registerHooks(
+      isCompiledByTool ? { resolve: resolveStripped, load: loadCompiled } : { resolve: resolveStripped },
+    );
+}
+
+/** Returns a sentence on what to do about an error that comes from how TypeScript is run, or nothing. */
+function remedy(url: string, error: unknown): string {
+  const code = codeOf(error);
+  const underTsx = 'run the program with tsx, or compile the state machine and pass its .js file';
+  const isUnsupported = /^ERR_(?:UNSUPPORTED_\w*TYPE|UNKNOWN_FILE_EXTENSION)/u.test(code);
+  if (isUnsupported)
+    return `. Node.js cannot run this module, or one that it imports, by itself: ${underTsx}`;
+  if (/^(?:Cannot use import statement outside|Unexpected token 'export')/u.test(messageOf(error)))
+    return '. Node.js loads this module, or one that it imports, as CommonJS: set `"type": "module"` in its package.json, or give the file the extension .mjs or .mts';
+  if (!isTypeScript(url))
+    return /^(?:module|exports|require) is not defined(?: in ES module scope)?$/u.test(messageOf(error))
+      ? '. Node.js loads a file as an ES module if its package.json has `"type": "module"`, or if its extension is .mjs: use `import` and `export`, or give the file the extension .cjs'
+      : '';
+  if (code === 'ERR_MODULE_NOT_FOUND')
+    return `. The aliases and plugins of a test runner or bundler do not apply to a state machine: install the package, import by a relative path, ${underTsx}`;
+  if (error instanceof SyntaxError || error instanceof ReferenceError || code.startsWith('ERR_IMPORT_'))
+    return `. If the file is valid TypeScript, write it as an ES module that imports types with \`import type\`, ${underTsx}`;
+  return '';
+}
+
+function codeOf(error: unknown): string {
+  return String((error as { code?: unknown } | null)?.code);
+}

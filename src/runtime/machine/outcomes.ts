@@ -1,0 +1,191 @@
+/**
+ * Detects state machine divergence: two nodes that got different results for the same commands. Each node
+ * keeps an in-memory running checksum of its recent results. On heartbeats and their replies, each asks the
+ * other for the checksum of the entries not yet compared. Only entries that both have applied since they last
+ * started are compared, so snapshots and restarts cause no false alarms.
+ */
+import type { NodeId } from '../../raft/brands.js';
+import type { Comparison, Message } from '../../raft/messages.js';
+import { isExtended } from './results.js';
+import { isLarge, type Digest, type LargeResult, type MachineResult } from './state-machine.js';
+
+/**
+ * A detected divergence: at least one command from `firstIndex` to `lastIndex` had a different result on
+ * `peer` than on this node.
+ */
+export interface Difference {
+  /** The node whose results differ. */
+  readonly peer: NodeId;
+  /** The first log index of the range that contains the difference. */
+  readonly firstIndex: number;
+  /** The last log index of the range that contains the difference. */
+  readonly lastIndex: number;
+}
+
+/** The state of the comparison with one incarnation of a peer. */
+interface Peer {
+  readonly incarnation: number;
+  /** The peer's store ID, needed because a replaced disk restarts its incarnations from 1. */
+  readonly store: string | undefined;
+  /**
+   * The last index compared. Set to Infinity after a difference, because later differences follow from the
+   * first.
+   */
+  comparedIndex: number;
+  /** The range that the peer last requested, until this node has replied. */
+  asked: Comparison['asked'];
+}
+
+/**
+ * Checksums are kept for this many entries. A request covers at most half as many, so that they are still
+ * available when the reply arrives.
+ */
+const keptEntries = 2 ** 17;
+/** The buffers start this small, because a simulation starts thousands of nodes that apply only a few entries. */
+const initialEntries = 256;
+/**
+ * A longer result is hashed by its length and this many evenly spaced characters, because hashing runs on the
+ * thread that sends heartbeats.
+ */
+const hashedCharacters = 256;
+/** A digest is a signed 32-bit hash, plus this number if the result is extended. */
+const extendedOffset = 2 ** 32;
+
+export class Outcomes {
+  /** A ring buffer, by log index, of the cumulative sum of result hashes. */
+  #sums: Int32Array = new Int32Array(initialEntries);
+  /**
+   * The same for extended results only. In `#sums` they count as errors, as in earlier releases, which ignore
+   * this second checksum.
+   */
+  #extendedSums: Int32Array = new Int32Array(initialEntries);
+  /** Results are known for the entries from `#firstIndex` to `#lastIndex`. */
+  #firstIndex = 1;
+  #lastIndex = 0;
+  readonly #peers = new Map<NodeId, Peer>();
+
+  /**
+   * Records the result of an applied entry. Call this in log order. After a gap, such as a snapshot, the
+   * known range restarts.
+   */
+  note(index: number, result: MachineResult | LargeResult | Digest): void {
+    this.#firstIndex =
+      index === this.#lastIndex + 1 ? Math.max(this.#firstIndex, index - keptEntries + 2) : index;
+    this.#lastIndex = index;
+    if (index >= initialEntries && this.#sums.length < keptEntries)
+      [this.#sums, this.#extendedSums] = [grown(this.#sums), grown(this.#extendedSums)];
+    const digest = typeof result === 'number' ? result : digestOf(index, result);
+    const extended = digest >= extendedOffset / 2;
+    add(this.#sums, index, extended ? hashOf(index, { error: '' }) : digest);
+    add(this.#extendedSums, index, extended ? digest - extendedOffset : 0);
+  }
+
+  /**
+   * Adds a checksum request and reply to an outgoing heartbeat or heartbeat reply, if there is anything to
+   * send.
+   */
+  addTo(message: Message): Message {
+    const peer = isHeartbeatOrReply(message) ? this.#peers.get(message.to) : undefined;
+    if (peer === undefined) return message;
+    const asked = this.#known(Math.max(peer.comparedIndex, this.#lastIndex - keptEntries / 2) + 1, Infinity);
+    const shared = peer.asked === null ? null : this.#known(...peer.asked);
+    peer.asked = null;
+    if (asked === null && shared === null) return message;
+    if (shared === null) return { outcomes: { asked, told: null }, ...message };
+    const told = [...shared, checksumOf(this.#sums, ...shared)] as const;
+    return { outcomes: { asked, told, extended: checksumOf(this.#extendedSums, ...shared) }, ...message };
+  }
+
+  /**
+   * Checks an incoming message for a checksum mismatch. Reports at most one difference per incarnation of the
+   * sender.
+   */
+  compare({ from, fromStore, incarnation, outcomes }: Message): Difference | null {
+    let peer = this.#peers.get(from);
+    if (peer?.incarnation !== incarnation || peer.store !== fromStore) {
+      peer = { incarnation, store: fromStore, comparedIndex: 0, asked: null };
+      this.#peers.set(from, peer);
+    }
+    if (outcomes === undefined) return null;
+    peer.asked = outcomes.asked;
+    if (outcomes.told === null) return null;
+    const [firstIndex, lastIndex, checksum] = outcomes.told;
+    if (lastIndex <= peer.comparedIndex) return null;
+    if (firstIndex < this.#firstIndex || lastIndex > this.#lastIndex) return null;
+    const extended = checksumOf(this.#extendedSums, firstIndex, lastIndex);
+    const isSame =
+      checksum === checksumOf(this.#sums, firstIndex, lastIndex) &&
+      (outcomes.extended ?? extended) === extended;
+    peer.comparedIndex = isSame ? lastIndex : Infinity;
+    return isSame ? null : { peer: from, firstIndex, lastIndex };
+  }
+
+  /** Returns the part of an index range whose results are known here, or null if there is none. */
+  #known(firstIndex: number, lastIndex: number): Comparison['asked'] {
+    const first = Math.max(firstIndex, this.#firstIndex);
+    const last = Math.min(lastIndex, this.#lastIndex);
+    return first <= last ? [first, last] : null;
+  }
+}
+
+/** Reduces the result of the entry at `index` to a number that `Outcomes.note` accepts in its place. */
+export function digestOf(index: number, result: MachineResult | LargeResult): Digest {
+  return hashOf(index, result) + (isExtended(isLarge(result) ? result.sample : result) ? extendedOffset : 0);
+}
+
+function grown(sums: Int32Array): Int32Array {
+  const all = new Int32Array(keptEntries);
+  all.set(sums);
+  return all;
+}
+
+function add(sums: Int32Array, index: number, hash: number): void {
+  sums[index % keptEntries] = sumUpTo(sums, index - 1) + hash;
+}
+
+function checksumOf(sums: Int32Array, firstIndex: number, lastIndex: number): number {
+  return (sumUpTo(sums, lastIndex) - sumUpTo(sums, firstIndex - 1)) >>> 0;
+}
+
+function sumUpTo(sums: Int32Array, index: number): number {
+  return sums[index % keptEntries] ?? 0;
+}
+
+function isHeartbeatOrReply(message: Message): boolean {
+  if (message.type === 'appendEntries') return message.entries.length === 0;
+  return message.type === 'appendEntriesReply' && message.entryCount === 0;
+}
+
+/**
+ * Hashes one result. This function is part of the wire protocol: versions that hash differently would report
+ * false divergence.
+ */
+function hashOf(index: number, result: MachineResult | LargeResult): number {
+  if (result === null) return 0;
+  if (isLarge(result)) return hashText(index, result.length, result.sample, 1);
+  // Ignore the text of an error, which can change between versions of the state machine or of Node.js.
+  const text = typeof result === 'string' ? result : 'error' in result ? 'error' : 'expired';
+  return hashText(index, text.length, text, strideOf(text));
+}
+
+function hashText(index: number, length: number, text: string, stride: number): number {
+  let hash = mix(mix(1, index), length);
+  for (let at = 0; at < text.length; at += stride) hash = mix(hash, text.charCodeAt(at));
+  return mix(hash, 0);
+}
+
+/** Returns the characters of a result that its hash covers. */
+export function sampleOf(text: string): string {
+  let sample = '';
+  for (let at = 0; at < text.length; at += strideOf(text)) sample += text.charAt(at);
+  return sample;
+}
+
+function strideOf(text: string): number {
+  return Math.ceil(text.length / hashedCharacters);
+}
+
+function mix(hash: number, value: number): number {
+  const product = Math.imul(hash ^ value, 0x85eb_ca6b);
+  return product ^ (product >>> 15);
+}

@@ -1,0 +1,119 @@
+/**
+ * Module hooks that let a state machine's thread import TypeScript. `resolve` and `load` are exported under
+ * those names for `module.register`, which runs them on a thread of their own.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import type { LoadFnOutput, LoadHook } from 'node:module';
+import '../../base/process/linked-coverage.js';
+import { compile } from './compile.js';
+
+/** The result of a `resolve` hook. */
+interface Resolved {
+  readonly url: string;
+  readonly format?: string | null | undefined;
+}
+
+/** Whether the URL names a TypeScript file. */
+export function isTypeScript(url: string): boolean {
+  return /^file:[^?#]*\.[cm]?ts(?:[?#]|$)/u.test(url);
+}
+
+/** Returns the TypeScript file that an import stands for, as the compiler reads it, or else the import. */
+export function findSource(specifier: string, parent: string): string {
+  const [, path = '', query = ''] = /^(.*?)\/?([?#].*)?$/su.exec(specifier) ?? [];
+  const candidates = /\.[cm]?js$/u.test(path)
+    ? [path, path.replace(/js$/u, 'ts')]
+    : ['.ts', '.js', '/index.ts', '/index.js'].map((ending) => path + ending);
+  const found = candidates.find((candidate) => existsSync(new URL(candidate, parent)));
+  return found === undefined ? specifier : found + query;
+}
+
+/** Resolves the relative imports of TypeScript files. It serves as a synchronous and an asynchronous hook. */
+export function resolve<C extends { readonly parentURL?: string | undefined }, R>(
+  specifier: string,
+  context: C,
+  next: (specifier: string, context: C) => R,
+): R {
+  const { parentURL = '' } = context;
+  const isRelative = /^\.\.?(?:\/|$)/u.test(specifier);
+  return next(isRelative && isTypeScript(parentURL) ? findSource(specifier, parentURL) : specifier, context);
+}
+
+/** An `import` or `export` that type stripping leaves in place, and that CommonJS cannot have. */
+const moduleSyntax =
+  /(?:^|[;}])\s*(?:import|export)(?!\s+(?:type\s|interface\s|declare\s|\w+\s*=))(?:\s+\w|\s*[{*'"])/mu;
+const commonJsExport = /^\s*(?:module\.exports|export)\s*=/mu;
+
+/**
+ * {@link resolve} for type stripping. A `.ts` file that is written as an ES module loads as one, whatever the `type` of
+ * its package. Node.js would refuse it in a CommonJS package, although compilers accept it there.
+ */
+export function resolveStripped<C extends { readonly parentURL?: string | undefined }>(
+  specifier: string,
+  context: C,
+  next: (specifier: string, context: C) => Resolved,
+): Resolved {
+  const resolved = resolve(specifier, context, next);
+  const { url, format } = resolved;
+  if (!/^file:[^?#]*\.ts(?:[?#]|$)/u.test(url) || (format && format !== 'commonjs-typescript'))
+    return resolved;
+  const source = readFileSync(new URL(url), 'utf8');
+  const isModule = moduleSyntax.test(source) && !commonJsExport.test(source);
+  return isModule ? { ...resolved, format: 'module-typescript' } : resolved;
+}
+
+/** Compiles the TypeScript files that the application's own loaders do not. */
+export const load: LoadHook = async (url, context, next) => {
+  if (!isTypeScript(url)) return await next(url, context);
+  return orCompiled(url, await Promise.resolve(next(url, context)).catch(ignoreExtension));
+};
+
+/**
+ * A synchronous hook that compiles every TypeScript file if it can. Asking Node.js first would fail in a package
+ * without a `type`, where it strips the types to detect the format.
+ */
+export function loadCompiled<C>(
+  url: string,
+  context: C,
+  next: (url: string, context: C) => LoadFnOutput,
+): LoadFnOutput {
+  return (isTypeScript(url) ? compiled(url) : null) ?? next(url, context);
+}
+
+/** {@link load} for `module.registerHooks`. */
+export function loadSync<C>(
+  url: string,
+  context: C,
+  next: (url: string, context: C) => LoadFnOutput,
+): LoadFnOutput {
+  if (!isTypeScript(url)) return next(url, context);
+  let loaded: LoadFnOutput | null;
+  try {
+    loaded = next(url, context);
+  } catch (error) {
+    loaded = ignoreExtension(error);
+  }
+  return orCompiled(url, loaded);
+}
+
+function ignoreExtension(error: unknown): null {
+  if ((error as NodeJS.ErrnoException).code === 'ERR_UNKNOWN_FILE_EXTENSION') return null;
+  throw error;
+}
+
+function orCompiled(url: string, loaded: LoadFnOutput | null): LoadFnOutput {
+  // The formats of Node.js's own type stripping end in `typescript`.
+  if (loaded?.format && !loaded.format.endsWith('typescript')) return loaded;
+  const result = compiled(url) ?? loaded;
+  if (result?.format) return result;
+  throw new Error(
+    `Node.js ${process.versions.node} does not run TypeScript as it was started, and the project has no compiler ` +
+      'that electorate can use. Install tsx, use Node.js 22.18 or later with type stripping, or compile the ' +
+      'state machine and pass its .js file',
+  );
+}
+
+function compiled(url: string): LoadFnOutput | null {
+  const source = compile(url);
+  return source === null ? null : { format: 'module', source, shortCircuit: true };
+}

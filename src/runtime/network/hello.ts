@@ -1,0 +1,98 @@
+/**
+ * The hello that two processes exchange in the WebSocket handshake: their identity, and what they know about
+ * the group.
+ */
+import { bulkPings, olderPeerPings, peerPings, type PingTimes } from '../../base/limits.js';
+import { isAddress } from '../../base/options/address.js';
+import { isNodeId } from '../../base/options/members.js';
+import type { NodeId, Term } from '../../raft/brands.js';
+import type { Generation } from '../../raft/configuration.js';
+import type { LogPosition } from '../../raft/log.js';
+import { isCount, isRecord } from '../../base/guards.js';
+import { isGeneration, isPosition } from '../storage/parse-stored.js';
+import { isExitSocketSupport, type ExitSocketSupport } from './exit-socket/handshake.js';
+
+/**
+ * The WebSocket subprotocol of every release. New fields are optional and receivers ignore unknown ones, so only a
+ * change that earlier releases cannot ignore would need another name.
+ */
+export const protocol = 'electorate.1';
+
+export interface Hello {
+  readonly group: string;
+  readonly id: NodeId;
+  /** The address at which peers can reach the sender. */
+  readonly address: string;
+  /** The incarnation of the sender's node. It is persisted, and increases with each start. */
+  readonly incarnation: number;
+  /**
+   * Replicas only: a random id for this incarnation, and the stored term when it started. Older versions omit
+   * it.
+   */
+  readonly life?: { readonly name: string; readonly term: Term };
+  /** Replicas only: the exit sockets that the sender can open. Older versions omit it. */
+  readonly exitSocket?: ExitSocketSupport;
+  /** The client only wants the server's hello or refusal, and disconnects after the handshake. */
+  readonly onlyAsks?: boolean;
+  /** Set when a member of a recovered group connects to a process that the recovery may have excluded. */
+  readonly generation?: Generation | undefined;
+  /** The random id of the sender's store. */
+  readonly store: string;
+  /** The log position of the newest configuration that the sender knows, or (0, 0) if it knows none. */
+  readonly configured: LogPosition;
+  /**
+   * The sender counts the bytes of a partial frame as proof of liveness. If absent, it disconnects unless
+   * whole frames arrive in time.
+   */
+  readonly countsBytes?: true;
+  /** The sender uses `peerPings` with a peer that also sets this. If absent, it uses `olderPeerPings`. */
+  readonly pingsRarely?: true;
+  /** The sender uses `bulkPings` on the bulk connections of a peer that also sets this. */
+  readonly idlesBulk?: true;
+}
+
+/** The HTTP header that carries the hello, in both the upgrade request and its response. */
+export const helloHeader = 'electorate-hello';
+
+export function writeHello(hello: Hello): string {
+  return encodeURIComponent(
+    JSON.stringify({ ...hello, countsBytes: true, pingsRarely: true, idlesBulk: true }),
+  );
+}
+
+/** Parses the hello header. Returns null if it is missing or malformed. */
+export function readHello(header: unknown): Hello | null {
+  if (typeof header !== 'string') return null;
+  try {
+    const value: unknown = JSON.parse(decodeURIComponent(header));
+    return isHello(value) ? value : null;
+  } catch {
+    return null;
+  }
+}
+
+/** Returns the ping times of a connection to or from the sender of this hello. */
+export function pingsWith({ idlesBulk, pingsRarely }: Hello, isBulk = false): PingTimes {
+  if (isBulk && idlesBulk === true) return bulkPings;
+  return pingsRarely === true ? peerPings : olderPeerPings;
+}
+
+export function isLife(value: unknown): boolean {
+  return isRecord(value) && typeof value['name'] === 'string' && isCount(value['term']);
+}
+
+function isHello(value: unknown): value is Hello {
+  return (
+    isRecord(value) &&
+    typeof value['group'] === 'string' &&
+    isNodeId(value['id']) &&
+    isAddress(value['address']) &&
+    typeof value['store'] === 'string' &&
+    (value['life'] === undefined || isLife(value['life'])) &&
+    (value['exitSocket'] === undefined || isExitSocketSupport(value['exitSocket'])) &&
+    isCount(value['incarnation']) &&
+    value['incarnation'] >= 1 &&
+    (value['generation'] === undefined || isGeneration(value['generation'])) &&
+    isPosition(value['configured'])
+  );
+}

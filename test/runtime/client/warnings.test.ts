@@ -1,0 +1,28 @@
+import { setImmediate } from 'node:timers/promises';
+import test from 'ava';
+import type { NodeEvent } from '../../../src/runtime/actor/node-ports.js';
+import { Warnings } from '../../../src/runtime/client/warnings.js';
+import { collectWarnings } from '../../cluster/warnings.js';
+
+for (const [event, text] of [
+  [{ type: 'outcomesDiffer', peer: 'n3', firstIndex: 2, lastIndex: 5 }, /n1 and n3 have diverged.* 2 and 5/u],
+  [
+    { type: 'outcomesDiffer', peer: 'n3', firstIndex: 3, lastIndex: 3 },
+    /diverged: the command at index 3 had different results\..*keep all state in the instance/u,
+  ],
+  [{ type: 'machineHalted', index: 2, waitsFor: 'a newer class' }, /n1 has halted.*a newer class/u],
+  [{ type: 'invariantViolated', rule: 'election safety', detail: 'two lead' }, /election safety: two lead/u],
+] as const) {
+  test.serial(
+    `${JSON.stringify(event)} causes one warning per minute, however many nodes report it`,
+    async (t) => {
+      const messages = collectWarnings(t);
+      const warnings = new Warnings();
+      for (const atMs of [0, 59_999, 60_000])
+        for (const node of ['n1', 'n2']) warnings.observe({ ...event, node, atMs } as NodeEvent);
+      await setImmediate();
+      t.is(messages.length, 2);
+      t.regex(messages[0] ?? '', text);
+    },
+  );
+}

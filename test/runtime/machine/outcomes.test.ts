@@ -1,0 +1,133 @@
+/** Two nodes compare the outcomes of their commands. */
+import test from 'ava';
+import { parseMessage } from '../../../src/runtime/actor/transport/parse-message.js';
+import { Outcomes, type Difference } from '../../../src/runtime/machine/outcomes.js';
+import { writeResult } from '../../../src/runtime/machine/results.js';
+import type { MachineResult } from '../../../src/runtime/machine/state-machine.js';
+import type { Message } from '../../../src/raft/messages.js';
+import { createRandom, drawUint32 } from '../../../src/raft/random.js';
+import { follower } from '../../raft/harness.js';
+import { seedCount } from '../../support/seeded.js';
+
+const heartbeat = follower({ id: 'n2', term: 1 }).peer('n1').appendEntries();
+const answer = follower().peer('n2').appendReply(heartbeat);
+
+/** The divergences that a leader and a follower report within a few heartbeats. */
+function talk(leader: Outcomes, other: Outcomes): Difference[] {
+  return [1, 2, 3]
+    .flatMap(() => [other.compare(leader.addTo(heartbeat)), leader.compare(other.addTo(answer))])
+    .filter((each) => each !== null);
+}
+
+function having(results: readonly MachineResult[]): Outcomes {
+  const outcomes = new Outcomes();
+  for (const [at, result] of results.entries()) outcomes.note(at + 1, result);
+  return outcomes;
+}
+
+test('the comparison covers results, their order and whether a command threw, but not error messages', (t) => {
+  const long = 'x'.repeat(10_000);
+  for (const [ours, theirs] of [
+    [['1'], ['2']],
+    [[null], [{ error: '' }]],
+    [
+      ['1', '2'],
+      ['2', '1'],
+    ],
+    [[long], [`${long}x`]],
+  ] as const)
+    t.is(talk(having(ours), having(theirs)).length, 2);
+  t.deepEqual(talk(having([{ error: 'no' }]), having([{ error: 'No.' }])), []);
+});
+
+test('an early difference is still found after the buffers have grown', (t) => {
+  const later = Array.from({ length: 1_000 }, String);
+  t.is(talk(having(['1', ...later]), having(['2', ...later])).length, 2);
+});
+
+const withoutExtended = ({ outcomes, ...message }: Message): Message =>
+  outcomes === undefined ? message : { ...message, outcomes: { asked: outcomes.asked, told: outcomes.told } };
+
+test('results that are not strict JSON are compared, but match the error of an earlier release', (t) => {
+  const [ours, theirs] = [writeResult({ n: 1n }), writeResult({ n: 2n })];
+  t.is(talk(having([ours]), having([theirs])).length, 2);
+  t.deepEqual(talk(having([ours]), having([ours])), []);
+
+  const [current, earlier] = [having([ours]), having([{ error: 'Expected `value.n` to be JSON, got 1n' }])];
+  for (let round = 0; round < 3; round += 1) {
+    t.is(earlier.compare(withoutExtended(current.addTo(heartbeat))), null);
+    t.is(current.compare(withoutExtended(earlier.addTo(answer))), null);
+  }
+  t.is(current.addTo(heartbeat), heartbeat, 'the comparison has finished');
+});
+
+test('after more entries than are retained, both nodes report the diverging entry once; until then idle heartbeats carry nothing', (t) => {
+  const many = Array.from({ length: 300_000 }, (_, at) => String(at));
+  const [a, b] = [having(many), having(many)];
+  t.deepEqual(talk(a, b), []);
+  t.is(a.addTo(heartbeat), heartbeat);
+  const found = [300_001, 300_002].flatMap((index) => {
+    a.note(index, 'true');
+    b.note(index, 'false');
+    return talk(a, b);
+  });
+  t.deepEqual(
+    found,
+    ['n2', 'n1'].map((peer) => ({ peer, firstIndex: 300_001, lastIndex: 300_001 })),
+  );
+});
+
+test('snapshots, restarts, and lost, late or repeated messages cause no false alarm', (t) => {
+  const random = createRandom(1);
+  const draw = (below: number): number => drawUint32(random) % below;
+  const [a, b] = [heartbeat, answer].map((message) => ({
+    message,
+    outcomes: new Outcomes(),
+    index: 0,
+    incarnation: 1,
+    sent: [] as Message[],
+  }));
+  if (a === undefined || b === undefined) return t.fail();
+  let checksums = 0;
+  const steps = seedCount(50_000, 5_000);
+  for (let step = 0; step < steps; step += 1) {
+    const [own, other] = draw(2) === 0 ? [a, b] : [b, a];
+    if (draw(300) === 0)
+      Object.assign(own, {
+        outcomes: new Outcomes(),
+        index: Math.max(0, own.index - draw(30)),
+        incarnation: own.incarnation + 1,
+      });
+    if (draw(30) === 0) own.index = Math.max(own.index, other.index);
+    own.index += 1;
+    own.outcomes.note(own.index, String(own.index % 7));
+    own.sent.push(own.outcomes.addTo({ ...own.message, incarnation: own.incarnation }));
+    const message = other.sent.at(-1 - draw(8)) ?? other.message;
+    if (message.outcomes?.told) checksums += 1;
+    if (own.outcomes.compare(message) !== null) return t.fail(`at step ${step}`);
+  }
+  t.true(checksums > steps / 5);
+});
+
+test('a message with a malformed comparison is rejected', (t) => {
+  for (const outcomes of [
+    null,
+    {},
+    { asked: [2, 1], told: null },
+    { asked: null, told: [1, 2] },
+    { asked: ['1', 2], told: null },
+  ])
+    t.like(parseMessage({ ...heartbeat, outcomes }, new Set(['n1'])), { reason: 'malformed' });
+});
+
+test('a replaced disk is compared from scratch, even with the same incarnation as its predecessor', (t) => {
+  const leader = having(['1']);
+  const differencesWith = (fromStore: string): number => {
+    const other = having(['2']);
+    return [1, 2, 3].filter(() => {
+      other.compare(leader.addTo(heartbeat));
+      return leader.compare({ ...other.addTo(answer), fromStore }) !== null;
+    }).length;
+  };
+  t.deepEqual(['old', 'old', 'new'].map(differencesWith), [1, 0, 1]);
+});

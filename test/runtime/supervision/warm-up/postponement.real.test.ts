@@ -1,0 +1,42 @@
+/** Tests how long the warm-up waits for a client, on a clock that the test sets. */
+import { EventEmitter, once } from 'node:events';
+import timers from 'node:timers/promises';
+import test from 'ava';
+import { stoppedClock } from '../../../support/stopped-clock.js';
+import { asNodeId } from '../../../../src/raft/brands.js';
+import { runNode } from '../../../../src/runtime/supervision/run-node.js';
+import { slow, startLocal } from '../../actor/harness.js';
+import { replace } from '../../../support/replace.js';
+
+test('regression: a busy client postpones the warm-up for 30 s, and no longer', async (t) => {
+  const sleeps = new EventEmitter();
+  const setTimeout = (_ms: number, _value: unknown, options: { signal: AbortSignal }) =>
+    once(sleeps, 'end', options);
+  t.teardown(replace(timers, { setTimeout }));
+  // Only the warm-up reads this clock.
+  let readings = 0;
+  const warmUpNowMs = (): number => (readings += 1);
+  const voters = [asNodeId('n1')];
+  const startMs = stoppedClock.nowMs;
+  const node = await startLocal(
+    t,
+    {
+      roster: voters,
+      configuration: { voters, oldVoters: null, learners: [] },
+      options: { ...slow, heartbeatMs: 100 },
+    },
+    {},
+    { run: (init) => runNode(init, undefined, warmUpNowMs) },
+  );
+  for (const [ageMs, hasBegun] of [
+    [1_000, false],
+    [29_999, false],
+    [30_000, true],
+  ] as const) {
+    for (let sent = 0; sent < 150; sent += 1) await node.propose('1');
+    stoppedClock.nowMs = startMs + ageMs;
+    t.true(sleeps.emit('end'));
+    await timers.setImmediate();
+    t.is(readings > 0, hasBegun, `after ${ageMs} ms`);
+  }
+});
