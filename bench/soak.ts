@@ -15,8 +15,8 @@ import { faults } from '../src/lab/faults/faults.js';
 import { InjectedSettings } from '../src/lab/faults/injected-settings.js';
 import { settle } from '../src/lab/faults/settle.js';
 import type { NodeId } from '../src/raft/brands.js';
-import type { LogEntry } from '../src/runtime/client/remote-node.js';
 import { createRandom, drawBetween, drawUint32 } from '../src/raft/random.js';
+import type { LogEntry } from '../src/runtime/client/call-results.js';
 import { checkTarget, printHeader, isSmoke } from './support/harness.js';
 import {
   differencesOf,

@@ -27,7 +27,8 @@
  * reported as an `ElectorateError` with a stable `code`.
  */
 export type { Burden, BurdenInput, WriteDelay } from './runtime/actor/burden.js';
-export type { NodeEvent, NodeStatus } from './runtime/actor/node-ports.js';
+export type { NodeEvent } from './runtime/actor/node-events.js';
+export type { NodeStatus } from './runtime/actor/node-status.js';
 export { Cluster, type ProposeOptions } from './cluster/cluster.js';
 export type { LogOptions, NodeHandle, NodeProposeOptions, ReadOptions } from './cluster/node-handle.js';
 export type { CampaignResult } from './cluster/campaign.js';
@@ -42,7 +43,7 @@ export type { MessageKind } from './runtime/supervision/routing/message-kind.js'
 export type { RouterMetrics } from './runtime/supervision/routing/router-metrics.js';
 export type { ClusterNode, ClusterStatus } from './cluster/supervisor-api.js';
 export type { SupervisedNode } from './runtime/supervision/supervised.js';
-export type { Answered, Applied, Committed, LogEntry } from './runtime/client/remote-node.js';
+export type { Answered, Applied, Committed, LogEntry } from './runtime/client/call-results.js';
 export type { Delay } from './base/options/delay.js';
 export { ElectorateError, type ErrorCode, type ErrorDetails } from './base/errors.js';
 export type {

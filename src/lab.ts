@@ -31,7 +31,7 @@ import * as output from './report/output/write-report.js';
 import * as verdict from './lab/verdict/check-result.js';
 import { namesSystem, stressSystems } from './lab/systems/stress/stress.js';
 
-export type { ReportOptions } from './report/output/write-report.js';
+export type { ReportOptions } from './report/output/report-options.js';
 export type { Recording } from './report/live/record.js';
 export type { RecordedElection } from './lab/analysis/election-history.js';
 export type { Election } from './lab/result/election.js';

@@ -1,7 +1,7 @@
 /** Pure functions that check the invariants of the soak test. */
 import { linearRegression } from 'simple-statistics';
 import type { NodeId } from '../../src/raft/brands.js';
-import type { LogEntry } from '../../src/runtime/client/remote-node.js';
+import type { LogEntry } from '../../src/runtime/client/call-results.js';
 
 /** Resource usage, sampled while the cluster is idle so that samples are comparable. */
 export interface SoakSample {

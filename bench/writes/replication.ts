@@ -3,12 +3,12 @@
  * run is followed by a baseline run of bare threads that only forward and write the same values, which shows
  * the limit of this machine.
  */
-import type { NodeStatus } from '../../src/runtime/actor/node-ports.js';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { fixedDelay } from '../../src/base/options/delay.js';
 import { median } from '../../src/lab/result/statistics.js';
 import { after, callAgain } from '../../src/lab/run/throughput.js';
 import type ReplicatedMap from '../../src/runtime/machine/map.js';
+import type { NodeStatus } from '../../src/runtime/actor/node-status.js';
 import { BareReplication } from '../support/bare-replication.js';
 import { checkTarget, printHeader, figure, size } from '../support/harness.js';
 

@@ -4,8 +4,8 @@ import { refuseOption } from '../base/options/option-table.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { Phase, RoundLossReason } from '../raft/events.js';
 import type { RefusalReason, Round } from '../raft/messages.js';
+import { nodeDown } from '../runtime/client/call-errors.js';
 import type { CallOptions } from '../runtime/client/call-options.js';
-import { nodeDown } from '../runtime/client/remote-node.js';
 import type { ClusterEvent } from '../runtime/supervision/events.js';
 import type { ClusterClient } from './cluster-client.js';
 

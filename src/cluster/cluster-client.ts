@@ -2,18 +2,18 @@
  * What a `Cluster` keeps in the caller's thread: its supervisor thread, and its view of the nodes, the members and
  * the injected faults.
  */
-import type { NodeStatus } from '../runtime/actor/node-ports.js';
 import { ElectorateError } from '../base/errors.js';
 import type { Cancel } from '../base/time/event-loop.js';
 import { PendingCalls } from '../base/pending-calls.js';
 import type { ResolvedClusterOptions } from '../base/options/cluster-options.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
 import { unreachable } from '../raft/invariant.js';
+import type { NodeStatus } from '../runtime/actor/node-status.js';
+import { nodeDown } from '../runtime/client/call-errors.js';
 import { limitedCall, type LimitedWork } from '../runtime/client/limited-call.js';
 import type { CallOptions } from '../runtime/client/call-options.js';
 import { Conditions } from '../runtime/client/conditions.js';
 import { Nodes } from '../runtime/client/nodes.js';
-import { nodeDown } from '../runtime/client/remote-node.js';
 import { SupervisorThread, type SupervisorCall } from '../runtime/client/supervisor-thread.js';
 import { Warnings } from '../runtime/client/warnings.js';
 import { createCodeCache, type CodeCache } from '../runtime/supervision/warm-up/code-cache.js';

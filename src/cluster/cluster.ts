@@ -1,13 +1,13 @@
 /** The public `Cluster` class. Its fault methods are in `fault-methods.ts`. */
 import { recognizeCopies } from '../base/errors.js';
 import { setRetryPause } from '../base/time/retry-pause.js';
+import type { Applied } from '../runtime/client/call-results.js';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../runtime/machine/state-machine.js';
 import { checkMethods, isSignal, isTimeoutMs } from '../base/options/arguments.js';
 import type { ClusterOptions, ResolvedClusterOptions } from '../base/options/cluster-options.js';
 import { checkNames, checkValue, refuseOption } from '../base/options/option-table.js';
 import type { NodeId } from '../raft/brands.js';
 import type { CallOptions } from '../runtime/client/call-options.js';
-import type { Applied } from '../runtime/client/remote-node.js';
 import type { ClusterEvent } from '../runtime/supervision/events.js';
 import type { Leader } from '../runtime/supervision/leader-view.js';
 import { campaign, type CampaignResult } from './campaign.js';

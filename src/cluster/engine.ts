@@ -1,7 +1,7 @@
 /** What runs a cluster: real threads, or the simulation in `simulator/`. */
-import type { NodeStatus } from '../runtime/actor/node-ports.js';
 import type { Cancel } from '../base/time/event-loop.js';
 import { callerPlatform, type Platform } from '../base/platform.js';
+import type { NodeStatus } from '../runtime/actor/node-status.js';
 import type { Audit } from './simulator/audit/audit.js';
 import type { NodeId } from '../raft/brands.js';
 

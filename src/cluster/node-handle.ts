@@ -1,19 +1,14 @@
 /** The public handle to one node of a cluster. */
-import type { NodeStatus } from '../runtime/actor/node-ports.js';
 import { maxLogPage } from '../base/limits.js';
+import type { NodeStatus } from '../runtime/actor/node-status.js';
+import { notLeader, outcomeUnknown } from '../runtime/client/call-errors.js';
+import type { Answered, Applied, LogEntry } from '../runtime/client/call-results.js';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../runtime/machine/state-machine.js';
 import { checkMethods } from '../base/options/arguments.js';
 import { toJson } from '../base/options/json.js';
 import { checkValue } from '../base/options/option-table.js';
 import { asLogIndex, type LogIndex, type NodeId } from '../raft/brands.js';
 import { limits, type CallOptions } from '../runtime/client/call-options.js';
-import {
-  notLeader,
-  outcomeUnknown,
-  type Answered,
-  type Applied,
-  type LogEntry,
-} from '../runtime/client/remote-node.js';
 import type { ClusterClient } from './cluster-client.js';
 
 /** Options of {@link NodeHandle.log}. */

@@ -1,9 +1,9 @@
 /** The data that passes between the main thread and the supervisor thread. */
 import type { MessagePort } from 'node:worker_threads';
-import type { NodeStatus } from '../runtime/actor/node-ports.js';
 import type { ResolvedClusterOptions } from '../base/options/cluster-options.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { Role } from '../raft/events.js';
+import type { NodeStatus } from '../runtime/actor/node-status.js';
 import type { Leader } from '../runtime/supervision/leader-view.js';
 import type { FromSupervisor, SupervisedNode } from '../runtime/supervision/supervised.js';
 import type { CodeCache } from '../runtime/supervision/warm-up/code-cache.js';

@@ -4,10 +4,10 @@ import { timeLimit } from '../base/pending-calls.js';
 import type { ResolvedClusterOptions } from '../base/options/cluster-options.js';
 import type { NodeId } from '../raft/brands.js';
 import { longestTimeout } from '../raft/options.js';
+import { transferFailed } from '../runtime/client/call-errors.js';
 import type { CallOptions } from '../runtime/client/call-options.js';
 import { followLeader, transferFrom } from '../runtime/client/follow-leader.js';
 import type { Nodes } from '../runtime/client/nodes.js';
-import { transferFailed } from '../runtime/client/remote-node.js';
 import type { Leader } from '../runtime/supervision/leader-view.js';
 
 /** Transfers leadership to `wanted`, or with null to the best successor. Resolves with the new leader. */

@@ -1,9 +1,9 @@
 /** The waits of a script for a time and for a settled cluster. */
-import type { NodeStatus } from '../runtime/actor/node-ports.js';
 import { ElectorateError } from '../base/errors.js';
 import type { NodeId } from '../raft/brands.js';
 import { otherMembers } from '../raft/configuration.js';
 import { settlingOf } from '../raft/settled.js';
+import type { NodeStatus } from '../runtime/actor/node-status.js';
 import type { CallOptions } from '../runtime/client/call-options.js';
 import { setDeadline } from '../runtime/client/deadlines.js';
 import type { Leader } from '../runtime/supervision/leader-view.js';

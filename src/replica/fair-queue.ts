@@ -2,8 +2,8 @@
  * Divides the room in a leader's mailbox among its clients: the local service and the service of each peer. A client
  * that sends more than its share waits behind its own requests, and delays no other client's.
  */
-import { requestWidths, type Requests } from '../runtime/actor/node-ports.js';
 import { maxLaneBytes, maxWaitingCalls } from '../base/limits.js';
+import { requestWidths, type Requests } from '../runtime/actor/node-requests.js';
 
 /** The requests of one client that have no reply yet. */
 interface Account {

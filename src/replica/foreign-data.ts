@@ -2,7 +2,7 @@
  * Validates port messages from other processes: requests for the local node, and replies and events from
  * remote nodes. The threads behind the ports trust their input.
  */
-import { replyWidth, requestWidths, type Reply, type Requests } from '../runtime/actor/node-ports.js';
+import { replyWidth, requestWidths, type Reply, type Requests } from '../runtime/actor/node-requests.js';
 import { isNodeEvent, leaderEvents } from '../runtime/supervision/leader-view.js';
 import { payloadAt } from '../base/flat-entries.js';
 import type { PortName } from '../runtime/network/frames.js';

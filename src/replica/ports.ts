@@ -3,8 +3,9 @@
  * local or remote, and the services of other replicas use the ports of the local node.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import type { NodeEvents, NodeStatus } from '../runtime/actor/node-ports.js';
 import type { BatchIntervals } from '../base/platform.js';
+import type { NodeEvents } from '../runtime/actor/node-events.js';
+import type { NodeStatus } from '../runtime/actor/node-status.js';
 import { drain } from '../runtime/supervision/drain.js';
 import { leaderEvents } from '../runtime/supervision/leader-view.js';
 import type { NodeIncarnation } from '../runtime/supervision/node-thread.js';

@@ -4,12 +4,13 @@
 import { onAbort } from '../base/pending-calls.js';
 import { retryPause } from '../base/time/retry-pause.js';
 import { checkMethods } from '../base/options/arguments.js';
+import { notLeader, transferFailed } from '../runtime/client/call-errors.js';
 import { limits, type CallOptions } from '../runtime/client/call-options.js';
+import type { Applied } from '../runtime/client/call-results.js';
 import type { ClusterEvent } from '../runtime/supervision/events.js';
 import type { Leader } from '../runtime/supervision/leader-view.js';
 import { limitedCall, type LimitedWork } from '../runtime/client/limited-call.js';
 import { checkListener } from '../runtime/client/nodes.js';
-import { notLeader, transferFailed, type Applied } from '../runtime/client/remote-node.js';
 import { recognizeCopies } from '../base/errors.js';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../runtime/machine/state-machine.js';
 import type { Applicant } from '../runtime/network/admission.js';

@@ -4,18 +4,18 @@
  * node cannot refuse anything, so requests first pass through a bounded {@link FairQueue}.
  */
 import type { MessagePort } from 'node:worker_threads';
-import {
-  replyWidth,
-  requestWidths,
-  type Replies,
-  type NodeStatus,
-  type Reply,
-  type Requests,
-} from '../runtime/actor/node-ports.js';
 import { maxProposalsAtOnce } from '../base/limits.js';
 import type { BatchIntervals } from '../base/platform.js';
 import { nodeEventLoop } from '../base/time/clock.js';
 import type { EventLoop } from '../base/time/event-loop.js';
+import {
+  replyWidth,
+  requestWidths,
+  type Replies,
+  type Reply,
+  type Requests,
+} from '../runtime/actor/node-requests.js';
+import type { NodeStatus } from '../runtime/actor/node-status.js';
 import { BatchPace } from '../runtime/client/batch-pace.js';
 import type { PortName } from '../runtime/network/frames.js';
 import { bytesAt, FairQueue } from './fair-queue.js';

@@ -1,6 +1,6 @@
 /** Describes the state of a replica, for `status()` and for the error of a call that was cut short. */
 import { timeLimit } from '../base/pending-calls.js';
-import type { NodeStatus } from '../runtime/actor/node-ports.js';
+import type { NodeStatus } from '../runtime/actor/node-status.js';
 import type { WorkStatus } from '../runtime/supervision/events.js';
 import type { Leader } from '../runtime/supervision/leader-view.js';
 import { describeStatus } from '../runtime/client/conditions.js';

@@ -5,7 +5,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { isCpuScarce, watchBatchInterval } from '../base/cpu/scarce-cpu.js';
 import { nodeEventLoop, sharedNowMs } from '../base/time/clock.js';
-import type { Delivery, NodeEvents } from '../runtime/actor/node-ports.js';
+import type { NodeEvents } from '../runtime/actor/node-events.js';
+import type { Delivery } from '../runtime/actor/node-ports.js';
 import { serveCalls } from '../runtime/actor/remote-calls.js';
 import { hasStore, recordReplica, storePathOf } from '../runtime/data-dir/data-dir.js';
 import { measuresWarmNodes } from '../runtime/supervision/warm-up/measured.js';

@@ -8,7 +8,7 @@ import {
   type SoakSample,
 } from '../../bench/support/soak-checks.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
-import type { LogEntry } from '../../src/runtime/client/remote-node.js';
+import type { LogEntry } from '../../src/runtime/client/call-results.js';
 
 const entryOf = (index: number, term: number, value: number): LogEntry => {
   return { index: asLogIndex(index), term: asTerm(term), committed: true, type: 'command', value };

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Cluster } from '../../src/cluster/cluster.js';
 import type { EventOf } from '../../src/cluster/wait-for.js';
+import type { LogEntry } from '../../src/runtime/client/call-results.js';
 import type { ClusterEvent } from '../../src/runtime/supervision/events.js';
-import type { LogEntry } from '../../src/runtime/client/remote-node.js';
 import type { ClusterOptions } from '../../src/base/options/cluster-options.js';
 import type { NodeId } from '../../src/raft/brands.js';
 

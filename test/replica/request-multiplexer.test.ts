@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
-import { replyWidth, requestWidths, type Requests } from '../../src/runtime/actor/node-ports.js';
 import { maxLaneBytes, maxWaitingCalls } from '../../src/base/limits.js';
+import { replyWidth, requestWidths, type Requests } from '../../src/runtime/actor/node-requests.js';
 import { drain } from '../../src/runtime/supervision/drain.js';
 import { checkReply } from '../../src/replica/foreign-data.js';
 import { RequestMultiplexer, type Client } from '../../src/replica/request-multiplexer.js';

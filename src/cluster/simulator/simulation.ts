@@ -4,7 +4,8 @@
  */
 import { runActor } from '../../runtime/actor/actor.js';
 import { createBurdens } from '../../runtime/actor/burdens/burdens.js';
-import type { NodeInit, NodeStatus } from '../../runtime/actor/node-ports.js';
+import type { NodeInit } from '../../runtime/actor/node-ports.js';
+import type { NodeStatus } from '../../runtime/actor/node-status.js';
 import { openVoteLog } from '../../runtime/actor/vote-log.js';
 import { startTimeoutMs } from '../../base/limits.js';
 import type { MachineClass } from '../../runtime/machine/load-class.js';

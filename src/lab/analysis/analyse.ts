@@ -2,9 +2,9 @@
  * Builds an `Election` from the events that the nodes report after the loss of a leader, in one pass in time
  * order. No side effects.
  */
-import type { ActorEvent, EventStamp } from '../../runtime/actor/node-ports.js';
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { CoreEvent } from '../../raft/events.js';
+import type { ActorEvent, EventStamp } from '../../runtime/actor/node-events.js';
 import { toMicrosecond, type Election, type Lateness, type Mark, type Phases } from '../result/election.js';
 import type { LossName } from '../faults/names.js';
 import { isOfNode, type KeptEvent } from './recorder.js';

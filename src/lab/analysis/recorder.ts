@@ -3,8 +3,8 @@
  * incidents, not with time.
  */
 import { EventEmitter } from 'node:events';
-import type { NodeEvent } from '../../runtime/actor/node-ports.js';
 import type { Cluster } from '../../cluster/cluster.js';
+import type { NodeEvent } from '../../runtime/actor/node-events.js';
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import { ElectorateError } from '../../base/errors.js';
 import { firstFound } from '../faults/waiting.js';

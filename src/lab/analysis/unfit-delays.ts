@@ -2,9 +2,9 @@
  * Decides which longer waits of unfit nodes delayed an election. Many do not: the followers of an isolated leader time
  * out however long that leader waits, and a fit node campaigns on time while an unfit one holds back. No side effects.
  */
-import type { ActorEvent, EventStamp } from '../../runtime/actor/node-ports.js';
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { CoreEvent } from '../../raft/events.js';
+import type { ActorEvent, EventStamp } from '../../runtime/actor/node-events.js';
 import { toMicrosecond, type UnfitDelay } from '../result/election.js';
 
 interface Wait extends Pick<UnfitDelay, 'node' | 'cause' | 'waitsFor'> {

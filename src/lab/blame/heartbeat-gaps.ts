@@ -2,7 +2,7 @@
  * Combines the heartbeat gaps that followers measured with those that ended in a timeout, and leaves out what
  * an injected fault caused. No side effects.
  */
-import type { LateHeartbeat } from '../../runtime/actor/node-ports.js';
+import type { LateHeartbeat } from '../../runtime/actor/node-status.js';
 import type { Run } from '../result/run.js';
 import { summarize } from '../result/statistics.js';
 import type { InjectedLeaderFault } from '../analysis/find-elections.js';

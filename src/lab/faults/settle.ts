@@ -1,9 +1,9 @@
 /** Waits until a cluster is in a steady state, so that the next fault can be injected. */
-import type { NodeStatus } from '../../runtime/actor/node-ports.js';
 import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import { ElectorateError, fromWire } from '../../base/errors.js';
 import type { NodeId, Term } from '../../raft/brands.js';
 import { settlingOf } from '../../raft/settled.js';
+import type { NodeStatus } from '../../runtime/actor/node-status.js';
 import type { Leader } from '../../runtime/supervision/leader-view.js';
 import { timedOut } from '../analysis/no-leader.js';
 import type { Cell } from '../result/cell.js';

@@ -36,12 +36,12 @@ export interface Task {
   /** Called with each cluster that starts in this process. */
   readonly began: (cluster: Cluster) => void;
   /** Called if the fault restarts nodes, with whether they restart on their old threads. */
-  readonly restarts?: (reusesThreads: boolean) => void;
+  readonly recordThreadReuse?: (reusesThreads: boolean) => void;
   /**
    * Called with a function that returns the stability of a simulated case. It runs only for the final result,
    * because elections that follow it in the same thread are slower.
    */
-  readonly watched?: (stability: () => CellResult['stability']) => void;
+  readonly deferStability?: (stability: () => CellResult['stability']) => void;
   /** Called with the number of leaders that a system has lost without a fault since the last call, even if it is 0. */
   readonly lostLeaders?: (count: number) => void;
   /** Called with each trial that is no sample, because the leader changed before its fault. */
@@ -50,7 +50,7 @@ export interface Task {
   readonly exited?: (exit: MemberExit) => void;
   readonly found: (found: Found) => void;
   /** Called with the measurements of a contention run, after its elections. */
-  readonly ran: (run: Run) => void;
+  readonly recordRun: (run: Run) => void;
   /** Called with the measurements of a throughput run. */
   readonly wrote: (throughput: Throughput) => void;
   /** Ends the case early, with this error as its `failure`. Its measurements are still a result. */

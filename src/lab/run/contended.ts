@@ -59,7 +59,7 @@ export async function contend(cell: Cell, task: Task): Promise<void> {
   const contention = readContention(cell.contention ?? 'none', cores);
   if (await skipsRun(contention, task)) return;
   if (isLoadedBench(cell) && cell.fault !== null && faults[cell.fault].keepsThread)
-    task.restarts?.(mayReuseThreads(cell.cluster));
+    task.recordThreadReuse?.(mayReuseThreads(cell.cluster));
   const found = ({ election, costs }: SentElection): void =>
     task.found({
       // A benchmark keeps only the timelines of its slowest elections.
@@ -80,12 +80,12 @@ export async function contend(cell: Cell, task: Task): Promise<void> {
       task.dropped,
     );
     report.found.forEach(found);
-    task.ran(report.run);
+    task.recordRun(report.run);
     if (report.unsettled !== null) task.giveUp(new ElectorateError('trialTimedOut', report.unsettled));
   } catch (error) {
     if (!signal.aborted || held.hasBegun) {
       if (!(error instanceof ElectorateError)) throw error;
-      task.ran(missingRun(run, { type: 'failed', reason: error.message }));
+      task.recordRun(missingRun(run, { type: 'failed', reason: error.message }));
     }
   } finally {
     left = await held.clear();
@@ -102,7 +102,7 @@ export async function skipsRun({ text }: Contention, task: Task): Promise<boolea
   task.signal.throwIfAborted();
   if (unavailable === null) return false;
   const reason = `${unavailable.reason}. The nearest load that works here is \`${unavailable.nearest}\``;
-  task.ran(missingRun(task.run, { type: 'skipped', reason }));
+  task.recordRun(missingRun(task.run, { type: 'skipped', reason }));
   return true;
 }
 

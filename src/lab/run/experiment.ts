@@ -224,12 +224,12 @@ export async function runCells(
             log.found(found);
             onElection?.(found.election, progress(), () => resultSoFar(false));
           },
-          restarts: (reusesThreads) => void (log.reusedThreads = reusesThreads),
-          watched: (stability) => void (log.stability = stability),
+          recordThreadReuse: (reusesThreads) => void (log.reusedThreads = reusesThreads),
+          deferStability: (stability) => void (log.stability = stability),
           lostLeaders: (count) => void (log.lostLeaders = (log.lostLeaders ?? 0) + count),
           dropped: () => void (log.droppedTrials += 1),
           exited: (exit) => log.exited(exit),
-          ran: (run) => void log.runs.push(run),
+          recordRun: (run) => void log.runs.push(run),
           wrote: (throughput) => void log.throughput.push(throughput),
           giveUp: (error) => log.fail(error),
         };

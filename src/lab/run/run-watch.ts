@@ -2,8 +2,8 @@
 import { createHistogram } from 'node:perf_hooks';
 import { PackedList } from '../../base/packed-list.js';
 import { sharedNowMs } from '../../base/time/clock.js';
-import type { LateHeartbeat, NodeStatus } from '../../runtime/actor/node-ports.js';
 import type { Cluster } from '../../cluster/cluster.js';
+import type { LateHeartbeat, NodeStatus } from '../../runtime/actor/node-status.js';
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import type { Pressure } from '../contention/pressure.js';
 import type { NodeId } from '../../raft/brands.js';

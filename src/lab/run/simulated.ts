@@ -3,13 +3,13 @@
  * few that need a timeline are simulated again with full recording.
  */
 import { causeOf, type Cause } from '../../runtime/actor/cause.js';
-import type { ActorEvent, EventStamp } from '../../runtime/actor/node-ports.js';
 import { fixedDelay } from '../../base/options/delay.js';
 import { asTerm } from '../../raft/brands.js';
 import type { PersistEffect } from '../../raft/effects.js';
 import type { CoreEvent } from '../../raft/events.js';
 import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween, drawUint32, type RandomState } from '../../raft/random.js';
+import type { ActorEvent, EventStamp } from '../../runtime/actor/node-events.js';
 import { internId } from '../core-simulator/intern.js';
 import { LostLeader } from '../core-simulator/lost-leader.js';
 import type { SimulatedNode } from '../core-simulator/node.js';
@@ -73,7 +73,7 @@ export async function simulateElections(cell: Cell, task: Task, pool: Simulation
     seeds.length > first.length &&
     !first.some((seed) => simulate(seed, new WorldLog(false)).analysis.hasWinner);
   let stability: ReturnType<typeof simulateStability>;
-  task.watched?.(
+  task.deferStability?.(
     () => (stability ??= simulateStability(cell, (observer) => createWorld(cell, task.seed, observer))),
   );
   const work = { setting: { cell, run: task.run }, inputs: isHopeless ? first : seeds };

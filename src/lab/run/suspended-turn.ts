@@ -33,7 +33,7 @@ export async function runUntilSuspended(
       lostLeaders: unlessSuspended(task.lostLeaders),
       dropped: unlessSuspended(task.dropped),
       exited: unlessSuspended(task.exited),
-      ran: (run) => (mustBeKept(run) ? task.ran : unlessSuspended(task.ran))(run),
+      recordRun: (run) => (mustBeKept(run) ? task.recordRun : unlessSuspended(task.recordRun))(run),
       wrote: unlessSuspended(task.wrote),
       giveUp: unlessSuspended(task.giveUp),
       delivered,

@@ -28,7 +28,7 @@ import { clocksOf, deliver, follow, messagesOf, runTrials } from './trials.js';
  */
 export async function measureElections(cell: Cell, task: Task): Promise<void> {
   await using monitor = await StallMonitor.start();
-  if (faults[cell.fault ?? defaultFault].keepsThread) task.restarts?.(mayReuseThreads(cell.cluster));
+  if (faults[cell.fault ?? defaultFault].keepsThread) task.recordThreadReuse?.(mayReuseThreads(cell.cluster));
   if (faults[cell.fault ?? defaultFault].inject === null) {
     for (let at = 0; at < task.elections && (at === 0 || !task.isOver()); at += 1) {
       const seed = deriveSeed(task.seed, at + 1, 0);

@@ -1,12 +1,12 @@
 /** The trials of a benchmark on a real cluster. Each injects a fault into a stable leader, and times the election. */
 import { cpus } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import type { NodeStatus } from '../../runtime/actor/node-ports.js';
 import { ElectorateError } from '../../base/errors.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { timerSlackMs } from '../../base/time/timer-resolution.js';
 import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import type { ClusterStatus } from '../../cluster/supervisor-api.js';
+import type { NodeStatus } from '../../runtime/actor/node-status.js';
 import type { StallMonitor } from '../contention/stall-monitor.js';
 import type { NodeId } from '../../raft/brands.js';
 import { invariant } from '../../raft/invariant.js';

@@ -3,7 +3,7 @@
  * versions may add fields.
  */
 import { runningTimeout } from '../../base/time/ticker.js';
-import type { NodeStatus } from '../../runtime/actor/node-ports.js';
+import type { NodeStatus } from '../../runtime/actor/node-status.js';
 import type { WorkStatus } from '../../runtime/supervision/events.js';
 import type { NodeFailure } from '../../runtime/supervision/node-health.js';
 import { isAddress } from '../../base/options/address.js';

@@ -5,9 +5,9 @@
 import type { Server } from 'node:http';
 import { Counter, Gauge, Histogram, Registry } from '../../base/libraries/prom-client.cjs';
 import { sharedNowMs } from '../../base/time/clock.js';
-import type { NodeEvents } from '../../runtime/actor/node-ports.js';
 import type { Address } from '../../base/options/address.js';
 import { messageOf } from '../../base/errors.js';
+import type { NodeEvents } from '../../runtime/actor/node-events.js';
 import { listen, makeServer } from '../../runtime/network/server.js';
 import { noWork, unwillingReasons } from './work-status.js';
 import type { ProcessStatus } from '../supervisor-messages.js';

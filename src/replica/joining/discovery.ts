@@ -5,8 +5,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runningTimeout } from '../../base/time/ticker.js';
 import { onAbort } from '../../base/pending-calls.js';
-import type { NodeStatus } from '../../runtime/actor/node-ports.js';
 import { maxRedialMs } from '../../base/limits.js';
+import type { NodeStatus } from '../../runtime/actor/node-status.js';
 import { isOtherGroup } from '../../runtime/network/admission.js';
 import { fetchPeerInfo } from '../../runtime/network/peer-info.js';
 import { explainFailure } from '../../runtime/network/failure.js';

@@ -3,9 +3,9 @@
  * second leader. Each member of the recovered group announces its generation to them, and a replica that
  * learns of a later generation stops.
  */
-import type { NodeStatus } from '../../runtime/actor/node-ports.js';
 import { ElectorateError } from '../../base/errors.js';
 import { refusedRedialMs } from '../../base/limits.js';
+import type { NodeStatus } from '../../runtime/actor/node-status.js';
 import type { Hello } from '../../runtime/network/hello.js';
 import { trustingHost } from '../../runtime/network/tls/keyring.js';
 import type { Refusal } from '../../runtime/network/refusal.js';

@@ -2,9 +2,9 @@
  * Keeps a replica out of its group once its data folder has proved to be an old copy: a restored backup, or the
  * folder of a member that a recovery excluded. Such a store has forgotten votes and entries that it acknowledged.
  */
-import type { NodeStatus } from '../../runtime/actor/node-ports.js';
 import { ElectorateError } from '../../base/errors.js';
 import { isSoleVoter } from '../../raft/configuration.js';
+import type { NodeStatus } from '../../runtime/actor/node-status.js';
 import { recordReplica } from '../../runtime/data-dir/data-dir.js';
 import type { NodeSupervisor } from '../../runtime/supervision/node-supervisor.js';
 import { waits } from '../../base/text/waits.js';

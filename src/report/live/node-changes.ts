@@ -1,6 +1,7 @@
 /** Turns a cluster's events and polled statuses into the changes and messages that the page draws. It sets no timer. */
-import type { NodeEvent, NodeStatus } from '../../runtime/actor/node-ports.js';
 import type { EventLoop } from '../../base/time/event-loop.js';
+import type { NodeEvent } from '../../runtime/actor/node-events.js';
+import type { NodeStatus } from '../../runtime/actor/node-status.js';
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import { ActiveFaults, linkEventTypes } from '../../runtime/client/active-faults.js';
 import { isOfNode } from '../../lab/analysis/recorder.js';

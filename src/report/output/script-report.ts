@@ -7,9 +7,9 @@ import { renderText } from '../render/text.js';
 import { reportOf } from '../report.js';
 import { attempt } from './destination.js';
 import { resolvePaths } from './files.js';
+import type { ReportOptions } from './report-options.js';
 import { ResultFile } from './result-file.js';
 import { ResultOutputs } from './result-outputs.js';
-import type { ReportOptions } from './write-report.js';
 
 /** A command waits for the reader of a named pipe until Ctrl-C. A script needs a time limit instead. */
 const maxPipeWaitMs = 10_000;

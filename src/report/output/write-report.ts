@@ -1,22 +1,6 @@
 /** `writeReport` of `electorate/lab`. It loads the renderers on its first call, because most scripts need none. */
 import type { Result } from '../../lab/result/result.js';
-
-/** The files that {@link writeReport} writes. Each is an optional path or `file:` URL, whose parent folder must exist. */
-export interface ReportOptions {
-  /** The path of a self-contained HTML report, as `--report` writes it. */
-  readonly html?: string | URL | undefined;
-  /** A folder for one SVG file per chart, or a path that ends in `.svg` for one file with all charts. */
-  readonly svg?: string | URL | undefined;
-  /** The path of a CSV file with one row per election or run. */
-  readonly csv?: string | URL | undefined;
-  /** The path of the result itself, which `readResult` and the commands read. */
-  readonly json?: string | URL | undefined;
-  /**
-   * Whether to overwrite files that are not earlier outputs of the same kind.
-   * @default false
-   */
-  readonly force?: boolean | undefined;
-}
+import type { ReportOptions } from './report-options.js';
 
 /**
  * Writes the files that the commands write for a result, and resolves with its text report. It prints only an

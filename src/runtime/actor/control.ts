@@ -13,17 +13,17 @@ import type { EventLoop } from '../../base/time/event-loop.js';
 import type { FinalComparison } from './apply/final-comparison.js';
 import { bufferOf, HeldResults } from './apply/held-results.js';
 import type { Mail } from './mail.js';
-import { Outbox } from './outbox.js';
 import {
   proposalWidth,
   queryWidth,
   sliceWidth,
   type HeldResult,
   type NodeControl,
-  type NodeInit,
   type Reply,
   type Requests,
-} from './node-ports.js';
+} from './node-requests.js';
+import { Outbox } from './outbox.js';
+import type { NodeInit } from './node-ports.js';
 import { serveCalls } from './remote-calls.js';
 
 /** A client request as it enters the mailbox, without its arrival time. */

@@ -24,7 +24,7 @@ import type { Store } from '../storage/store.js';
 import type { Applier } from './apply/applier.js';
 import type { EventLoop } from '../../base/time/event-loop.js';
 import type { Cause } from './cause.js';
-import type { ActorEvent } from './node-ports.js';
+import type { ActorEvent } from './node-events.js';
 import type { Reporter } from './reporter.js';
 import type { Timers } from './timers.js';
 import type { Transport } from './transport/transport.js';

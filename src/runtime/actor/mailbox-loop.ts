@@ -18,11 +18,11 @@ import type { RaftState } from '../../raft/state.js';
 import { stepWhileWriting, type step } from '../../raft/step.js';
 import type { Applier } from './apply/applier.js';
 import { causeOf, type Cause } from './cause.js';
+import type { ActorEvent } from './node-events.js';
 import type { HeartbeatGaps } from './stalls/heartbeat-gaps.js';
 import type { Interpreter } from './interpreter.js';
 import type { Expiry, Mail } from './mail.js';
 import type { Mailbox } from './mailbox.js';
-import type { ActorEvent } from './node-ports.js';
 import { isPrecise } from './timers.js';
 
 interface MailboxLoopDeps {

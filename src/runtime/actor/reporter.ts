@@ -9,7 +9,7 @@ import type { NodeId } from '../../raft/brands.js';
 import type { CoreEvent } from '../../raft/events.js';
 import type { Cause } from './cause.js';
 import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
-import type { ActorEvent, NodeEvent } from './node-ports.js';
+import type { ActorEvent, NodeEvent } from './node-events.js';
 
 /** How long deferrable events are held back, in ms. Most elections finish sooner once they have started. */
 const batchDelayMs = 3;

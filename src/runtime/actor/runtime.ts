@@ -5,9 +5,10 @@ import { workerPlatform, type Platform } from '../../base/platform.js';
 import { step } from '../../raft/step.js';
 import type { Store } from '../storage/store.js';
 import type { BurdenDeps, Burdens } from './burdens/burdens.js';
+import type { NodeStatus } from './node-status.js';
 import { monitorGc, type GcMonitor } from './stalls/gc-monitor.js';
 import { openStore } from './open-store.js';
-import type { NodeInit, NodeStatus } from './node-ports.js';
+import type { NodeInit } from './node-ports.js';
 import { openVoteLog, type VoteLog } from './vote-log.js';
 
 /** The actor's dependencies, which the simulation, the warm-up and tests replace. */

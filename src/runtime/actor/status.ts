@@ -15,7 +15,7 @@ import {
 import type { RaftState } from '../../raft/state.js';
 import { mayTakeOver } from '../../raft/extensions/succession.js';
 import type { Time } from '../../raft/time.js';
-import type { NodeStatus } from './node-ports.js';
+import type { NodeStatus } from './node-status.js';
 
 type OfActor =
   | 'appliedIndex'

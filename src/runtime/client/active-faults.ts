@@ -2,8 +2,8 @@
  * Derives the faults that are in force from the supervisor's events. It keeps no history, so its memory depends only
  * on the number of nodes.
  */
-import type { NodeEvent } from '../actor/node-ports.js';
 import type { NodeId } from '../../raft/brands.js';
+import type { NodeEvent } from '../actor/node-events.js';
 import type { SupervisorEvent } from '../supervision/events.js';
 import { isPerfect, perfectLink, type ResolvedLinkPolicy } from '../supervision/routing/link.js';
 

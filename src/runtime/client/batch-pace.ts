@@ -8,9 +8,9 @@
  *
  * Each type of request has its own batches, so a slow query holds back no write, and a slow disk holds back no read.
  */
-import { requestWidths, type Requests } from '../actor/node-ports.js';
 import type { BatchIntervals } from '../../base/platform.js';
 import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
+import { requestWidths, type Requests } from '../actor/node-requests.js';
 
 /** A wait is reconsidered once in the usual period of a CPU quota, because the intervals can change meanwhile. */
 const recheckMs = 100;

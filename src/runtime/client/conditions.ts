@@ -1,7 +1,7 @@
 /** Says what the current faults mean for a cluster: which nodes run, which messages pass, and why there is no leader. */
-import type { NodeStatus } from '../actor/node-ports.js';
 import type { NodeId } from '../../raft/brands.js';
 import { counted, listed, named } from '../../base/text/format.js';
+import type { NodeStatus } from '../actor/node-status.js';
 import type { Leader } from '../supervision/leader-view.js';
 import { dropsAll, isPerfect, layersOf, type ResolvedLinkPolicy } from '../supervision/routing/link.js';
 import type { MessageKind } from '../supervision/routing/message-kind.js';

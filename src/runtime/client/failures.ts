@@ -2,12 +2,13 @@
  * Tracks the nodes that have failed by themselves, and decides when so many have that calls must not wait for a
  * leader. Injected faults never count, because the script that caused them can also end them.
  */
-import type { NodeEvent, NodeStatus } from '../actor/node-ports.js';
 import { ElectorateError } from '../../base/errors.js';
 import { quorumValue } from '../../raft/ballot.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Configuration } from '../../raft/configuration.js';
 import { listed } from '../../base/text/format.js';
+import type { NodeEvent } from '../actor/node-events.js';
+import type { NodeStatus } from '../actor/node-status.js';
 import type { SupervisorEvent } from '../supervision/events.js';
 import type { NodeFailure } from '../supervision/node-health.js';
 

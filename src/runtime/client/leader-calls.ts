@@ -11,12 +11,14 @@ import type { NodeId } from '../../raft/brands.js';
 import type { Proposal } from '../../raft/log.js';
 import { longestTimeout } from '../../raft/options.js';
 import { Admission } from './admission.js';
+import { outcomeUnknown } from './call-errors.js';
+import type { Applied } from './call-results.js';
 import { ResultWindow } from './result-window.js';
 import { SessionClient } from './session-client.js';
 import type { Failures } from './failures.js';
 import type { LeaderView, Leader } from '../supervision/leader-view.js';
 import { onAbort, type RaceOptions } from '../../base/pending-calls.js';
-import { outcomeUnknown, type RemoteNode, type Applied } from './remote-node.js';
+import type { RemoteNode } from './remote-node.js';
 
 type CallOptions = Pick<RaceOptions, 'signal'>;
 

@@ -1,16 +1,18 @@
 /** The client's view of all nodes, wherever they run: their incarnations, their events and their leader. */
-import type { NodeEvent, NodeStatus } from '../actor/node-ports.js';
 import { ElectorateError } from '../../base/errors.js';
 import { callerPlatform, type Platform } from '../../base/platform.js';
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import { refuseOption } from '../../base/options/option-table.js';
 import type { NodeId } from '../../raft/brands.js';
+import type { NodeEvent } from '../actor/node-events.js';
+import type { NodeStatus } from '../actor/node-status.js';
 import type { ClusterEvent, SupervisorEvent } from '../supervision/events.js';
+import { nodeDown } from './call-errors.js';
 import type { KeepAlive } from './keep-alive.js';
 import { Failures } from './failures.js';
 import { LeaderView, type Leader } from '../supervision/leader-view.js';
 import { PendingCalls, onAbort, timeLimit, type RaceOptions } from '../../base/pending-calls.js';
-import { nodeDown, RemoteNode } from './remote-node.js';
+import { RemoteNode } from './remote-node.js';
 import { Subscribers } from './subscribers.js';
 import { Warnings } from './warnings.js';
 import { LeaderCalls } from './leader-calls.js';

@@ -1,90 +1,33 @@
 /** The client side of one incarnation of a node: sends calls to it and receives its events. */
 import type { MessagePort } from 'node:worker_threads';
 import type { Remote } from 'comlink';
-import type { Halted, HeldResult, NodeControl, NodeEvent, NodeStatus, Strain } from '../actor/node-ports.js';
+import type { NodeEvent } from '../actor/node-events.js';
+import type { HeldResult, NodeControl } from '../actor/node-requests.js';
+import type { NodeStatus, Strain } from '../actor/node-status.js';
 import { callsTo } from '../actor/remote-calls.js';
 import { ElectorateError } from '../../base/errors.js';
-import type { JsonValue } from '../../base/json-value.js';
-import { isRefusedResult, readResult, readThrown } from '../machine/results.js';
 import { lengthOf } from '../machine/large-result.js';
 import type { MachineResult } from '../machine/state-machine.js';
-import type { LogIndex, NodeId, Term } from '../../raft/brands.js';
+import type { LogIndex, NodeId } from '../../raft/brands.js';
 import type { Configuration, Members } from '../../raft/configuration.js';
-import type { CampaignOutcome, MembershipOutcome, TransferFailure } from '../../raft/effects.js';
-import { unreachable } from '../../raft/invariant.js';
-import type { Entry, Proposal, Ticket } from '../../raft/log.js';
+import type { CampaignOutcome } from '../../raft/effects.js';
+import type { Proposal } from '../../raft/log.js';
 import { drain } from '../supervision/drain.js';
 import type { Admission } from './admission.js';
+import {
+  nodeDown,
+  notLeader,
+  outcomeUnknown,
+  refusalOf,
+  transferFailed,
+  transferFailureReasons,
+} from './call-errors.js';
+import { logEntryOf, resultOf, type Answered, type Applied, type LogEntry } from './call-results.js';
 import type { KeepAlive } from './keep-alive.js';
 import { PendingCalls, timeLimit, type RaceOptions } from '../../base/pending-calls.js';
 import { callerPlatform, type Platform } from '../../base/platform.js';
 import { isHeld, Requests, type NodeReply } from './requests.js';
 import { SliceFetcher } from './slice-fetcher.js';
-
-/** The position of a committed value in the log. */
-export interface Committed {
-  /** The index of the log entry. */
-  readonly index: LogIndex;
-  /** The term of the log entry. */
-  readonly term: Term;
-}
-
-/** The result of `propose()`: the position of the committed value, and the state machine's result. */
-export interface Applied<Result> extends Committed {
-  /** The return value of the state machine's `apply` method, or undefined if there is no state machine. */
-  readonly result: Result;
-  /**
-   * Present only if the command took effect but its return value could not be serialized, for example because
-   * it has a cycle. It gives the reason, and `result` is undefined.
-   */
-  readonly resultLost?: string;
-}
-
-/** The result of a query on one node, with the log index that it reflects. */
-export interface Answered<A> {
-  /** The index of the last entry that the state machine had applied when it ran the query. */
-  readonly index: LogIndex;
-  /** The return value of the state machine's `query` method. */
-  readonly answer: A;
-}
-
-/**
- * A log entry, as returned by {@link NodeHandle.log}: a proposed value, a client session, or a cluster
- * configuration. Narrow it by `type`.
- */
-export type LogEntry = {
-  /** The position of the entry in the log, starting at 1. */
-  readonly index: LogIndex;
-  /** The term of the leader that created the entry. */
-  readonly term: Term;
-  /** Whether this node knows that the entry is committed. An uncommitted entry may still be overwritten. */
-  readonly committed: boolean;
-} &
-  /** A value that a client proposed. */
-  (
-    | {
-        readonly type: 'command';
-        /** The proposed value. */
-        readonly value: JsonValue;
-        /**
-         * The client session and sequence number of the command, if it was proposed with retries. An entry that
-         * repeats the session and number of an earlier one is a retry and is not applied again.
-         */
-        readonly ticket?: Ticket;
-      }
-    /** Opens a client session, which lets nodes detect retried commands. */
-    | {
-        readonly type: 'session';
-        /** The maximum number of sessions that nodes keep. Older sessions expire. */
-        readonly limit: number;
-      }
-    /** Records the membership of the cluster. */
-    | {
-        readonly type: 'configuration';
-        /** The voters and learners from this entry on. */
-        readonly configuration: Configuration;
-      }
-  );
 
 type CallOptions = Pick<RaceOptions, 'signal'>;
 
@@ -304,7 +247,7 @@ export class RemoteNode {
       case 'transferFailed':
         throw transferFailed(this.#id, transferFailureReasons[outcome.reason]);
       case 'storeFailed':
-        throw refusal('storeFailed', this.#id, 'its store failed');
+        throw refusalOf(this.#id, outcome);
     }
   }
 
@@ -408,129 +351,4 @@ function addStrain(earlier: Strain | null, later: Strain): Strain {
     },
   };
   return sum;
-}
-
-function logEntryOf({ index, term, payload }: Entry, commitIndex: LogIndex): LogEntry {
-  const place = { index, term, committed: index <= commitIndex };
-  if (payload.type !== 'command') return { ...place, ...payload };
-  const { json, ...rest } = payload;
-  return { ...place, value: JSON.parse(json) as JsonValue, ...rest };
-}
-
-export function nodeDown(id: NodeId): ElectorateError {
-  return new ElectorateError('nodeDown', `Node ${id} is not running`, { details: { node: id } });
-}
-
-export function outcomeUnknown(id: NodeId, why: string, cause?: unknown): ElectorateError {
-  const what = `The proposal was pending on ${id} when ${why}. It may or may not be committed`;
-  return new ElectorateError('outcomeUnknown', what, { details: { node: id }, cause });
-}
-
-/**
- * Parses the state machine's result.
- *
- * @param entry The log entry of a command.
- * @throws {ElectorateError} `code` if the state machine threw; `outcomeUnknown` if the session has expired.
- */
-function resultOf(
-  id: NodeId,
-  code: 'commandFailed' | 'queryFailed',
-  result: MachineResult,
-  entry?: { readonly index: number; readonly term: number },
-): ReturnType<typeof readResult> {
-  if (result === null || typeof result === 'string') return readResult(result);
-  if ('error' in result) {
-    if (isRefusedResult(result)) return { value: undefined, lost: result.error };
-    const details = { node: id, ...(entry && { index: entry.index, term: entry.term }) };
-    if (result.isStuck === true) throw new ElectorateError(code, result.error, { details });
-    const context = { details, cause: readThrown(result) };
-    const what = result.isFatal === true ? 'died while it ran this query' : 'threw';
-    throw new ElectorateError(code, `The state machine ${what}: ${result.error}`, context);
-  }
-  const why = 'The client session has expired. The proposal may or may not be committed';
-  throw new ElectorateError('outcomeUnknown', why, { details: { node: id, sessionExpired: true } });
-}
-
-function refusalOf(
-  id: NodeId,
-  reply: Exclude<NodeReply | MembershipOutcome, { type: 'done' | 'membersChanged' }>,
-): ElectorateError {
-  if ('waitsFor' in reply) return halted(id, reply);
-  if ('stuck' in reply) return refusal('mailboxFull', id, `it waits for ${reply.stuck}`);
-  switch (reply.type) {
-    case 'notLeader':
-      return notLeader(id, reply.leaderId);
-    case 'outcomeUnknown':
-      return outcomeUnknown(id, 'the node lost leadership');
-    case 'changeInProgress':
-      return new ElectorateError('changeInProgress', 'Another membership change is in progress');
-    case 'configurationChanged':
-      return new ElectorateError(reply.type, 'The membership was changed by another caller in the meantime');
-    case 'newQuorumMissing':
-      return new ElectorateError(
-        'newQuorumMissing',
-        'The new membership would have no quorum: too few of its voters are reachable and up to date',
-      );
-    case 'catchUpFailed':
-      return new ElectorateError(
-        'catchUpFailed',
-        `The membership is unchanged because ${reply.nodes.join(', ')} did not catch up with the log in time`,
-        { details: { nodes: reply.nodes } },
-      );
-    case 'leaderUnconfirmed':
-      return refusal('leaderUnconfirmed', id, 'it cannot confirm that it is still the leader');
-    case 'storeFailed':
-      return refusal('storeFailed', id, 'its store failed');
-    case 'mailboxFull':
-      return refusal(
-        'mailboxFull',
-        id,
-        'its mailbox is full (see the `mailbox.data` option). Retry when earlier requests have completed',
-      );
-    default:
-      return unreachable(reply);
-  }
-}
-
-function halted(id: NodeId, { type, waitsFor }: Halted): ElectorateError {
-  const why = `Node ${id} waits for ${waitsFor}`;
-  const context = { details: { node: id } };
-  return type === 'outcomeUnknown'
-    ? new ElectorateError(type, `The proposal is committed, but has no result yet. ${why}`, context)
-    : new ElectorateError('unknownCommand', why, context);
-}
-
-export function notLeader(id: NodeId, leaderId: NodeId | null): ElectorateError {
-  const hint = leaderId === null ? 'it knows of no leader' : `it follows ${leaderId}`;
-  const why = `Node ${id} is not the leader: ${hint}`;
-  return new ElectorateError('notLeader', why, { details: { node: id, leaderId } });
-}
-
-/**
- * Creates a `transferFailed` error.
- *
- * @param leaderId The current leader.
- */
-export function transferFailed(leaderId: NodeId, why: string): ElectorateError {
-  return new ElectorateError(
-    'transferFailed',
-    `Leadership transfer failed, and ${leaderId} is the leader: ${why}`,
-    { details: { leaderId } },
-  );
-}
-
-const transferFailureReasons: Readonly<Record<TransferFailure, string>> = {
-  noSuchVoter: 'no other voter matches the request',
-  inProgress: 'another transfer is in progress',
-  notAnswering: 'the target has not replied for an election timeout',
-  halted: "the target's state machine has halted or is stuck",
-  notCaughtUp: 'the target did not catch up with the log within an election timeout',
-};
-
-function refusal(
-  code: 'leaderUnconfirmed' | 'storeFailed' | 'mailboxFull',
-  id: NodeId,
-  why: string,
-): ElectorateError {
-  return new ElectorateError(code, `Node ${id} rejected the request: ${why}`, { details: { node: id } });
 }

@@ -6,13 +6,13 @@ import type { MessagePort } from 'node:worker_threads';
 import {
   replyWidth,
   sliceBytes,
-  type Replies,
   type Deferred,
   type Halted,
   type HeldResult,
-  type Requests as Batch,
+  type Replies,
   type Stuck,
-} from '../actor/node-ports.js';
+  type Requests as Batch,
+} from '../actor/node-requests.js';
 import { Outbox } from '../actor/outbox.js';
 import { pushPayload } from '../../base/flat-entries.js';
 import { maxLaneBytes } from '../../base/limits.js';

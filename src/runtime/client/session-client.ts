@@ -7,7 +7,7 @@ import { maxSessions } from '../../base/limits.js';
 import type { LogIndex } from '../../raft/brands.js';
 import type { Proposal, Ticket } from '../../raft/log.js';
 import { PendingCalls, type RaceOptions } from '../../base/pending-calls.js';
-import type { Applied } from './remote-node.js';
+import type { Applied } from './call-results.js';
 
 type CallOptions = Pick<RaceOptions, 'signal'>;
 

@@ -2,7 +2,7 @@
  * Fetches the large results that a node holds for this client. Only a few slices are on their way at a time, so no
  * thread or connection between the two is ever busy for long, and a slow client slows only itself.
  */
-import { sliceBytes, type HeldResult } from '../actor/node-ports.js';
+import { sliceBytes, type HeldResult } from '../actor/node-requests.js';
 import type { Requests } from './requests.js';
 
 const maxBytesInFlight = 4 * sliceBytes;

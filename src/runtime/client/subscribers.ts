@@ -4,7 +4,7 @@
  */
 import type { Platform } from '../../base/platform.js';
 import { warn } from '../../base/warn.js';
-import type { NodeEvent } from '../actor/node-ports.js';
+import type { NodeEvent } from '../actor/node-events.js';
 import type { ClusterEvent, SupervisorEvent } from '../supervision/events.js';
 import type { KeepAlive } from './keep-alive.js';
 

@@ -1,6 +1,7 @@
 /** Tracks from events which nodes are unfit to lead, for the callers that cannot wait for a status. */
-import type { NodeEvent, NodeStatus } from '../actor/node-ports.js';
 import type { NodeId } from '../../raft/brands.js';
+import type { NodeEvent } from '../actor/node-events.js';
+import type { NodeStatus } from '../actor/node-status.js';
 
 type BecameUnfit = Extract<NodeEvent, { type: 'becameUnfit' }>;
 

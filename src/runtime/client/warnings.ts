@@ -1,8 +1,8 @@
 /** Turns the faults of nodes into process warnings, which a program without a listener also sees. */
-import type { NodeEvent } from '../actor/node-ports.js';
 import { warn } from '../../base/warn.js';
 import type { NodeId } from '../../raft/brands.js';
 import { briefText } from '../../base/text/plain-text.js';
+import type { NodeEvent } from '../actor/node-events.js';
 import type { SupervisorEvent } from '../supervision/events.js';
 
 /** A node that keeps failing for one reason causes one warning in this time, in ms. */

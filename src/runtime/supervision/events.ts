@@ -1,11 +1,11 @@
 /**
  * The events that subscribers receive. The supervisor's events are defined here, and those of nodes in
- * `runtime/actor/node-ports.ts`.
+ * `runtime/actor/node-events.ts`.
  */
 import type { Burden, WriteDelay } from '../actor/burden.js';
-import type { NodeEvent } from '../actor/node-ports.js';
 import type { ErrorCode } from '../../base/errors.js';
 import type { NodeId, Term } from '../../raft/brands.js';
+import type { NodeEvent } from '../actor/node-events.js';
 import type { ResolvedLinkPolicy } from './routing/link.js';
 
 /** Selects the links of a node: `'in'` for messages to it, `'out'` for messages from it, or `'both'`. */

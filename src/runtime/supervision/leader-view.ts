@@ -1,5 +1,5 @@
 /** Tracks the current leader from the events that have reached this thread. It does no I/O. */
-import type { NodeEvent } from '../actor/node-ports.js';
+import type { NodeEvent } from '../actor/node-events.js';
 import { isTime } from '../network/frames.js';
 import { isNodeId } from '../../base/options/members.js';
 import { asTerm, type NodeId, type Term } from '../../raft/brands.js';

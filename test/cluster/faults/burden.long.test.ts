@@ -1,10 +1,11 @@
 /** Contention from within a node's thread, on real threads. */
 import test from 'ava';
 import { sharedNowMs } from '../../../src/base/time/clock.js';
-import type { NodeEvent, Strain } from '../../../src/runtime/actor/node-ports.js';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { shareOfLane, supervisorStopMs } from '../../../src/base/limits.js';
 import type { NodeId } from '../../../src/raft/brands.js';
+import type { NodeEvent } from '../../../src/runtime/actor/node-events.js';
+import type { Strain } from '../../../src/runtime/actor/node-status.js';
 import { eventually, followersOf, quick, Watch } from '../support.js';
 import { testRequiring } from '../../support/requirements.js';
 

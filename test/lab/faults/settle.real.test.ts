@@ -1,10 +1,10 @@
 import test from 'ava';
-import type { NodeStatus } from '../../../src/runtime/actor/node-ports.js';
 import type { Cluster } from '../../../src/cluster/cluster.js';
 import { ElectorateError, toWire } from '../../../src/base/errors.js';
 import { settle } from '../../../src/lab/faults/settle.js';
 import { resolveClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { asLogIndex, asNodeId, asTerm } from '../../../src/raft/brands.js';
+import type { NodeStatus } from '../../../src/runtime/actor/node-status.js';
 
 const options = resolveClusterOptions({
   nodes: 3,

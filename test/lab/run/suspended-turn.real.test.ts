@@ -23,9 +23,10 @@ const steps: Readonly<Record<string, (task: Task) => unknown>> = {
   },
   elect: ({ run, found }) =>
     found({ election: electionOf(140, { run }), costs: () => noCosts, timeline: () => null }),
-  ran: ({ run, ran }) => ran(runOf({ run })),
-  unsafe: ({ run, ran }) => ran(runOf({ run, violations: 1 })),
-  loadDied: ({ run, ran }) => ran(runOf({ run, ...led('disk:1', 1, 0, { died: 'it was killed' }) })),
+  ran: ({ run, recordRun }) => recordRun(runOf({ run })),
+  unsafe: ({ run, recordRun }) => recordRun(runOf({ run, violations: 1 })),
+  loadDied: ({ run, recordRun }) =>
+    recordRun(runOf({ run, ...led('disk:1', 1, 0, { died: 'it was killed' }) })),
   wrote: ({ wrote }) => wrote(throughputOf(1000)),
   lose: ({ lostLeaders }) => lostLeaders?.(1),
   giveUp: ({ giveUp }) => giveUp(timeout),

@@ -1,7 +1,7 @@
 /** Tests the event feed of a cluster with synthetic events. */
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
-import type { NodeStatus } from '../../../src/runtime/actor/node-ports.js';
+import type { NodeStatus } from '../../../src/runtime/actor/node-status.js';
 import type { ClusterEvent } from '../../../src/runtime/supervision/events.js';
 import { startFeed } from '../../../src/report/live/feed.js';
 import { asNodeId } from '../../../src/raft/brands.js';

@@ -4,20 +4,14 @@ import type { ExecutionContext } from 'ava';
 import { wrap, type Endpoint, type Remote } from 'comlink';
 import { coreOptions } from '../../../src/base/options/core-options.js';
 import { runActor } from '../../../src/runtime/actor/actor.js';
+import type { NodeEvent, NodeEvents } from '../../../src/runtime/actor/node-events.js';
+import type { NodeControl } from '../../../src/runtime/actor/node-requests.js';
 import type { Runtime } from '../../../src/runtime/actor/runtime.js';
 import { nodeEventLoop } from '../../../src/base/time/clock.js';
 import { KeepAlive } from '../../../src/runtime/client/keep-alive.js';
 import { Requests, type NodeReply } from '../../../src/runtime/client/requests.js';
 import { flattenMessage, type FlatMessage } from '../../../src/base/flat-entries.js';
-import type {
-  FromNode,
-  ChannelEnd,
-  NodeControl,
-  NodeEvent,
-  NodeEvents,
-  NodeInit,
-  ToNode,
-} from '../../../src/runtime/actor/node-ports.js';
+import type { FromNode, ChannelEnd, NodeInit, ToNode } from '../../../src/runtime/actor/node-ports.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import type { Message } from '../../../src/raft/messages.js';
 import { standardRules, type CoreOptions } from '../../../src/raft/options.js';

@@ -1,10 +1,10 @@
 import test from 'ava';
 import { Interpreter } from '../../../src/runtime/actor/interpreter.js';
 import type { Cause } from '../../../src/runtime/actor/cause.js';
-import type { ActorEvent } from '../../../src/runtime/actor/node-ports.js';
 import { asLogIndex, asNodeId, asTerm } from '../../../src/raft/brands.js';
 import type { Effect } from '../../../src/raft/effects.js';
 import type { Message } from '../../../src/raft/messages.js';
+import type { ActorEvent } from '../../../src/runtime/actor/node-events.js';
 import type { Store } from '../../../src/runtime/storage/store.js';
 import { baseAt, command, nothing } from '../storage/stores.js';
 import { HeldStore } from './harness.js';

@@ -3,7 +3,7 @@ import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:wor
 import test, { type ExecutionContext } from 'ava';
 import type { EventLoop } from '../../../src/base/time/event-loop.js';
 import type { Cause } from '../../../src/runtime/actor/cause.js';
-import type { NodeEvents } from '../../../src/runtime/actor/node-ports.js';
+import type { NodeEvents } from '../../../src/runtime/actor/node-events.js';
 import { Reporter } from '../../../src/runtime/actor/reporter.js';
 import { asNodeId, asTerm } from '../../../src/raft/brands.js';
 import type { CoreEvent } from '../../../src/raft/events.js';

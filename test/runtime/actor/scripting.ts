@@ -1,6 +1,6 @@
 /** Scripts the core of a node on the test's thread, and waits for that node. */
+import type { NodeEvent } from '../../../src/runtime/actor/node-events.js';
 import type { Runtime } from '../../../src/runtime/actor/runtime.js';
-import type { NodeEvent } from '../../../src/runtime/actor/node-ports.js';
 import type { Effect } from '../../../src/raft/effects.js';
 import type { Input } from '../../../src/raft/inputs.js';
 import { batch, vote } from '../storage/stores.js';

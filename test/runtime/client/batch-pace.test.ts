@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events';
 import type { MessagePort } from 'node:worker_threads';
 import test from 'ava';
-import { requestWidths, type Requests as Batch } from '../../../src/runtime/actor/node-ports.js';
+import { requestWidths, type Requests as Batch } from '../../../src/runtime/actor/node-requests.js';
 import { callerPlatform, type Platform } from '../../../src/base/platform.js';
 import { KeepAlive } from '../../../src/runtime/client/keep-alive.js';
 import { Requests } from '../../../src/runtime/client/requests.js';

@@ -5,12 +5,13 @@ import { MessageChannel } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
 import { Control } from '../../../src/runtime/actor/control.js';
 import type { Mail } from '../../../src/runtime/actor/mail.js';
-import type { NodeEvent, Reply } from '../../../src/runtime/actor/node-ports.js';
+import type { NodeEvent } from '../../../src/runtime/actor/node-events.js';
 import { KeepAlive } from '../../../src/runtime/client/keep-alive.js';
 import { Nodes } from '../../../src/runtime/client/nodes.js';
 import { resolveClusterOptions, type ClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { asLogIndex, asNodeId, asTerm } from '../../../src/raft/brands.js';
 import type { Proposal } from '../../../src/raft/log.js';
+import type { Reply } from '../../../src/runtime/actor/node-requests.js';
 import { SteppedLoop } from '../actor/stepped-loop.js';
 
 interface Received {

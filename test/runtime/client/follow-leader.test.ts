@@ -3,15 +3,16 @@ import { EventEmitter, on } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
 import { Control } from '../../../src/runtime/actor/control.js';
-import type { NodeEvent, Reply } from '../../../src/runtime/actor/node-ports.js';
 import { Membership } from '../../../src/cluster/membership.js';
 import { transfer } from '../../../src/cluster/transfer.js';
 import { resolveClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { asNodeId, asTerm } from '../../../src/raft/brands.js';
 import { changeMembers } from '../../../src/replica/change-members.js';
+import type { NodeEvent } from '../../../src/runtime/actor/node-events.js';
 import { transferFrom } from '../../../src/runtime/client/follow-leader.js';
 import { KeepAlive } from '../../../src/runtime/client/keep-alive.js';
 import { Nodes } from '../../../src/runtime/client/nodes.js';
+import type { Reply } from '../../../src/runtime/actor/node-requests.js';
 import { SteppedLoop } from '../actor/stepped-loop.js';
 
 const [a, b, c] = [asNodeId('a'), asNodeId('b'), asNodeId('c')];

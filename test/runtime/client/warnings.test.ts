@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
-import type { NodeEvent } from '../../../src/runtime/actor/node-ports.js';
+import type { NodeEvent } from '../../../src/runtime/actor/node-events.js';
 import { Warnings } from '../../../src/runtime/client/warnings.js';
 import { collectWarnings } from '../../cluster/warnings.js';
 

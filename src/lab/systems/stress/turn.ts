@@ -108,7 +108,7 @@ export async function stressTurn(turn: SystemTurn): Promise<void> {
       missed,
       hasOtherCpus: hasOtherCpus(started),
     };
-    task.ran(runOf(seen, context));
+    task.recordRun(runOf(seen, context));
     await reportFailure(started, seen);
   } catch (error) {
     // The helper may be suspended too.

@@ -28,9 +28,9 @@ import type { RaftState } from '../../../raft/state.js';
 import type { Time } from '../../../raft/time.js';
 import type { Store } from '../../storage/store.js';
 import { waits } from '../../../base/text/waits.js';
+import type { Reply } from '../node-requests.js';
 import { ApplyLag } from './apply-lag.js';
 import type { Cancel } from '../../../base/time/event-loop.js';
-import type { Reply } from '../node-ports.js';
 import { Snapshotter, type SnapshotDeps } from './snapshotter.js';
 
 type Committed = Extract<Outcome, { type: 'committed' }>;

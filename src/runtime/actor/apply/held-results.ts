@@ -1,6 +1,6 @@
 /** Keeps large results until their clients have fetched them, one slice at a time. */
 import type { Cancel, EventLoop } from '../../../base/time/event-loop.js';
-import { sliceBytes, type HeldResult } from '../node-ports.js';
+import { sliceBytes, type HeldResult } from '../node-requests.js';
 
 /**
  * A result is dropped once nobody has asked for it for one to two of these periods. Its client has most likely exited,

@@ -16,7 +16,7 @@ import type { RaftState } from '../../../raft/state.js';
 import type { Time } from '../../../raft/time.js';
 import type { Store } from '../../storage/store.js';
 import type { Cancel, EventLoop } from '../../../base/time/event-loop.js';
-import type { ActorEvent } from '../node-ports.js';
+import type { ActorEvent } from '../node-events.js';
 
 export interface SnapshotDeps {
   readonly loop: EventLoop;

@@ -10,10 +10,11 @@ import type { NodeId } from '../../../raft/brands.js';
 import type { Message } from '../../../raft/messages.js';
 import type { Burden } from '../burden.js';
 import type { Cancel, EventLoop } from '../../../base/time/event-loop.js';
+import type { Strain } from '../node-status.js';
 import { DiskStall } from './disk-stall.js';
 import { createFlood, type Flood } from './flood.js';
 import { allocate, megabytesOf } from './garbage.js';
-import type { NodeInit, Strain } from '../node-ports.js';
+import type { NodeInit } from '../node-ports.js';
 import { Spans } from '../stalls/spans.js';
 
 const allocationMs = 10;

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../../raft/brands.js';
 import type { RaftState } from '../../../raft/state.js';
 import type { Time } from '../../../raft/time.js';
-import type { LateHeartbeat, Strain } from '../node-ports.js';
+import type { LateHeartbeat, Strain } from '../node-status.js';
 
 /**
  * The maximum number of stored gaps, which exceeds what a leader sends in a second. Further gaps are dropped

@@ -2,8 +2,8 @@
 import { stallsPerSecond } from '../../../base/limits.js';
 import type { Burdens } from '../burdens/burdens.js';
 import type { Cancel, EventLoop } from '../../../base/time/event-loop.js';
+import type { ActorEvent } from '../node-events.js';
 import type { GcMonitor } from './gc-monitor.js';
-import type { ActorEvent } from '../node-ports.js';
 
 type StallEvent = Extract<ActorEvent, { type: 'stalled' }>;
 

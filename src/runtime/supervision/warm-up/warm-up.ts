@@ -6,17 +6,10 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { runActor } from '../../actor/actor.js';
 import type { EventLoop } from '../../../base/time/event-loop.js';
+import type { NodeEvents } from '../../actor/node-events.js';
+import type { NodeControl, Requests } from '../../actor/node-requests.js';
 import { SharedCounters } from '../../actor/shared-counters.js';
-import type {
-  FromNode,
-  ChannelEnd,
-  NodeControl,
-  NodeEvents,
-  NodeInit,
-  Requests,
-  StoreInit,
-  ToNode,
-} from '../../actor/node-ports.js';
+import type { FromNode, ChannelEnd, NodeInit, StoreInit, ToNode } from '../../actor/node-ports.js';
 import { openVoteLog } from '../../actor/vote-log.js';
 import { callsTo } from '../../actor/remote-calls.js';
 import { pushPayload } from '../../../base/flat-entries.js';

@@ -1,7 +1,7 @@
 /** A large result travels from the state machine's thread to its client in bounded slices. */
 import test from 'ava';
 import { HeldResults } from '../../../../src/runtime/actor/apply/held-results.js';
-import { sliceBytes } from '../../../../src/runtime/actor/node-ports.js';
+import { sliceBytes } from '../../../../src/runtime/actor/node-requests.js';
 import { SliceFetcher } from '../../../../src/runtime/client/slice-fetcher.js';
 import { ResultPacker } from '../../../../src/runtime/machine/large-result.js';
 import { digestOf, Outcomes } from '../../../../src/runtime/machine/outcomes.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { ActorEvent } from '../../../../src/runtime/actor/node-ports.js';
+import type { ActorEvent } from '../../../../src/runtime/actor/node-events.js';
 import { StallReporter } from '../../../../src/runtime/actor/stalls/stall-reporter.js';
 import { stallsPerSecond } from '../../../../src/base/limits.js';
 import { FakeLoop } from '../fake-loop.js';
