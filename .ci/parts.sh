@@ -57,7 +57,7 @@ tools_of() {
     long-operations) echo strace ;;
     long-storage) echo strace ;;
     long-other) echo go chromium ip cc etcd redis-server java /usr/share/java/zookeeper.jar ;;
-    bench) echo go chromium etcd ;;
+    bench) echo go etcd ;;
   esac
 }
 
