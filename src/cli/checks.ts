@@ -2,41 +2,23 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
-import {
-  listOf,
-  number,
-  object,
-  oneOf,
-  parseJson,
-  readAs,
-  readText,
-  string,
-  unreadable,
-  type Shape,
-} from '../lab/result/shape.js';
 import { refuseOption, resolveOptions } from '../base/options/option-table.js';
 import { standardRules, vanillaRules } from '../raft/options.js';
 import { say } from '../report/blocks.js';
 import { explorationReport, failureBlocks, historiesReport, partitionsReport } from '../report/histories.js';
 import { defaultBounds, exploreInParts } from '../lab/core-simulator/checks/exploration/explore.js';
 import { traceHistory } from '../lab/core-simulator/checks/shrink.js';
-import {
-  mergeHistories,
-  runHistories,
-  shardOf,
-  reportFailure,
-  type HistoriesResult,
-} from '../lab/core-simulator/checks/histories.js';
+import { reportFailure, runHistories, shardOf } from '../lab/core-simulator/checks/histories.js';
 import { planHistory, type HistorySettings } from '../lab/core-simulator/checks/history.js';
 import { judgeInParts, type JudgedPartition } from '../lab/core-simulator/verdicts.js';
-import { isRecord } from '../base/guards.js';
 import { counted } from '../base/text/format.js';
 import type { CommandSpec } from './command.js';
 import { untilInterrupted } from './exit.js';
 import { reserveStreams } from '../report/output/destination.js';
 import { writeResult } from '../report/output/files.js';
+import { merge } from './merge.js';
 import { outputTable, resolveOutputs } from './output/flags.js';
-import { maxQuietMs, print, showProgress } from './output/terminal.js';
+import { maxQuietMs, print, printPath, showProgress } from './output/terminal.js';
 import { situations } from '../lab/core-simulator/situations.js';
 
 const count = (flag: string, [least, most]: readonly [number, number], defaultValue: number, about: string) =>
@@ -152,15 +134,15 @@ const simulate: CommandSpec = {
     if (result.seeds === 0) signal.throwIfAborted();
     print(historiesReport(result, signal.aborted ? 'The run was interrupted.' : null), screen);
     if (result.failedSeeds.length > 0) process.exitCode = 1;
-    const written = { complete: !signal.aborted, ...result };
+    const written = {
+      complete: !signal.aborted,
+      ...result,
+      ...(shard && { shards: { count: shard.parts, ...all } }),
+    };
     if (json !== null) printPath(await writeResult(json, written, signal), screen);
     signal.throwIfAborted();
   },
 };
-
-function printPath(json: string, screen: NodeJS.WriteStream): void {
-  if (json !== '-') screen.write(`\nJSON result: ${json}\n`);
-}
 
 /** Replays one seed. Prints the shrunk failure or, if the seed passes, the end of its trace. */
 function printHistory(seed: number, settings: HistorySettings): void {
@@ -182,81 +164,6 @@ function readShard(text: string): { readonly part: number; readonly parts: numbe
   if (part < 1 || part > parts)
     refuseOption('shard', text, 'to be a shard number and the shard count, e.g. 17/1000');
   return { part, parts };
-}
-
-const merge: CommandSpec = {
-  usage: 'merge <results...>',
-  description:
-    'Reads the JSON files written by `simulate --shard` and prints one combined result. Exits with 1 ' +
-    'if seeds are missing or any history failed.',
-  examples: [
-    'simulate --shard 1/2 --json 1.json',
-    'simulate --shard 2/2 --json 2.json',
-    'merge 1.json 2.json',
-  ],
-  options: { json: outputTable.json, force: outputTable.force },
-  run: async ([given], files) => {
-    const { json } = resolveOutputs(given, '"schema":"electorate-histories/1"');
-    const screen = reserveStreams(json);
-    const results = [];
-    // One at a time, because there may be more shards than file descriptors.
-    for (const file of files) results.push(await readHistories(file));
-    const [first, ...rest] = results.toSorted((a, b) => a.options.firstSeed - b.options.firstSeed);
-    if (first === undefined) return;
-    const missing: string[] = [];
-    let next = first.options.firstSeed;
-    for (const { options, seeds } of [first, ...rest]) {
-      const isSame =
-        options.profile === first.options.profile && `${options.nodes}` === `${first.options.nodes}`;
-      if (!isSame) refuseOption('results', files, 'to have the same `profile` and `nodes`');
-      if (options.firstSeed < next)
-        refuseOption('results', files, `to contain seed ${options.firstSeed} only once`);
-      if (options.firstSeed > next) missing.push([...new Set([next, options.firstSeed - 1])].join(' to '));
-      next = options.firstSeed + seeds;
-    }
-    const merged = mergeHistories([first, ...rest]);
-    // An interrupted shard before the last one has already left a gap.
-    if (!(rest.at(-1) ?? first).complete) missing.push(`those from ${next} on, whose run was interrupted`);
-    const gap = missing.length === 0 ? null : `Missing seeds: ${missing.join(', ')}.`;
-    print(historiesReport(merged, gap), screen);
-    if (missing.length > 0 || merged.failedSeeds.length > 0) process.exitCode = 1;
-    const written = { ...merged, complete: missing.length === 0 };
-    if (json !== null) printPath(await writeResult(json, written), screen);
-  },
-};
-
-const histories: Shape<HistoriesResult> = object<HistoriesResult>({
-  schema: oneOf({ 'electorate-histories/1': 0 }),
-  options: object({
-    profile: oneOf({ mixed: 0, standard: 0, vanilla: 0, replicas: 0, members: 0 }),
-    nodes: listOf(number),
-    firstSeed: number,
-  }),
-  threads: number,
-  elapsedMs: number,
-  seeds: number,
-  steps: number,
-  virtualMs: number,
-  faults: number,
-  committed: number,
-  operations: number,
-  failedSeeds: listOf(number),
-  failures: listOf(
-    object({
-      seed: number,
-      violation: object({ rule: string, detail: string, atMs: number }),
-      faults: listOf(string),
-      trace: listOf(string),
-    }),
-  ),
-});
-
-/** @throws {ElectorateError} `resultUnreadable` if the file is not a result of `simulate`. */
-async function readHistories(file: string): Promise<HistoriesResult & { readonly complete: boolean }> {
-  const value = parseJson(await readText(file), file);
-  if (!isRecord(value) || value['schema'] !== 'electorate-histories/1')
-    throw unreadable(file, `${file} is not a result file of \`simulate\``);
-  return { ...readAs(histories, value, file), complete: value['complete'] !== false };
 }
 
 const exploreTable = {

@@ -61,6 +61,12 @@ test.serial('shards of a simulation add up to the whole, and merge says what is 
   const merged = join(folder, 'merged.json');
   t.is((await inProcess(['merge', ...shards.toReversed(), '--json', merged])).code, 0);
   t.deepEqual(await sumOf(merged), await sumOf(await run('whole', '--seed', '0')));
+  // A shard that crashed leaves no file, and the first or last one leaves no gap between the others.
+  for (const absent of shards) {
+    const partial = await inProcess(['merge', ...shards.filter((file) => file !== absent)]);
+    t.is(partial.code, 1, absent);
+    t.regex(partial.stdout, /Missing seeds: \d/u);
+  }
   const [first = '', , last = ''] = shards;
   const gap = await inProcess(['merge', first, last]);
   t.is(gap.code, 1);

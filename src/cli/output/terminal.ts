@@ -108,3 +108,8 @@ function timeUntil(endMs: number): string {
 export function eraseLine({ isTTY }: NodeJS.WriteStream): string {
   return isTTY ? `\r${eraseRest}` : '';
 }
+
+/** Names the file that `--json` has written, unless the result went to stdout. */
+export function printPath(json: string, screen: NodeJS.WriteStream): void {
+  if (json !== '-') screen.write(`\nJSON result: ${json}\n`);
+}
