@@ -8,6 +8,7 @@ import { setTimeout } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Cluster } from '../src/cluster/cluster.js';
+import { Commands } from '../src/lab/client/commands.js';
 import { readContention } from '../src/lab/contention/contentions.js';
 import { startContention } from '../src/lab/contention/start-contention.js';
 import { ElectorateError } from '../src/base/errors.js';
@@ -82,6 +83,7 @@ while (performance.now() - beganMs < durationMs) {
   const writing = write(ended.signal);
   const { id: leader } = await cluster.waitForLeader();
   const running = await startContention(readContention(contention), cluster, {
+    commands: new Commands(),
     leader,
     seed: drawUint32(random),
   });
@@ -135,7 +137,7 @@ async function injectFaultsFor(ms: number): Promise<number> {
     const [fault, victim] = [pick(faultKinds), pick(cluster.nodeIds)];
     const inject = fault === 'bad links' ? null : faults[fault].inject;
     using settings = new InjectedSettings(cluster);
-    const target = { cluster, leader: victim, settings };
+    const target = { commands: new Commands(), cluster, leader: victim, settings };
     if (inject === null) await setLinks(victim, badLink);
     const undone = await inject?.(target);
     await setTimeout(drawBetween(random, 200, 1000));

@@ -2,7 +2,8 @@
 import type { Result } from '../lab/result/result.js';
 import { judgeResult } from '../lab/verdict/check-result.js';
 import type { Limit } from '../lab/verdict/limits.js';
-import { say, type Report } from '../report/blocks.js';
+import type { Report } from '../report/blocks.js';
+import { judgement } from '../report/judgement.js';
 import { reportOf } from '../report/report.js';
 import { ResultOutputs } from '../report/output/result-outputs.js';
 import { print, repeatHeadline } from './output/terminal.js';
@@ -32,7 +33,8 @@ export async function presentResult(
   await outputs.writeData(saveJson ?? null);
   const verdict = judgeResult(result, limits);
   // Without limits, the report says all that there is to say.
-  const verdictBlocks = limits.length === 0 ? [] : verdict.sentences.map(({ text, tone }) => say(text, tone));
+  const verdictBlocks =
+    limits.length === 0 ? [] : verdict.sentences.map(({ text, tone }) => judgement(text, tone));
   let report: Report;
   try {
     report = reportOf(result);

@@ -36,6 +36,8 @@ export interface Internals {
   readonly reusesThreads?: boolean;
   /** Makes virtual time run at this multiple of real time between the start and `stop`. Threads ignore it. */
   readonly speed?: number;
+  /** Takes the warnings about the nodes, which are otherwise warnings of this process. */
+  readonly onWarning?: ((message: string) => void) | undefined;
 }
 
 /** How long `stop` waits at most for the leader to compare the latest results with its followers, in ms. */
@@ -96,7 +98,10 @@ export class ClusterClient {
       { onMessage: (message) => this.#receive(message), onExited: (error) => this.#end(error) },
       platform,
     );
-    const warnings = new Warnings(engine.origin, { isAudited: engine.audit !== undefined });
+    const warnings = new Warnings(engine.origin, {
+      isAudited: engine.audit !== undefined,
+      onWarning: internals.onWarning,
+    });
     this.nodes = new Nodes(options, this.#thread.keepAlive, null, platform, warnings);
     this.members = new Membership(nodeIds, this.nodes, (invoke) => this.#call(invoke));
     if (engine.audit) engine.audit.onFailed = (error) => this.#end(error);

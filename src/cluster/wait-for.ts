@@ -6,7 +6,7 @@ import { isNodeId } from '../base/options/members.js';
 import { nearestName, refuseOption } from '../base/options/option-table.js';
 import type { CallOptions } from '../runtime/client/call-options.js';
 import { checkListener } from '../runtime/client/nodes.js';
-import { eventTypes } from '../runtime/supervision/event-types.js';
+import { eventTypes } from '../runtime/supervision/event-classes.js';
 import type { ClusterEvent } from '../runtime/supervision/events.js';
 import type { ClusterClient } from './cluster-client.js';
 import { withDefaultTimeout } from './waits.js';

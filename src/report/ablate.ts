@@ -7,9 +7,10 @@ import type { CellResult, JudgedSituation, Result } from '../lab/result/result.j
 import { differenceOf, type Difference } from '../lab/result/difference.js';
 import { caseFindings } from '../lab/verdict/findings.js';
 import { inMs, listed } from '../base/text/format.js';
+import { resultAlerts } from './alerts.js';
 import { say, type Block, type Report } from './blocks.js';
 import { noteOmittedFaults } from './omitted-faults.js';
-import { describeFault, conditions, warnings } from './setup/conditions.js';
+import { conditions, describeFault, unelectedAlert } from './setup/conditions.js';
 import { missingQuality } from './sweep/exclusions.js';
 import { byTime, unstableCases } from './shared.js';
 import { counted, formatDifference, digits } from './words.js';
@@ -23,9 +24,11 @@ export function ablationReport(result: Result): Report {
   const finished = others.filter((side) => !incomplete.includes(side));
   const parts =
     incomplete.length === 0 ? '' : `Incomplete: ${listed(incomplete.map(({ cell }) => cell.name))}. `;
-  const missing = complete
-    ? []
-    : [say(`${parts}Not every feature was tested under partial partitions.`, 'warning')];
+  const missing = resultAlerts(
+    result,
+    ['endedEarly'],
+    `${parts}Not every feature was tested under partial partitions.`,
+  );
   if (full === undefined || incomplete.includes(full) || finished.length === 0)
     return {
       title,
@@ -39,7 +42,7 @@ export function ablationReport(result: Result): Report {
     cells,
     blocks: [
       ...missing,
-      ...warnings(result),
+      ...unelectedAlert(result),
       say(headline(sides, complete), 'answer'),
       ...unstableCases(cells),
       say(describeFault(cells)),

@@ -13,17 +13,18 @@ import { summarizedFigures } from '../lab/result/election-figures.js';
 import { explain } from '../lab/analysis/explain.js';
 import { faults } from '../lab/faults/faults.js';
 import { idealCdf } from '../lab/result/ideal.js';
-import { latencySummary } from '../lab/result/latency.js';
+import { latencySummary, measuredFaults } from '../lab/result/latency.js';
+import { disturbedFaults, expectsIdleMachine } from '../lab/result/machine-stalls.js';
 import type { CellResult, Result } from '../lab/result/result.js';
+import { summarize } from '../lab/result/statistics.js';
 import { idealInput } from '../lab/result/summary.js';
 import { hasFinding } from '../lab/verdict/findings.js';
 import { inMs } from '../base/text/format.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';
 import { noteOmittedFaults } from './omitted-faults.js';
-import { describeFault, conditions, expectsIdleMachine, titleOf, warnings } from './setup/conditions.js';
+import { conditions, describeFault, titleOf, unelectedAlert } from './setup/conditions.js';
 import { loadWarnings } from './load-warnings.js';
 import { loadEvidence } from './stress-runs.js';
-import { campaignDrift } from './setup/drift.js';
 import {
   timedInOrder,
   cellCurves,
@@ -44,11 +45,10 @@ export function benchReport(result: Result, measured: CellResult): Report {
     title: `${titleOf(cell.fault)}${system === undefined ? '' : `: ${system.name}`}`,
     cells: [measured],
     blocks: [
-      ...warnings(result),
+      ...unelectedAlert(result),
       say(headline(measured), 'answer'),
       ...loadWarnings(result),
       ...(expectsIdleMachine(measured) ? excludingStalls(measured) : []),
-      ...campaignDrift([measured]),
       say(describeFault([measured])),
       ...slowestElection(measured, won),
       ...caseDetails(measured, won),
@@ -170,10 +170,14 @@ function headline(measured: CellResult): string {
  * Reports the latency of the elections that no machine stall affected. This supplements the overall figures
  * and never replaces them.
  */
-function excludingStalls({ summary: { quietMs, stalled } }: CellResult): Block[] {
-  if (stalled === 0) return [];
-  if (quietMs === null) return [say('A machine stall affected every election.')];
-  return [say(`Excluding machine stalls: ${formatLatency(quietMs)}`)];
+function excludingStalls(measured: CellResult): Block[] {
+  const stalled = new Set(disturbedFaults(measured));
+  if (stalled.size === 0) return [];
+  const quietMs = measuredFaults(measured).flatMap((each) =>
+    stalled.has(each) ? [] : (each.electedMs ?? []),
+  );
+  if (quietMs.length === 0) return [say('A machine stall affected every election.')];
+  return [say(`Excluding machine stalls: ${formatLatency(summarize(quietMs))}`)];
 }
 
 /** Builds the note under the phase table, which explains the `expected` column and counts anomalies. */

@@ -6,6 +6,7 @@ import type { BlameCause, Election, Phases } from '../lab/result/election.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import type { Run, RunSeries } from '../lab/result/run.js';
 import type { Interval, Summary } from '../lab/result/statistics.js';
+import type { Finding } from '../lab/verdict/findings.js';
 
 /** A report. The headline is the first block, unless a warning must be read before it. */
 export interface Report {
@@ -30,6 +31,8 @@ export type Block = { readonly pageOnly?: boolean } & (
       readonly tone: 'answer' | 'plain' | 'quiet' | 'warning' | 'good' | 'bad';
       /** Replaces `text` at the end of the command that measured, which has said the rest before it began. */
       readonly reminder?: string;
+      /** The findings that the sentence puts into words. */
+      readonly findings?: readonly Finding['type'][];
     }
   | {
       readonly type: 'table';
@@ -168,10 +171,10 @@ export interface Line {
   readonly elections?: readonly Election[];
 }
 
-/** Creates a sentence block. */
+/** Creates a sentence block. A warning or an error needs a finding, and comes from `alerts.ts`. */
 export function say(
   text: string,
-  tone: Extract<Block, { type: 'sentence' }>['tone'] = 'plain',
+  tone: 'answer' | 'plain' | 'quiet' | 'good' = 'plain',
 ): Extract<Block, { type: 'sentence' }> {
   return { type: 'sentence', text, tone };
 }

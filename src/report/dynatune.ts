@@ -7,7 +7,7 @@ import type { CellResult, Result } from '../lab/result/result.js';
 import { summarize } from '../lab/result/statistics.js';
 import { onPage, say, type Report } from './blocks.js';
 import { noteOmittedFaults } from './omitted-faults.js';
-import { conditions, lostHeartbeats, warnings } from './setup/conditions.js';
+import { conditions, lostHeartbeats, unelectedAlert } from './setup/conditions.js';
 import { byTime, cellCurves, minSamplesToCompare } from './shared.js';
 import { digits, percent } from './words.js';
 
@@ -30,7 +30,7 @@ export function dynatuneReport(result: Result): Report {
     title: "Adaptive election timeout in Dynatune's setting",
     cells: result.cells,
     blocks: [
-      ...warnings(result),
+      ...unelectedAlert(result),
       say(
         base === undefined || adaptive === undefined
           ? 'There are too few elections to compare with Dynatune.'

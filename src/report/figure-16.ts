@@ -9,7 +9,7 @@ import { kolmogorovSmirnov, summarize } from '../lab/result/statistics.js';
 import { figure16 } from '../lab/core-simulator/figure-16.js';
 import { aboutCases, onPage, say, type Block, type Line, type Report } from './blocks.js';
 import { noteOmittedFaults } from './omitted-faults.js';
-import { conditions, warnings } from './setup/conditions.js';
+import { conditions, unelectedAlert } from './setup/conditions.js';
 import { byTime, curveOf, curvesChart } from './shared.js';
 import { counted, digits } from './words.js';
 
@@ -38,7 +38,7 @@ export function figure16Report(result: Result): Report {
     title: 'Reproduction of Figure 16 of the Raft paper',
     cells: result.cells,
     blocks: [
-      ...warnings({ ...result, cells: withJitter }),
+      ...unelectedAlert({ ...result, cells: withJitter }),
       say(headline(own), 'answer'),
       say(
         'Five servers, one of which has crashed. Two of the four survivors have a complete log and can win. Writes take 1 to 9 ms.',

@@ -9,6 +9,7 @@ import { situations } from '../lab/core-simulator/situations.js';
 import type { BrokenHistory, HistoriesResult } from '../lab/core-simulator/checks/histories.js';
 import { comparedProfiles, type JudgedPartition } from '../lab/core-simulator/verdicts.js';
 import { say, type Block, type Report } from './blocks.js';
+import { judgement } from './judgement.js';
 import { digits } from './words.js';
 
 /**
@@ -28,18 +29,18 @@ export function historiesReport(result: HistoriesResult, gap: string | null = nu
     cells: [],
     blocks: [
       failedSeeds.length === 0
-        ? say(
+        ? judgement(
             `No invariant violations in ${counted(seeds, 'seed')}${rest}.`,
             gap === null ? 'good' : 'warning',
           )
-        : say(
+        : judgement(
             `INVARIANT VIOLATED in ${failedSeeds.length} of ${counted(seeds, 'seed')}: ${failedSeeds.slice(0, 5).join(', ')}${failedSeeds.length > 5 ? ' and others' : ''}.`,
             'bad',
           ),
       ...(failedSeeds.length > 5
         ? [say(`Further failed seeds: ${failedSeeds.slice(5, 20).join(', ')}.`)]
         : []),
-      ...(gap === null ? [] : [say(gap, 'warning')]),
+      ...(gap === null ? [] : [judgement(gap, 'warning')]),
       say(
         `${range}, ${options.profile} profile, ${sizes}: ${counted(result.faults, 'fault')}, ` +
           `${counted(result.operations, 'client operation')} and ${counted(result.committed, 'committed entry')} in ` +
@@ -90,7 +91,7 @@ export function explorationReport(result: ExplorationResult, seconds: number): R
     blocks: [
       ...(violation === null
         ? [
-            say(
+            judgement(
               `No invariant violations in ${counted(states, 'state')}` +
                 (exhausted
                   ? ' (all reachable states).'
@@ -99,7 +100,7 @@ export function explorationReport(result: ExplorationResult, seconds: number): R
             ),
           ]
         : [
-            say(`INVARIANT VIOLATED: ${violation.rule}.`, 'bad'),
+            judgement(`INVARIANT VIOLATED: ${violation.rule}.`, 'bad'),
             linesTable('Shortest counterexample', violation.trace),
           ]),
       say(
@@ -156,7 +157,7 @@ export function partitionsReport(cells: readonly JudgedPartition[]): Report {
             ),
           ]
         : [
-            say(`Unexpected outcome in ${counted(unexpected.length, 'case')}.`, 'bad'),
+            judgement(`Unexpected outcome in ${counted(unexpected.length, 'case')}.`, 'bad'),
             say(`Affected: ${unexpected.join(', ')}. ${findings} ${recoveries}`),
           ]),
       {

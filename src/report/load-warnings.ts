@@ -3,9 +3,9 @@ import { isFaultInduced } from '../lab/result/election.js';
 import { stressRunsOf, whyNotTested } from '../lab/result/loads.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import type { Run } from '../lab/result/run.js';
-import { hasFinding } from '../lab/verdict/findings.js';
-import { listed } from '../base/text/format.js';
-import { say, type Block } from './blocks.js';
+import type { CaseFindingType } from '../lab/verdict/finding-table.js';
+import { caseAlert } from './alerts.js';
+import type { Block } from './blocks.js';
 import { judge, type Contended } from './stress-cases.js';
 import { leftLeaderNote } from './stress-loads.js';
 import { counted } from './words.js';
@@ -17,41 +17,21 @@ const maxReasons = 3;
 export function loadWarnings({ cells, complete }: Result): Block[] {
   const cases = cells.filter(({ runs }) => runs.length > 0).map(judge);
   return [
-    ...safetyWarning(cases),
+    ...severalLeadersWarnings(cases),
     // The failure of a benchmark says the same.
     ...stoppedWarnings(cases.filter(({ of }) => of.failure === undefined)),
     ...untestedWarnings(cases, complete),
     ...leftLeaderNote(cases),
-    ...interruptionWarning(cells),
   ];
 }
 
-/** Names the systems that lost their leader, or a member, between the injected faults. */
-function interruptionWarning(cells: readonly CellResult[]): Block[] {
-  const counts = cells.map(
-    ({ runs, elections, lostLeaders }) =>
-      // A case with a count of its own is called unstable instead.
-      (lostLeaders === undefined ? runs : []).reduce(
-        (sum, { system }) => sum + (system?.interruptions?.count ?? 0),
-        0,
-      ) + elections.reduce((sum, { exits = 0 }) => sum + exits, 0),
-  );
-  const total = counts.reduce((sum, count) => sum + count, 0);
-  const names = cells.flatMap(({ cell }, at) => (counts[at] === 0 || cell.name === '' ? [] : cell.name));
-  const text = `Between the injected faults, a leader was lost or a member exited at least ${counted(total, 'time')}${names.length === 0 ? '' : ` (${names.join('; ')})`}. \`stress\` counts such interruptions.`;
-  return total === 0 ? [] : [say(text, 'warning')];
-}
-
-export function safetyWarning(cases: readonly Contended[]): Block[] {
-  const broken = cases.filter(({ of }) => hasFinding(of, 'unsafe'));
-  const text = `SAFETY VIOLATION: two leaders in one term under ${listed(broken.map(({ name }) => name))}.`;
-  // The failure of a benchmark says the same.
-  const several = cases.flatMap(({ name, severalLeaders, of }) =>
-    severalLeaders === null || of.failure !== undefined
-      ? []
-      : say(`Several leaders: ${severalLeaders} (case: ${name}).`, 'bad'),
-  );
-  return [...(broken.length === 0 ? [] : [say(text, 'bad')]), ...several];
+/** Names the members of each system that led at the same time. The failure of a benchmark says the same. */
+export function severalLeadersWarnings(cases: readonly Contended[]): Block[] {
+  return cases
+    .filter(({ of }) => of.failure === undefined)
+    .flatMap(({ name, severalLeaders, of }) =>
+      caseAlert([of], ['severalLeaders'], `Several leaders: ${severalLeaders} (case: ${name}).`),
+    );
 }
 
 /**
@@ -68,15 +48,19 @@ export function untestedWarnings(cells: readonly Contended[], isComplete: boolea
       const own = cells.filter((each) => groupOf(each) === group);
       const runs = own.flatMap(({ of }) => of.runs);
       const name = own.length === 1 ? own[0]?.name : group;
-      const warn = (what: string, reasons: readonly string[], remedy = ''): Block[] =>
+      const warn = (
+        types: readonly CaseFindingType[],
+        what: string,
+        reasons: readonly string[],
+        remedy = '',
+      ): Block[] =>
         reasons.length === 0
           ? []
-          : [
-              say(
-                `${name}: ${what} in ${reasons.length} of ${counted(runs.length, 'run')}: ${reasons[0]}.${remedy}`,
-                'warning',
-              ),
-            ];
+          : caseAlert(
+              own,
+              types,
+              `${name}: ${what} in ${reasons.length} of ${counted(runs.length, 'run')}: ${reasons[0]}.${remedy}`,
+            );
       const missing = runs.flatMap((run) => run.missing?.reason ?? []);
       const isSkipped = runs.every((run) => run.missing?.type === 'skipped');
       const idle = runs.filter(
@@ -89,15 +73,19 @@ export function untestedWarnings(cells: readonly Contended[], isComplete: boolea
       return [
         ...[...new Set(missing)].slice(0, maxReasons).flatMap((reason) =>
           warn(
+            ['skipped', 'runFailed'],
             'nothing was measured',
             missing.filter((each) => each === reason),
           ).map((block) => (isSkipped ? { ...block, reminder: `${name} was skipped.` } : block)),
         ),
         ...warn(
+          // A run that was not tested is also an idle run.
+          ['notTested', 'idleRun'],
           `the ${own[0]?.system === null ? 'cluster' : 'system'} was not tested`,
           runs.flatMap((run) => whyNotTested(run) ?? []),
         ),
         ...warn(
+          ['idleRun', 'unusedQuota'],
           own.some(({ loads }) => loads.some(({ length }) => length > 1))
             ? 'at least one part of the contention did not take effect'
             : 'the contention stayed below its target level',
@@ -106,7 +94,11 @@ export function untestedWarnings(cells: readonly Contended[], isComplete: boolea
         ),
         ...(cutShort.length === 0
           ? []
-          : [say(`${name}: a run was interrupted before the contention showed its effect.`, 'warning')]),
+          : caseAlert(
+              own,
+              ['idleRun', 'unusedQuota'],
+              `${name}: a run was interrupted before the contention showed its effect.`,
+            )),
       ];
     },
   );
@@ -141,9 +133,13 @@ function shortRunRemedy(cases: readonly Contended[]): string {
     : '';
 }
 
-/** Says why each system stopped serving. */
+/** Says why each system or cluster stopped serving. */
 export function stoppedWarnings(cells: readonly Contended[]): Block[] {
-  return cells.flatMap(({ name, stoppedServing }) =>
-    stoppedServing === null ? [] : say(`Stopped serving (${name}): ${stoppedServing}.`, 'bad'),
+  return cells.flatMap(({ name, stoppedServing, of }) =>
+    caseAlert(
+      [of],
+      ['stoppedServing', 'clusterStoppedServing'],
+      `Stopped serving (${name}): ${stoppedServing}.`,
+    ),
   );
 }

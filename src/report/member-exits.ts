@@ -26,8 +26,7 @@ function exitsOfCase({ exits }: CellResult, where: string): Block[] {
 function describeExit({ member, run, code, signal, afterFault, output }: MemberExit): Block[] {
   const how = signal === null ? `exited with code ${code}` : `was killed by ${signal}`;
   const text = `${member} ${how} in run ${run}${afterFault ? ', after an injected fault' : ''}.`;
-  const tone = afterFault ? 'plain' : 'warning';
   return output === ''
-    ? [say(`${text} It printed nothing.`, tone)]
-    : [say(`${text} Its last output:`, tone), { type: 'paste', text: output }];
+    ? [say(`${text} It printed nothing.`)]
+    : [say(`${text} Its last output:`), { type: 'paste', text: output }];
 }

@@ -6,11 +6,12 @@ import { ablationReport } from './ablate.js';
 import { adviceReport } from './advise.js';
 import { benchReport } from './bench.js';
 import { aboutCases, isChart, say, type Block, type Report } from './blocks.js';
-import { otherFindings } from './findings.js';
+import { withOtherFindings } from './findings.js';
 import { endedEarly, failedCases, isMeasured } from './setup/conditions.js';
 import { dynatuneReport } from './dynatune.js';
 import { figure16Report } from './figure-16.js';
 import { memberExits } from './member-exits.js';
+import { preparedDataNotes } from './setup/storage.js';
 import { stressReport } from './stress.js';
 import { sweepReport } from './sweep/sweep.js';
 import { throughputReport } from './throughput.js';
@@ -21,26 +22,25 @@ export function reportOf(given: Result): Report {
   const result = withLabels(given);
   const cells = result.cells.filter(isMeasured);
   if (cells.length === 0 && !(result.complete && result.advice)) {
-    const blocks = [
-      ...failedCases(result),
-      ...otherFindings(result),
-      say('Nothing was measured.', 'answer'),
-      ...memberExits(result),
-    ];
-    return { title: result.complete ? 'No measurements' : 'Ended early', cells, blocks };
+    const blocks = [...failedCases(result), say('Nothing was measured.', 'answer'), ...memberExits(result)];
+    return {
+      title: result.complete ? 'No measurements' : 'Ended early',
+      cells,
+      blocks: withOtherFindings(result, blocks),
+    };
   }
   const { title, blocks } = measuredReport(result);
   return {
     title,
     cells,
     result,
-    blocks: [
+    blocks: withOtherFindings(result, [
       ...endedEarly(result),
       ...failedCases(result),
-      ...otherFindings(result),
+      ...preparedDataNotes(result),
       ...blocks,
       ...memberExits(result),
-    ],
+    ]),
   };
 }
 

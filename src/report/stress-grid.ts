@@ -125,7 +125,7 @@ function tileOf(each: Contended | undefined): Tile {
     about: `${name} ${finding?.what}${reasonSuffix(finding?.reason ?? null)}`,
   });
   if (finding?.type === 'unsafe') return tile('unsafe');
-  if (finding?.type === 'notTested') return tile('untested');
+  if (finding?.type === 'notTested' || finding?.type === 'allRejected') return tile('untested');
   if (verdict === 'ineffective')
     return { value: null, text: '0*', about: `${name}: the load did not take effect` };
   if (verdict === 'broke' && falseElections === 0) return tile('broke');

@@ -4,8 +4,9 @@ import type { Calls, CellResult, CellSummary, Result, Throughput } from '../lab/
 import { median, medianInterval, summarize, type Summary } from '../lab/result/statistics.js';
 import { unplannedTerms } from '../lab/verdict/stability.js';
 import { inMs, listed } from '../base/text/format.js';
+import { caseAlert } from './alerts.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
-import { conditions, describeExitNotice, warnings } from './setup/conditions.js';
+import { conditions, describeExitNotice } from './setup/conditions.js';
 import { rangesChart } from './shared.js';
 import { differencesHeadline } from './sweep/differences-headline.js';
 import { differencesTable } from './sweep/differences-table.js';
@@ -36,8 +37,6 @@ export function throughputReport(result: Result, planned: readonly CellResult[])
     title: 'Write and read throughput',
     cells: [],
     blocks: [
-      ...warnings(result),
-      ...cells.flatMap((cell) => pauses(cell, cells.length > 1)),
       ...cells.flatMap((cell) => leaderChanges(cell, cells.length > 1)),
       ...headline(cells, grid),
       ...gapsOf(cells),
@@ -106,21 +105,6 @@ function headline(cells: readonly CellResult[], grid: SweepGrid): Block[] {
     : rankingHeadline(cells, writeThroughput);
 }
 
-/** The load of the benchmark itself delays an idle thread by some tens of milliseconds. */
-const minPauseMs = 100;
-
-/** Warns of runs in which the process was paused, which would otherwise look like a slow cluster. */
-function pauses({ cell, throughput }: CellResult, isNamed: boolean): Block[] {
-  const pausesMs = throughput
-    .map(({ longestStallMs = 0 }) => longestStallMs)
-    .filter((ms) => ms >= minPauseMs);
-  if (pausesMs.length === 0) return [];
-  const text =
-    `The process was paused or the machine stalled in ${pausesMs.length} of ${counted(throughput.length, 'run')}, ` +
-    `for up to ${inMs(Math.max(...pausesMs))}. The figures include that time.`;
-  return [say(isNamed ? `${nameOf({ cell })}: ${text}` : text, 'warning')];
-}
-
 /** Warns of the terms that began beyond the one that an injected fault causes, and names handovers apart. */
 function leaderChanges(measured: CellResult, isNamed: boolean): Block[] {
   const { cell, throughput } = measured;
@@ -138,7 +122,7 @@ function leaderChanges(measured: CellResult, isNamed: boolean): Block[] {
   );
   const why = cell.fault === null ? 'although no fault was injected' : 'beyond the one that the fault causes';
   const text = `${terms} began in ${extra.length} of ${counted(throughput.length, 'run')}, ${why}. The figures include these elections.`;
-  return [say(`${name}${text}`, 'warning'), ...notes];
+  return [...caseAlert([measured], ['unstable'], `${name}${text}`), ...notes];
 }
 
 /** Charts write throughput and latency against each swept number. */

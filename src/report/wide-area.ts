@@ -6,7 +6,7 @@ import type { CellResult, Result } from '../lab/result/result.js';
 import { minSamplesForP99, summarize } from '../lab/result/statistics.js';
 import { aboutCases, onPage, say, type Block, type Line, type Report } from './blocks.js';
 import { noteOmittedFaults } from './omitted-faults.js';
-import { conditions, lostHeartbeats, warnings } from './setup/conditions.js';
+import { conditions, lostHeartbeats, unelectedAlert } from './setup/conditions.js';
 import { byTime, curveOf, curvesChart, minSamplesToCompare } from './shared.js';
 import { digits } from './words.js';
 
@@ -31,7 +31,7 @@ export function wideAreaReport(result: Result): Report {
     title: "Reproduction of the wide-area elections in Ongaro's dissertation",
     cells: result.cells,
     blocks: [
-      ...warnings(result),
+      ...unelectedAlert(result),
       say(headline(settings), 'answer'),
       say(
         'Source: Ongaro, Consensus: Bridging Theory and Practice (2014), §9.4 and §9.5. Five simulated servers, 30 to 40 ms ' +

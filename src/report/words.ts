@@ -121,10 +121,4 @@ export function formatDifference(
     : `${signed(difference)} (${interval.map(signed).join(' to ')})`;
 }
 
-/** Formats a fraction as a percentage, e.g. `3 %` or `0.4 %`. */
-export function percent(share: number): string {
-  const value = 100 * share;
-  return `${value.toFixed(value === 0 || value >= 1 ? 0 : value < 0.1 ? 2 : 1)} %`;
-}
-
-export { counted } from '../base/text/format.js';
+export { counted, percent } from '../base/text/format.js';

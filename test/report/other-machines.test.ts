@@ -4,10 +4,10 @@ import { beyondSlack, isStalled } from '../../src/lab/result/election.js';
 import type { Machine } from '../../src/lab/result/machine.js';
 import { parseResult } from '../../src/lab/result/read.js';
 import type { CellResult, Result } from '../../src/lab/result/result.js';
+import { findingsOf } from '../../src/lab/verdict/findings.js';
 import { renderPage } from '../../src/report/render/page.js';
 import { reportOf } from '../../src/report/report.js';
 import { setupDifferences } from '../../src/report/setup/setup-differences.js';
-import { warnings } from '../../src/report/setup/conditions.js';
 import { renderText } from '../../src/report/render/text.js';
 import { cellOf, electionOf, resultOf, runOf, throughputOf } from './fixture.js';
 
@@ -89,7 +89,9 @@ test('a benchmark of etcd says that the flushes differ only on macOS, and only i
 
 test('a busy machine is advised `--niceness` only where the command would accept it', (t) => {
   const advises = (result: Result): boolean => {
-    const text = renderText({ blocks: warnings(result) });
+    const text = findingsOf(result)
+      .map(({ message }) => message)
+      .join();
     t.regex(text, /busy/u);
     return text.includes('--niceness');
   };
@@ -120,9 +122,9 @@ test('if the hypervisor withheld the CPU, a report says so and advises nothing t
   ] as const) {
     const text = textOf(on({ ...machine, mayRaisePriority: true }, cell));
     t.is(text.split('hypervisor withheld').length - 1, Number(isHypervisor), text);
-    t.is(/Close |--niceness/u.test(text), !isHypervisor, text);
+    t.is(/Close |--niceness/u.test(text), !isHypervisor && machine.busy > 0.2, text);
   }
-  t.deepEqual(warnings(on({ busy: 0, stolen: 0.01 })), [], 'a little steal time without stalls');
+  t.deepEqual(findingsOf(on({ busy: 0, stolen: 0.01 })), [], 'a little steal time without stalls');
 });
 
 test('the wait for a coarse timer is not blamed on the machine, and the report mentions the timers', (t) => {

@@ -58,7 +58,7 @@ test('a run disturbed by the machine warns before the summary, and quotes the un
     'sentence',
   );
   t.deepEqual([warning?.tone, answer?.tone], ['warning', 'answer']);
-  t.regex(warning?.text ?? '', /57 of 60 .*95 %.*Close other programs/u);
+  t.regex(warning?.text ?? '', /57 of 60 .*95 %.*The cause is unknown/u);
   t.regex(undisturbed?.text ?? '', /141 ms.*142 ms \(3 elections\)$/u);
   t.is(
     blocksOf(benchOf(times(60), 1), 'sentence')[0]?.tone,

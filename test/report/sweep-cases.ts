@@ -47,7 +47,9 @@ function caseOf(values: Values, elections: readonly Election[]): CellResult {
     .replace('system ', '');
   const measured = cellOf(
     { name, contention, cluster, elections: Math.max(1, elections.length) },
-    system === undefined ? elections : elections.map((each) => ({ ...each, phases: null })),
+    system === undefined
+      ? elections
+      : elections.map((each) => ({ ...each, phases: null, outageMs: each.readyMs })),
     contention === undefined || elections.length === 0 ? [] : [runOf()],
   );
   const external = system !== undefined && { system: { name: system, about: 'version 1', askEveryMs: 2 } };

@@ -145,7 +145,7 @@ test('a case that failed is named above the headline, with its reason', (t) => {
 
 test('the report says why no leader was elected, and describes the network', (t) => {
   const text = textOf(sweepOf([{ linkDelay: { type: 'fixed', ms: 200 }, linkLoss: 0.01 }, lost(3)]));
-  t.regex(text, /^The round trip to a quorum \(400 ms\) exceeds the election timeout/mu);
+  t.regex(text, /no stable leader: The round trip to a quorum \(400 ms\) exceeds the election timeout/mu);
   t.regex(text, /^Setup: .*1 ?% of messages lost/mu);
 });
 

@@ -98,3 +98,14 @@ export function formatDuration(minutes: number): string {
   if (minutes < 2) return `${formatRate(60 * minutes)} s`;
   return minutes < 120 ? `${formatRate(minutes)} minutes` : `${formatRate(minutes / 60)} hours`;
 }
+
+/** Formats a fraction as a percentage, e.g. `3 %` or `0.4 %`. */
+export function percent(share: number): string {
+  const value = 100 * share;
+  return `${value.toFixed(value === 0 || value >= 1 ? 0 : value < 0.1 ? 2 : 1)} %`;
+}
+
+/** Formats a CPU quota, such as `0.4 CPUs`. */
+export function inCpus(cpus: number): string {
+  return `${Number(cpus.toFixed(2))} ${cpus === 1 ? 'CPU' : 'CPUs'}`;
+}

@@ -1,21 +1,25 @@
 /** Writes to a cluster as a script does, with `cluster.propose`, which follows the leader. */
 import { ElectorateError } from '../../base/errors.js';
-import { commitWrite, type Acknowledged } from '../faults/clients.js';
+import type { NodeHandle } from '../../cluster/node-handle.js';
+import type { Acknowledged } from '../faults/clients.js';
 import { within } from '../faults/waiting.js';
+import { Commands } from './commands.js';
 import { writeDeadlineMs, type Write } from './scheduled-client.js';
 
-type Proposer = Parameters<typeof commitWrite>[0];
+type Proposer = Pick<NodeHandle, 'propose'>;
 
 /** Supplies the `write` of a `ScheduledClient`, and keeps the few writes that can end the outage of an election. */
 export class ClusterWriter {
   readonly #cluster: Proposer;
+  readonly #commands: Commands;
   readonly #nowMs: () => number;
   readonly #firstWrites: Acknowledged[] = [];
   /** The latest term, the time of its first acknowledgement, and when the latest of its kept writes was sent. */
   #latest = { term: 0, firstAckedMs: 0, lastSentMs: 0 };
 
-  constructor(cluster: Proposer, nowMs: () => number) {
+  constructor(cluster: Proposer, nowMs: () => number, commands: Commands) {
     this.#cluster = cluster;
+    this.#commands = commands;
     this.#nowMs = nowMs;
   }
 
@@ -43,7 +47,7 @@ export class ClusterWriter {
 
   readonly write: Write = async (signal) => {
     const sentMs = this.#nowMs();
-    const term = await commitWrite(this.#cluster, signal);
+    const term = await this.#commands.commit((command) => this.#cluster.propose(command, { signal }));
     const ackedMs = this.#nowMs();
     if (term > this.#latest.term) this.#latest = { term, firstAckedMs: ackedMs, lastSentMs: -Infinity };
     const latest = this.#latest;

@@ -22,6 +22,8 @@ export interface ClientReport {
   readonly acknowledged: readonly Span[];
   /** The longest waits of each part of the run. */
   readonly waits: readonly Span[];
+  /** Whether writes were open at the end of the schedule, and none of them was acknowledged by its deadline. */
+  readonly hasStoppedServing: boolean;
 }
 
 /** A write fails this long after it was sent. It depends on no option, so that a sweep does not change the client. */
@@ -86,6 +88,7 @@ export class ScheduledClient implements Disposable {
   async end(): Promise<ClientReport> {
     this.#untilMs = this.#loop.nowMs();
     const { waits, ...outages } = this.#waits.end(this.#untilMs);
+    const atEnd = this.#latencies.figures();
     await new Promise<void>((resolve) => {
       this.#onDrained = resolve;
       this.#cancelTick();
@@ -94,9 +97,10 @@ export class ScheduledClient implements Disposable {
     this[Symbol.dispose]();
     const method = { name: 'scheduled', deadlineMs: writeDeadlineMs };
     const { latency: lateness } = this.#lateness.figures();
+    const writes = this.#latencies.figures();
     return {
       figures: {
-        ...this.#latencies.figures(),
+        ...writes,
         ...outages,
         ...this.#failedAttempts.figures(),
         ...(lateness && { lateness }),
@@ -104,6 +108,7 @@ export class ScheduledClient implements Disposable {
       },
       acknowledged: this.#slowest.spans,
       waits,
+      hasStoppedServing: writes.sent > atEnd.sent && writes.acknowledged === atEnd.acknowledged,
     };
   }
 

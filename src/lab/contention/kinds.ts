@@ -293,9 +293,9 @@ export const contentions: Readonly<Record<string, Kind>> = {
         text: `flood:${fill}x`,
         nodes: null,
         takes: 'processor',
-        begin: async ({ cluster, nodes }) => {
+        begin: async ({ cluster, nodes, commands }) => {
           const messages = await burden(cluster, nodes, { type: 'flood', fill });
-          const proposals = floodWithProposals(clientOf(cluster).nodes, cluster.nodeIds, fill);
+          const proposals = floodWithProposals(clientOf(cluster).nodes, cluster.nodeIds, fill, commands);
           return { end: async () => void (await Promise.all([proposals.end(), messages.end()])) };
         },
         evaluate: ({ mailbox: { fullest, dropped } }) => ({

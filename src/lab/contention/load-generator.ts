@@ -4,6 +4,7 @@ import type { NodeId } from '../../raft/brands.js';
 import type { IdleNeighbours } from './burners.js';
 import type { NodeContainer } from './containers/node-container.js';
 import type { NodeChoice } from './level.js';
+import type { CommandSource } from './proposals.js';
 import type { RunningLoad } from './running-load.js';
 import type { Pressure, Evidence } from './pressure.js';
 import type { HeldProcess } from './cgroup/hold-in-cgroup.js';
@@ -74,6 +75,7 @@ interface ContainerContext {
 
 export interface LoadContext {
   readonly cluster: Cluster;
+  readonly commands: CommandSource;
   /** The targeted nodes, or all nodes if the load affects the whole process. */
   readonly nodes: readonly NodeId[];
   /** The seed for random intervals. */

@@ -7,6 +7,7 @@ import { waitEvidence } from './evidence.js';
 import { followLeader } from './follow-leader.js';
 import { chosenNodes } from './level.js';
 import type { Pressure, Evidence } from './pressure.js';
+import type { CommandSource } from './proposals.js';
 import { endAll, type RunningLoad } from './running-load.js';
 
 interface RunningContention extends RunningLoad {
@@ -22,7 +23,11 @@ interface RunningContention extends RunningLoad {
 export async function startContention(
   { generators }: Contention,
   cluster: Cluster,
-  { leader, seed }: { readonly leader: NodeId; readonly seed: number },
+  {
+    leader,
+    seed,
+    commands,
+  }: { readonly leader: NodeId; readonly seed: number; readonly commands: CommandSource },
 ): Promise<RunningContention> {
   const running: RunningLoad[] = [];
   try {
@@ -33,10 +38,16 @@ export async function startContention(
       running.push(
         choice === 'current-leader'
           ? await followLeader(cluster, leader, (id) =>
-              generator.begin({ cluster, nodes: [id], seed: seedOf(seed, `${generator.text} ${moves++}`) }),
+              generator.begin({
+                cluster,
+                commands,
+                nodes: [id],
+                seed: seedOf(seed, `${generator.text} ${moves++}`),
+              }),
             )
           : await generator.begin({
               cluster,
+              commands,
               nodes: chosenNodes(choice, leader, cluster.nodeIds),
               seed: seedOf(seed, generator.text),
             }),

@@ -26,7 +26,15 @@ const defaultContentions = [
   'disk:20',
 ] as const;
 
-type CellOption = 'runs' | 'durationMs' | 'fault' | 'recovery' | 'clients' | 'clientIntervalMs' | 'cluster';
+type CellOption =
+  | 'runs'
+  | 'durationMs'
+  | 'fault'
+  | 'recovery'
+  | 'clients'
+  | 'clientIntervalMs'
+  | 'clientCommands'
+  | 'cluster';
 
 /**
  * The options of {@link stress}. All scenarios share the cell options. Here `clients` defaults to 2 and
@@ -96,6 +104,7 @@ export const stressOptionTable: OptionTable = {
     recovery: {},
     clients: { defaultText: '2', about: 'number of clients that write at a fixed interval during the run' },
     clientIntervalMs: { defaultText: '20' },
+    clientCommands: {},
     cluster: {},
   }),
 };
@@ -189,7 +198,10 @@ function cellsOfVariants(variants: readonly StressVariant[]): StressCell[] {
 
 /** Returns the options of a cluster that stands for the system, whose members are always processes. */
 function withoutSystem({ system, ...cell }: StressCell): CellOptions {
-  return system === undefined ? cell : { ...cell, cluster: { ...cell.cluster, placement: 'processes' } };
+  // `resolveSystemCases` refuses the commands, and gives the right reason.
+  return system === undefined
+    ? cell
+    : { ...cell, clientCommands: undefined, cluster: { ...cell.cluster, placement: 'processes' } };
 }
 
 function ofCells(changes: Readonly<Record<CellOption, object>>): OptionTable {

@@ -10,6 +10,7 @@ import type { NodeHandle } from '../../cluster/node-handle.js';
 import { ElectorateError } from '../../base/errors.js';
 import type { Cancel } from '../../base/time/event-loop.js';
 import type { NodeId } from '../../raft/brands.js';
+import { Commands } from '../client/commands.js';
 import { firstFound } from './waiting.js';
 
 /** The clients that write while elections are measured. */
@@ -37,6 +38,7 @@ interface ClientCluster {
 /** Clients that write from construction until disposal. They run on the thread that owns the cluster. */
 export class Clients implements Disposable {
   readonly #cluster: ClientCluster;
+  readonly #commands: Commands;
   readonly #ended = new AbortController();
   readonly #acknowledged: Acknowledged[] = [];
   readonly #timers: Cancel[] = [];
@@ -46,8 +48,9 @@ export class Clients implements Disposable {
    * Starts the clients.
    * @param leader The node to which they send their first writes.
    */
-  constructor(cluster: ClientCluster, { count, intervalMs }: ClientLoad, leader: NodeId) {
+  constructor(cluster: ClientCluster, { count, intervalMs }: ClientLoad, leader: NodeId, commands: Commands) {
     this.#cluster = cluster;
+    this.#commands = commands;
     const { voters, electionTimeoutMs } = cluster.options;
     for (let client = 0; client < count; client += 1) {
       const guess = new LeaderGuess(voters, leader, electionTimeoutMs);
@@ -81,7 +84,9 @@ export class Clients implements Disposable {
     const sentMs = sharedNowMs();
     const to = guess.ask(sentMs);
     try {
-      const term = await commitWrite(this.#cluster.node(to), signal);
+      const term = await this.#commands.commit((command) =>
+        this.#cluster.node(to).propose(command, { signal }),
+      );
       guess.acknowledged(to);
       this.#acknowledged.push({ sentMs, ackedMs: sharedNowMs(), term });
       this.#replies.emit('news');
@@ -93,21 +98,6 @@ export class Clients implements Disposable {
       const { leaderId } = error.details;
       guess.refused(to, typeof leaderId === 'string' ? (leaderId as NodeId) : null);
     }
-  }
-}
-
-/**
- * Writes `null`, and resolves with the term in which the write was committed. A state machine may well reject that
- * command, but only after the commit, which is what a measurement waits for.
- * @throws Any error of `propose` but `commandFailed`.
- */
-export async function commitWrite(node: Pick<NodeHandle, 'propose'>, signal: AbortSignal): Promise<number> {
-  try {
-    return (await node.propose(null, { signal })).term;
-  } catch (error) {
-    if (error instanceof ElectorateError && error.code === 'commandFailed')
-      return Number(error.details['term']);
-    throw error;
   }
 }
 

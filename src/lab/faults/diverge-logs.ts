@@ -6,6 +6,7 @@ import type { Cluster } from '../../cluster/cluster.js';
 import type { NodeId } from '../../raft/brands.js';
 import { lastIndexOf } from '../../raft/log.js';
 import { drawBetween, type RandomState } from '../../raft/random.js';
+import { Commands } from '../client/commands.js';
 import type { SimulatedNode } from '../core-simulator/node.js';
 import type { World } from '../core-simulator/world.js';
 import type { InjectedSettings } from './injected-settings.js';
@@ -28,6 +29,7 @@ export async function divergeLogs(
   { leader, term }: Pick<Settled, 'leader' | 'term'>,
   random: RandomState,
   signal: AbortSignal,
+  commands: Commands,
   settings?: InjectedSettings,
 ): Promise<boolean> {
   const followers = shuffle(
@@ -56,7 +58,7 @@ export async function divergeLogs(
       { mode: 'update' },
     );
     // The last entry reaches no quorum, so its proposal never commits and must not be awaited.
-    const proposed = cluster.node(leader).propose(at, { signal });
+    const proposed = commands.commit((command) => cluster.node(leader).propose(command, { signal }), at);
     proposed.catch(() => {});
     if ((await within(replicationLimitMs, signal, (until) => hasDiverged(at + 1, until))) !== true)
       return false;

@@ -7,6 +7,7 @@ import { realImmediate } from '../../base/time/real-timers.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { timeLimit } from '../../base/pending-calls.js';
 import { clientOf, type Cluster } from '../../cluster/cluster.js';
+import { Commands } from '../client/commands.js';
 import { reserveDisk } from '../contention/on-nodes.js';
 import type { Direction } from '../../runtime/supervision/events.js';
 import { ElectorateError } from '../../base/errors.js';
@@ -14,7 +15,6 @@ import type { ResolvedClusterOptions } from '../../base/options/cluster-options.
 import type { NodeId } from '../../raft/brands.js';
 import { configurationInForce } from '../../raft/log.js';
 import type { World } from '../core-simulator/world.js';
-import { commitWrite } from './clients.js';
 import type { InjectedSettings } from './injected-settings.js';
 import type { FaultName } from './names.js';
 import { electionLimitMs } from './waiting.js';
@@ -68,6 +68,8 @@ interface FaultTarget {
   readonly leader: NodeId;
   /** What was injected into the cluster before the fault. Undoing the fault restores it. */
   readonly settings: InjectedSettings;
+  /** Supplies the writes of a fault that needs some. */
+  readonly commands: Commands;
 }
 
 interface InjectedFault {
@@ -267,14 +269,15 @@ function isolateLeader(direction: Direction): (victim: FaultTarget) => Promise<I
   };
 }
 
-async function stallDisk({ cluster, leader }: FaultTarget): Promise<InjectedFault> {
+async function stallDisk(target: FaultTarget): Promise<InjectedFault> {
+  const { cluster, leader } = target;
   const reservation = reserveDisk(cluster, leader);
   const fault = await cluster.stallDisk(leader).catch((error: unknown) => {
     reservation[Symbol.dispose]();
     throw error;
   });
   const ended = new AbortController();
-  const writing = writeUntilStalled(cluster, leader, ended.signal);
+  const writing = writeUntilStalled(target, ended.signal);
   return {
     atMs: fault.atMs,
     end: async () => {
@@ -290,10 +293,13 @@ async function stallDisk({ cluster, leader }: FaultTarget): Promise<InjectedFaul
  * Proposes entries until one blocks on the stalled disk. One proposal is not enough, because it travels on a
  * different port and may arrive before the stall. The outcome of the blocked proposal does not matter.
  */
-async function writeUntilStalled(cluster: Cluster, leader: NodeId, until: AbortSignal): Promise<void> {
+async function writeUntilStalled(
+  { cluster, leader, commands }: FaultTarget,
+  until: AbortSignal,
+): Promise<void> {
   while (!until.aborted) {
     try {
-      await commitWrite(cluster.node(leader), until);
+      await commands.commit((command) => cluster.node(leader).propose(command, { signal: until }));
     } catch (error) {
       if (until.aborted) return;
       if (!(error instanceof ElectorateError)) throw error;

@@ -1,4 +1,5 @@
 /** A cell (one benchmark case) as a result records it. */
+import type { JsonValue } from '../../base/json-value.js';
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import type { Delay } from '../../base/options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
@@ -45,6 +46,8 @@ export interface Cell {
   } | null;
   /** The clients that wrote during the elections, or null if there were none. */
   readonly clients: ClientLoad | null;
+  /** The commands that the measurement proposed in turn. Absent if the case does not set them. */
+  readonly clientCommands?: readonly JsonValue[] | undefined;
   /**
    * The one-way delay added to each message, or null for none. In a simulation it is the whole delay. With
    * `regions`, it applies only within a region.

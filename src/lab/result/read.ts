@@ -4,6 +4,7 @@
  */
 import { stat } from 'node:fs/promises';
 import { messageOf } from '../../base/errors.js';
+import type { JsonValue } from '../../base/json-value.js';
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { RoundLossReason } from '../../raft/events.js';
 import type { RefusalReason } from '../../raft/messages.js';
@@ -37,6 +38,7 @@ import {
 } from './shape.js';
 import type { Summary } from './statistics.js';
 import { unfitClauses } from '../../base/text/unfitness.js';
+import type { Trouble } from './trouble.js';
 
 /** A larger file may not fit in a string, and is read line by line. */
 const maxTextBytes = 2 ** 28;
@@ -325,6 +327,7 @@ const runRecord: Shape<Run> = partly<Run>({
   withoutLeaderMs: count,
   nearMisses: count,
   violations: maybe(count) as Shape<number>,
+  stoppedServing: maybe(boolean),
   system: maybe(systemRun),
   clients: orNull(
     partly<NonNullable<Run['clients']>>({
@@ -360,6 +363,8 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   cell: partly<Cell>({
     name: string,
     fault,
+    // The commands stay as they are. `describeCommands` makes them safe to print.
+    clientCommands: maybe(listOf((command) => command as JsonValue)),
     system: maybe(
       object({
         name: string,
@@ -396,6 +401,18 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   lostLeaders: maybe(number),
   faultTiming: maybe(oneOf(['spread', 'afterFirstPause'] as const)),
   droppedTrials: maybe(number),
+  trouble: maybe(
+    listOf(
+      object<Trouble>({
+        type: string,
+        class: oneOf({ unsafe: 0, failure: 0, divergence: 0, halt: 0, trouble: 0 }),
+        node: orNull(string),
+        count: number,
+        message: multiline,
+      }),
+    ),
+  ),
+  rejectedWrites: maybe(object({ count: number, applied: number, firstError: multiline })),
   exits: maybe(object({ count: number, last: listOf(memberExit) })),
 });
 

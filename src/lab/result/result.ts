@@ -9,6 +9,7 @@ import type { Ideal } from './ideal.js';
 import type { Machine } from './machine.js';
 import type { Run } from './run.js';
 import type { Summary } from './statistics.js';
+import type { RejectedWrites, Trouble } from './trouble.js';
 
 /**
  * The result of an experiment. It is plain data, and the content of the file that `--json` writes. All times
@@ -104,6 +105,13 @@ export interface CellResult {
    * and in results of earlier releases.
    */
   readonly droppedTrials?: number | undefined;
+  /**
+   * The trouble that the nodes reported, from the start of each cluster until after its stop. Absent if there was none,
+   * and in results of earlier releases.
+   */
+  readonly trouble?: readonly Trouble[] | undefined;
+  /** The writes that the state machine rejected. Absent if there was none, and in results of earlier releases. */
+  readonly rejectedWrites?: RejectedWrites | undefined;
   /** The exits after which `restartOnExit` restarted a member. Absent if there was none, and in results of earlier releases. */
   readonly exits?:
     | {

@@ -116,6 +116,11 @@ export interface Run {
       | undefined;
   } | null;
   /**
+   * True if writes to the cluster were open at the end of the run, and none of them was acknowledged by its deadline.
+   * Absent otherwise, for a system, and in results of earlier releases.
+   */
+  readonly stoppedServing?: boolean | undefined;
+  /**
    * The times for which a follower heard nothing from its leader, as fractions of the current election
    * timeout. They include gaps that ended in a timeout, and exclude those that an injected fault caused. A
    * heartbeat interval without a late message counts as one gap of that length, however many writes arrived

@@ -11,6 +11,7 @@ import { isLoadedBench, type Cell } from '../result/cell.js';
 import type { Run } from '../result/run.js';
 import type { CellResult, Costs, MemberExit, Throughput } from '../result/result.js';
 import { summarizeCell } from '../result/summary.js';
+import { noRejectedWrites, type RejectedWrites, type Trouble } from '../result/trouble.js';
 
 /**
  * A measured election. Its costs and timeline are computed lazily, because only a few elections need them.
@@ -48,6 +49,10 @@ export interface Task {
   readonly dropped?: () => void;
   /** Called when a member of a system has exited, and will be restarted. */
   readonly exited?: (exit: MemberExit) => void;
+  /** Called with the trouble that a node reports. */
+  readonly recordTrouble: (trouble: Trouble) => void;
+  /** Called once for each cluster, with what its state machine made of the measurement's proposals. */
+  readonly recordWrites: (writes: RejectedWrites) => void;
   readonly found: (found: Found) => void;
   /** Called with the measurements of a contention run, after its elections. */
   readonly recordRun: (run: Run) => void;
@@ -83,6 +88,8 @@ export class CellLog {
   stability: (() => CellResult['stability']) | undefined;
   lostLeaders: number | undefined;
   droppedTrials = 0;
+  trouble: readonly Trouble[] = [];
+  rejectedWrites: RejectedWrites = noRejectedWrites;
   #exits: CellResult['exits'];
   readonly #sampled: Costs[] = [];
   readonly #timelines: number;
@@ -216,6 +223,8 @@ export class CellLog {
       ...(this.droppedTrials > 0 && { droppedTrials: this.droppedTrials }),
       ...(this.#suspensionsMs.length > 0 && { suspensionsMs: [...this.#suspensionsMs] }),
       ...(this.includesSuspensions && { includesSuspensions: true }),
+      ...(this.trouble.length > 0 && { trouble: this.trouble }),
+      ...(this.rejectedWrites.count > 0 && { rejectedWrites: this.rejectedWrites }),
       ...(this.#exits && { exits: this.#exits }),
     };
     const failure = this.#failure && {

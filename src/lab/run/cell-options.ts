@@ -148,6 +148,18 @@ const table = {
     about: 'interval between two writes of one client',
   },
   /**
+   * The commands for your state machine, such as `[{ add: 1 }, { add: -1 }]`. Every proposal of the measurement takes
+   * the next one, and the list repeats. Needs `clients` and `cluster.stateMachine`; cannot be combined with `writes`, a
+   * simulation or a system.
+   *
+   * @default undefined, and the clients write `null`
+   */
+  clientCommands: {
+    type: 'custom',
+    default: null as readonly unknown[] | null,
+    about: 'commands that the clients send to the state machine, in turn',
+  },
+  /**
    * The one-way network delay between any two nodes, such as `{ type: 'uniform', minMs: 30, maxMs: 40 }`. On
    * threads it is added to the real delay. With `regions`, it applies only within a region. With `contention`, it
    * needs `elections`.

@@ -12,6 +12,7 @@ import {
 import { faults, defaultFault } from '../faults/faults.js';
 import { faultNames } from '../faults/names.js';
 import type { Cell } from '../result/cell.js';
+import { resolveCommands } from './client-commands.js';
 import { checkDataDir } from './data-folders.js';
 import { resolveNetwork, withNodesOfRegions } from './network-options.js';
 import { readCellOptions, type CellOptions, type GivenOptions } from './cell-options.js';
@@ -57,6 +58,13 @@ export function resolveCell(options: CellOptions): Cell {
     refuseOption('hosts', cluster.hosts, 'to be omitted with `contention`, which only acts on this machine');
   if (isSimulated) checkPlace('simulatedCase', cluster, resolveClusterOptions());
   else checkNiceness(cluster.niceness);
+  // This precedes the refusal of the state machine that the commands need.
+  if (writes !== null && given.clientCommands !== null)
+    refuseOption(
+      'clientCommands',
+      given.clientCommands,
+      'to be omitted with `writes`, which uses the built-in map',
+    );
   if (writes !== null) checkWrites(writes, given.durationMs, cluster);
   checkApplicable(given, fault, contention);
   if (contention !== null) checkNodes(contention, [...cluster.voters, ...cluster.learners]);
@@ -91,6 +99,7 @@ export function resolveCell(options: CellOptions): Cell {
       writes !== null || (given.clients ?? 0) === 0
         ? null
         : { count: given.clients ?? 0, intervalMs: given.clientIntervalMs ?? 10 },
+    ...(given.clientCommands !== null && { clientCommands: resolveCommands(given.clientCommands, cluster) }),
     linkDelay: delayOf('linkDelay', 0.1),
     ...network,
     storeDelay: delayOf('storeDelay', 0.2),
@@ -172,7 +181,8 @@ function checkApplicable(given: GivenOptions, fault: Cell['fault'], contention: 
     [given.writes && given.logs === 'different', 'with `writes`', ['logs']],
     [given.writes && isStart, 'with `writes`', ['fault']],
     [!given.writes, 'without `writes`', ['valueBytes', 'rate']],
-    [!isGiven(given.clients), 'without `clients`', ['clientIntervalMs']],
+    [isSimulated, 'in a simulation, which runs no state machine', ['clientCommands']],
+    [!isGiven(given.clients), 'without `clients`', ['clientIntervalMs', 'clientCommands']],
     [!isContended && !given.writes, 'without `contention` or `writes`', ['runs']],
     [given.durationMs !== undefined, 'with `durationMs`', ['elections']],
     [!isContended, 'without `contention`', ['recovery']],

@@ -8,6 +8,7 @@ import { PackedList } from '../../base/packed-list.js';
 import { nodeEventLoop, sharedNowMs } from '../../base/time/clock.js';
 import { realSleep } from '../../base/time/real-timers.js';
 import { Cluster } from '../../cluster/cluster.js';
+import { Commands } from '../client/commands.js';
 import type { NodeProcesses } from '../contention/containers/node-containers.js';
 import { followProcesses } from '../contention/containers/follow-processes.js';
 import { needsProcesses, readContention } from '../contention/contentions.js';
@@ -15,7 +16,6 @@ import { startContention } from '../contention/start-contention.js';
 import type { Evidence, NodePause } from '../contention/pressure.js';
 import { StallMonitor } from '../contention/stall-monitor.js';
 import { PressureWatch } from '../contention/watch-pressure.js';
-import type { NodeId } from '../../raft/brands.js';
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import { ClusterWriter } from '../client/cluster-writer.js';
 import { ScheduledClient } from '../client/scheduled-client.js';
@@ -29,13 +29,14 @@ import { isLoadedBench, type Cell } from '../result/cell.js';
 import { loadFigures } from '../result/loads.js';
 import type { Run } from '../result/run.js';
 import type { Costs } from '../result/result.js';
+import type { Trouble } from '../result/trouble.js';
 import { RunWatch } from './run-watch.js';
 import { settle } from '../faults/settle.js';
 import { slicesOf, suspensionsOf, withThrottledNodes } from '../blame/slices.js';
 import { heartbeatGapsOf } from '../blame/heartbeat-gaps.js';
 import { seriesOf, type NodeSpan } from '../analysis/run-series.js';
 import { injectLeaderFaults } from './leader-faults.js';
-import type { Found } from './cell-log.js';
+import type { Found, Task } from './cell-log.js';
 import { runLoadedTrials } from './loaded-trials.js';
 import { mayReuseThreads, optionsToStart, startMeasured } from './threads.js';
 import { timeoutAt, type WatchedRun } from '../analysis/watched-run.js';
@@ -68,7 +69,9 @@ export interface SentElection {
  * The parent process, which applies the kinds of contention that only work from outside, such as CPU quotas
  * and SIGSTOP.
  */
-export interface ParentProcess {
+export interface ParentProcess extends Pick<Task, 'recordTrouble' | 'recordWrites'> {
+  /** Called with each warning about a node, which the script must get. */
+  readonly warn: (message: string) => void;
   /** Reports the nodes' processes, before `exert` and after each change, if a load acts on them. */
   readonly locate: (processes: NodeProcesses) => void;
   /** Resolves when the external contention has started. */
@@ -121,13 +124,19 @@ export async function runUnderContention(
     recorder.see(event);
     if (monitor !== null) recording.recorder.see(event);
   };
+  let violations = 0;
+  const recordTrouble = (trouble: Trouble): void => {
+    if (trouble.class === 'unsafe') violations += trouble.count;
+    parent.recordTrouble(trouble);
+  };
   await using cluster = await startMeasured(
     optionsToStart(cell.cluster, seed),
-    { signal, onEvent },
+    { signal, onEvent, recordTrouble, onWarning: parent.warn },
     monitor !== null && mayReuseThreads(cell.cluster),
   );
   abortOnStoreFailure(cluster, broken);
-  const writer = new ClusterWriter(cluster, sharedNowMs);
+  using commands = new Commands(cell.clientCommands, parent.recordWrites);
+  const writer = new ClusterWriter(cluster, sharedNowMs, commands);
   if (clients !== null) await writer.openSession(signal);
   const { leader } = await settle(cluster, signal);
   await using threads = await watchThreads(cluster);
@@ -139,9 +148,9 @@ export async function runUnderContention(
   const contention = readContention(cell.contention ?? 'none', cores);
   const followed = needsProcesses(contention) ? await followProcesses(cluster, leader, parent.locate) : null;
   await parent.exert();
-  const exerted = await startContention(contention, cluster, { leader, seed });
+  const exerted = await startContention(contention, cluster, { leader, seed, commands });
   parent.began();
-  const schedule = { forMs: durationMs ?? 0, seed, signal, interrupted };
+  const schedule = { forMs: durationMs ?? 0, seed, commands, signal, interrupted };
   const sendFound = ({ election, costs, timeline }: Found): void =>
     parent.found({ election: { ...election, timeline: timeline() }, costs: costs() });
   const trials =
@@ -160,6 +169,7 @@ export async function runUnderContention(
       {
         cluster,
         monitor,
+        commands,
         beganMs: fromMs,
         recording,
         load: { interrupted, beforeTrial: () => watch.pollNow() },
@@ -226,8 +236,9 @@ export async function runUnderContention(
       withoutLeaderMs: toMicrosecond(withoutLeaderMs(during)),
       handovers: found.filter(({ isHandover, analysis }) => isHandover && analysis.loss.atMs <= untilMs)
         .length,
-      violations: counted.violations + sharedTerms(during),
+      violations,
       clients: served?.figures ?? null,
+      ...(served?.hasStoppedServing === true && { stoppedServing: true }),
       ...gapFigures,
       timeouts: timeoutsOf(during),
       ...stallFigures(stalls),
@@ -294,18 +305,6 @@ function withTimelines(found: ReturnType<typeof findElections>): ContendedReport
     election: longest.has(each) ? withTimeline(each) : each.election,
     costs: each.analysis.costs,
   }));
-}
-
-/** Counts the terms in which two different nodes were elected, which violates election safety. */
-function sharedTerms({ events }: WatchedRun): number {
-  const leaders = new Map<number, NodeId>();
-  const shared = new Set<number>();
-  for (const event of events) {
-    if (event.type !== 'elected') continue;
-    if ((leaders.get(event.term) ?? event.node) !== event.node) shared.add(event.term);
-    leaders.set(event.term, event.node);
-  }
-  return shared.size;
 }
 
 function timeoutsOf(seen: WatchedRun): Run['timeouts'] {

@@ -10,12 +10,14 @@ import { fileURLToPath } from 'node:url';
 import { heldInterval } from '../../base/time/held-timers.js';
 import { ownProcessEnvironment } from '../../base/process/launch.js';
 import { killTree } from '../../base/process/process-tree.js';
+import { warn } from '../../base/warn.js';
 import { makeProcessFolder } from '../../runtime/data-dir/process-folder.js';
 import { whyUnavailable } from '../contention/availability.js';
 import { readContention, type Contention } from '../contention/contentions.js';
 import { ExternalLoads, leftoversOf } from '../contention/containers/external-loads.js';
 import { Watchdog } from '../../cluster/watchdog.js';
 import { ElectorateError, messageOf } from '../../base/errors.js';
+import { print } from '../../runtime/machine/output.js';
 import { invariant } from '../../raft/invariant.js';
 import type { ContendedReport, ContendedTask, SentElection } from './contended-run.js';
 import type { Task } from './cell-log.js';
@@ -72,13 +74,7 @@ export async function contend(cell: Cell, task: Task): Promise<void> {
   const held = await RunProcess.start(watchdog);
   let left: ElectorateError | null;
   try {
-    const report = await held.measure(
-      { cell, run, seed, cores, elections },
-      contention,
-      signal,
-      found,
-      task.dropped,
-    );
+    const report = await held.measure({ cell, run, seed, cores, elections }, contention, task, found);
     report.found.forEach(found);
     task.recordRun(report.run);
     if (report.unsettled !== null) task.giveUp(new ElectorateError('trialTimedOut', report.unsettled));
@@ -128,8 +124,11 @@ class RunProcess {
     this.#watchdog = watchdog;
     // Sending to a process that has exited emits an error. `measure` reports the exit.
     child.on('error', () => {});
-    child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      this.#stderrTail = (this.#stderrTail + text).slice(-maxStderrChars);
+    // The script gets the output of its state machines, as it does without a load.
+    for (const stream of ['stdout', 'stderr'] as const)
+      child[stream]?.on('data', (bytes: Buffer) => print({ type: 'printed', stream, bytes }));
+    child.stderr?.on('data', (bytes: Buffer) => {
+      this.#stderrTail = (this.#stderrTail + bytes.toString()).slice(-maxStderrChars);
     });
     child.once('exit', () => watchdog.releaseTree(pid));
     this.#exited = new Promise((resolve) => child.once('close', () => resolve()));
@@ -147,7 +146,7 @@ class RunProcess {
       // Do not inherit `execArgv`: with the arguments of `node -e`, the child would not run the file.
       execArgv: [],
       env: { ...ownProcessEnvironment(), TMPDIR: folder, TEMP: folder, TMP: folder },
-      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     });
     try {
       await once(child, 'spawn');
@@ -169,9 +168,8 @@ class RunProcess {
   async measure(
     task: ContendedTask,
     { generators }: Contention,
-    signal: AbortSignal,
+    { signal, dropped, recordTrouble, recordWrites }: Task,
     onFound: (found: SentElection) => void,
-    onDropped: Task['dropped'],
   ): Promise<ContendedReport> {
     const loads = (this.#loads = new ExternalLoads(generators, this.#watchdog, task.seed));
     await loads.hold(this.#pid);
@@ -209,10 +207,13 @@ class RunProcess {
           return { ...message.report, run: { ...message.report.run, commandQuota } };
         if (message.type === 'failed') throw failed(message.reason);
         if (message.type === 'located') await loads.containers.update(message.processes);
+        else if (message.type === 'trouble') recordTrouble(message.trouble);
+        else if (message.type === 'warning') warn(message.text);
+        else if (message.type === 'writes') recordWrites(message.writes);
         else if (message.type === 'found' || message.type === 'dropped') {
           if (!signal.aborted) leftMs = limitMs;
           if (message.type === 'found') onFound(message.found);
-          else onDropped?.();
+          else dropped?.();
         } else if (message.type === 'settled') {
           withheld = watchWithheldCpu();
           loads.begin();

@@ -16,6 +16,7 @@ import { oldSpaceBytes } from '../../base/process/heap.js';
 import { checkNotBundled } from '../../base/installation.js';
 import { manifest } from '../../base/version.js';
 import { whyNoLeader } from '../analysis/no-leader.js';
+import { addRejectedWrites, withTrouble } from '../result/trouble.js';
 import { resolveCell } from './cell.js';
 import type { CellOptions } from './cell-options.js';
 import { CellLog, type Task } from './cell-log.js';
@@ -229,6 +230,8 @@ export async function runCells(
           lostLeaders: (count) => void (log.lostLeaders = (log.lostLeaders ?? 0) + count),
           dropped: () => void (log.droppedTrials += 1),
           exited: (exit) => log.exited(exit),
+          recordTrouble: (trouble) => void (log.trouble = withTrouble(log.trouble, trouble)),
+          recordWrites: (writes) => void (log.rejectedWrites = addRejectedWrites(log.rejectedWrites, writes)),
           recordRun: (run) => void log.runs.push(run),
           wrote: (throughput) => void log.throughput.push(throughput),
           giveUp: (error) => log.fail(error),

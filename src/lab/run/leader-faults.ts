@@ -4,6 +4,7 @@ import type { Cluster } from '../../cluster/cluster.js';
 import type { Leader } from '../../runtime/supervision/leader-view.js';
 import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween } from '../../raft/random.js';
+import { Commands } from '../client/commands.js';
 import { FaultMoments } from '../faults/fault-moments.js';
 import { faults } from '../faults/faults.js';
 import { forgetFailures } from '../faults/forget-failures.js';
@@ -24,6 +25,7 @@ const electionTimeLimitMs = 10_000;
 interface FaultSchedule {
   readonly forMs: number;
   readonly seed: number;
+  readonly commands: Commands;
   readonly signal: AbortSignal;
   /** Ends the faults early. The current one is completed, or its election would count as failed. */
   readonly interrupted: AbortSignal;
@@ -41,7 +43,7 @@ interface FaultSchedule {
 export async function injectLeaderFaults(
   cluster: Cluster,
   fault: FaultName,
-  { forMs, seed, signal, interrupted, contention = null, dropped }: FaultSchedule,
+  { forMs, seed, commands, signal, interrupted, contention = null, dropped }: FaultSchedule,
 ): Promise<InjectedLeaderFault[]> {
   const { inject } = faults[fault];
   invariant(inject !== null, 'the fault can be injected into a running cluster');
@@ -75,7 +77,7 @@ export async function injectLeaderFaults(
       dropped?.();
       continue;
     }
-    const { atMs, end } = await inject({ cluster, leader: leader.id, settings });
+    const { atMs, end } = await inject({ cluster, leader: leader.id, settings, commands });
     injected.push({ fault, leader: leader.id, atMs });
     await pause(minFaultMs, signal);
     // Wait for a successor before undoing the fault. Otherwise the old leader would continue, and there

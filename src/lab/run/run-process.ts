@@ -7,6 +7,7 @@ import { messageOf } from '../../base/errors.js';
 import { sendSignal, treeOf } from '../../base/process/process-tree.js';
 import type { NodeProcesses } from '../contention/containers/node-containers.js';
 import { invariant } from '../../raft/invariant.js';
+import type { RejectedWrites, Trouble } from '../result/trouble.js';
 import {
   runUnderContention,
   type ContendedReport,
@@ -36,6 +37,10 @@ export type FromRun =
   | { readonly type: 'found'; readonly found: SentElection }
   /** The leader changed before the fault of a trial. */
   | { readonly type: 'dropped' }
+  /** A node has reported trouble. It is sent at once, so that a run that fails later does not lose it. */
+  | { readonly type: 'trouble'; readonly trouble: Trouble }
+  | { readonly type: 'warning'; readonly text: string }
+  | { readonly type: 'writes'; readonly writes: RejectedWrites }
   /**
    * The duration has passed and the in-process contention has ended, so the parent can end the external one.
    */
@@ -49,6 +54,8 @@ export type FromRun =
  */
 export async function serveRun(): Promise<void> {
   ignoreInterruptions();
+  // The parent passes on this process's stderr, but must not repeat the advice at the start of each cluster.
+  process.removeAllListeners('warning');
   process.on('disconnect', endWithDescendants);
   // The parent may have ended while this module was loading.
   if (!process.connected) endWithDescendants();
@@ -72,6 +79,9 @@ export async function serveRun(): Promise<void> {
     began: () => send({ type: 'began' }),
     found: (found) => send({ type: 'found', found }),
     dropped: () => send({ type: 'dropped' }),
+    recordTrouble: (trouble) => send({ type: 'trouble', trouble }),
+    recordWrites: (writes) => send({ type: 'writes', writes }),
+    warn: (text) => send({ type: 'warning', text }),
     relieve: async () => {
       send({ type: 'measured' });
       return (await receive('relieved')).outside;
@@ -79,9 +89,9 @@ export async function serveRun(): Promise<void> {
   };
   try {
     const { task } = await receive('run');
-    send({ type: 'analysed', report: await runUnderContention(task, parent, interruption.signal) });
+    await sendLast({ type: 'analysed', report: await runUnderContention(task, parent, interruption.signal) });
   } catch (error) {
-    send({ type: 'failed', reason: messageOf(error) });
+    await sendLast({ type: 'failed', reason: messageOf(error) });
   }
 }
 
@@ -90,6 +100,13 @@ function endWithDescendants(): void {
     for (const pid of treeOf(process.pid).toReversed()) sendSignal(pid, 'SIGKILL');
   });
   process.exit(1);
+}
+
+/** The parent kills this process after its last message, so the output of the state machines must have left first. */
+async function sendLast(message: FromRun): Promise<void> {
+  for (const stream of [process.stdout, process.stderr])
+    await new Promise((resolve) => stream.write('', resolve));
+  send(message);
 }
 
 function send(message: FromRun): void {

@@ -11,7 +11,6 @@ import type { Heartbeats, NearMiss, OnTime } from '../blame/heartbeat-gaps.js';
 import { BusyTime } from '../analysis/busy-time.js';
 import { backdated } from '../analysis/recorder.js';
 import type { NodeSpan } from '../analysis/run-series.js';
-import type { Run } from '../result/run.js';
 
 /** The polling interval. If a node crashes, its counts since the last poll are lost. */
 const pollMs = 500;
@@ -29,12 +28,11 @@ interface NodeCounts {
   readonly dropped: Map<number, number>;
 }
 
-type Counted = Pick<Run, 'violations'> &
-  Pick<Pressure, 'burdened' | 'mailbox' | 'writesMs'> & {
-    readonly heartbeats: Heartbeats;
-    readonly stalls: Iterable<NodeSpan>;
-    readonly writes: readonly NodeSpan[];
-  };
+type Counted = Pick<Pressure, 'burdened' | 'mailbox' | 'writesMs'> & {
+  readonly heartbeats: Heartbeats;
+  readonly stalls: Iterable<NodeSpan>;
+  readonly writes: readonly NodeSpan[];
+};
 
 /**
  * Monitors a cluster from `begin` until `end`. Each status request resets the node's counters, so other
@@ -55,7 +53,6 @@ export class RunWatch {
   readonly #writes = createHistogram({ figures: 4 });
   #longestWriteMs = 0;
   #fullest = 0;
-  #violations = 0;
 
   private constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -106,7 +103,6 @@ export class RunWatch {
     clearTimeout(limit);
     const dropped = [...this.#tallies.values()].flatMap((tally) => [...tally.dropped.values()]);
     return {
-      violations: this.#violations,
       stalls: this.#stalls,
       writes: [...this.#tallies].flatMap(([node, { writing }]) =>
         writing.slots.map((slot) => ({ ...slot, node })),
@@ -152,9 +148,6 @@ export class RunWatch {
       case 'restarted':
       case 'resumed':
         this.#countDownTime(backdated(event), event.type === 'restarted' || event.type === 'resumed');
-        return;
-      case 'invariantViolated':
-        this.#violations += 1;
         return;
       default:
     }

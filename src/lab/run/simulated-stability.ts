@@ -9,11 +9,14 @@ import { SimulatedClients } from '../faults/simulated-clients.js';
 import { electionLimitMs } from '../faults/waiting.js';
 import type { Cell } from '../result/cell.js';
 import type { CellResult } from '../result/result.js';
+import { TroubleWatch } from './trouble-watch.js';
+import { observerOf } from './world-log.js';
 
 /** Returns the stability from the first leader's first commit on, or undefined if no leader gets that far. */
 export function simulateStability(
   cell: Cell,
   createWorld: (observer: WorldObserver) => World,
+  watch: TroubleWatch,
 ): CellResult['stability'] {
   let clients: SimulatedClients | null = null;
   let hasLed = false;
@@ -21,13 +24,14 @@ export function simulateStability(
   /** The term in which the target of a leadership transfer campaigns, until the next election. */
   let plannedTerm: number | null = null;
   const world = createWorld({
-    observed: (_node, { event }) => {
+    ...observerOf(false, (event, stamp) => {
+      watch.seeSimulated(event, stamp);
       if (event.type === 'ready') hasLed = true;
       if (event.type === 'handedOver') plannedTerm = event.term + 1;
       if (event.type !== 'elected') return;
       if (hasLed && event.term !== plannedTerm) falseElections += 1;
       plannedTerm = null;
-    },
+    }),
     replied: (_node, requestId, outcome) => clients?.replied(requestId, outcome),
   });
   world.run(electionLimitMs(cell.cluster), () => hasLed);

@@ -2,14 +2,10 @@
  * Measures elections in virtual time, at thousands per second. A seed always gives the same election, so the
  * few that need a timeline are simulated again with full recording.
  */
-import { causeOf, type Cause } from '../../runtime/actor/cause.js';
 import { fixedDelay } from '../../base/options/delay.js';
 import { asTerm } from '../../raft/brands.js';
-import type { PersistEffect } from '../../raft/effects.js';
-import type { CoreEvent } from '../../raft/events.js';
 import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween, drawUint32, type RandomState } from '../../raft/random.js';
-import type { ActorEvent, EventStamp } from '../../runtime/actor/node-events.js';
 import { internId } from '../core-simulator/intern.js';
 import { LostLeader } from '../core-simulator/lost-leader.js';
 import type { SimulatedNode } from '../core-simulator/node.js';
@@ -18,8 +14,9 @@ import type { WorldObserver } from '../core-simulator/observer.js';
 import { World } from '../core-simulator/world.js';
 import type { WorldOptions } from '../core-simulator/world-options.js';
 import { timedOut } from '../analysis/no-leader.js';
-import { ElectionAnalysis, noCosts, type LeaderLoss } from '../analysis/analyse.js';
+import { noCosts, type LeaderLoss } from '../analysis/analyse.js';
 import { isWon, type Election } from '../result/election.js';
+import type { Trouble } from '../result/trouble.js';
 import type { Task } from './cell-log.js';
 import type { Job, SimulationPool } from './simulation-pool.js';
 import { simulateDivergence } from '../faults/diverge-logs.js';
@@ -31,12 +28,13 @@ import {
   preferredLeader,
 } from '../faults/network.js';
 import { faults } from '../faults/faults.js';
-import type { KeptEvent } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';
 import { SimulatedClients } from '../faults/simulated-clients.js';
 import { timelineOf } from '../analysis/timeline.js';
 import { electionLimitMs } from '../faults/waiting.js';
 import { simulateStability } from './simulated-stability.js';
+import { TroubleWatch } from './trouble-watch.js';
+import { runUntil, WorldLog, type ObservedElection } from './world-log.js';
 
 /** The time from a thread's exit until its peers are notified: a port's `close` event plus one message. */
 const exitNoticeDelayMs = 0.3;
@@ -46,13 +44,18 @@ const foreverMs = 1e9;
 const hopelessAfter = 20;
 
 /** Simulates the election of each seed. `run` is the number of the first. */
-export const electionJob: Job<{ readonly cell: Cell; readonly run: number }, number, Election> = {
+export const electionJob: Job<
+  { readonly cell: Cell; readonly run: number },
+  number,
+  { readonly election: Election; readonly trouble: readonly Trouble[] }
+> = {
   name: 'elections',
   prepare: ({ cell, run }) => {
     const simulate = simulationOf(cell);
     return (seed, at) => {
-      const { analysis, messages, outageMs } = simulate(seed, new WorldLog(false));
-      return analysis.election({ run: run + at, atMs: analysis.loss.atMs, messages, outageMs, lateMs: {} });
+      const { analysis, log, messages, outageMs } = simulate(seed, new WorldLog(false));
+      const measured = { run: run + at, atMs: analysis.loss.atMs, messages, outageMs, lateMs: {} };
+      return { election: analysis.election(measured), trouble: log.trouble };
     };
   },
 };
@@ -74,10 +77,16 @@ export async function simulateElections(cell: Cell, task: Task, pool: Simulation
     !first.some((seed) => simulate(seed, new WorldLog(false)).analysis.hasWinner);
   let stability: ReturnType<typeof simulateStability>;
   task.deferStability?.(
-    () => (stability ??= simulateStability(cell, (observer) => createWorld(cell, task.seed, observer))),
+    () =>
+      (stability ??= simulateStability(
+        cell,
+        (observer) => createWorld(cell, task.seed, observer),
+        new TroubleWatch(task.recordTrouble),
+      )),
   );
   const work = { setting: { cell, run: task.run }, inputs: isHopeless ? first : seeds };
-  await pool.run(electionJob, work, task.signal, (election, seed) =>
+  await pool.run(electionJob, work, task.signal, ({ election, trouble }, seed) => {
+    for (const each of trouble) task.recordTrouble(each);
     task.found({
       election,
       costs: () => (isWon(election) ? simulate(seed, new WorldLog(true)).analysis.costs : noCosts),
@@ -88,19 +97,11 @@ export async function simulateElections(cell: Cell, task: Task, pool: Simulation
         const again = simulate(seed, new WorldLog(true));
         return timelineOf(again.analysis.loss, again.log.events);
       },
-    }),
-  );
+    });
+  });
   if (!isHopeless) return;
   const what = `None of the first ${hopelessAfter} simulated elections had a winner within ${electionLimitMs(cell.cluster)} ms`;
   task.giveUp(timedOut(cell, what));
-}
-
-interface ObservedElection {
-  readonly analysis: ElectionAnalysis;
-  readonly log: WorldLog;
-  /** The number of messages sent from the loss of the leader until all nodes knew the new one. */
-  readonly messages: number;
-  readonly outageMs: number | null;
 }
 
 function simulationOf(cell: Cell): (seed: number, log: WorldLog) => ObservedElection {
@@ -157,7 +158,8 @@ function simulateLoss(cell: Cell, seed: number, log: WorldLog): ObservedElection
     replied: (_node, requestId, outcome) => clients?.replied(requestId, outcome),
   });
   const leader = settledLeader(world, cell, random);
-  const startOver = (): ObservedElection => simulateLoss(cell, drawUint32(random), new WorldLog(log.isFull));
+  const startOver = (): ObservedElection =>
+    simulateLoss(cell, drawUint32(random), new WorldLog(log.isFull, log.trouble));
   log.forget();
   if (cell.logs === 'different' && load === null) {
     if (!simulateDivergence(world, leader, random)) return startOver();
@@ -243,85 +245,3 @@ function delaysOf({
   // without jitter the same candidates collide forever.
   return { linkDelay, storeDelay, ...(logs === 'different' ? { termStoreDelay: fixedDelay(0) } : {}) };
 }
-
-/**
- * Advances virtual time until the condition holds or the election time limit passes.
- * @param running The world, or the clients that drive it.
- */
-function runUntil(running: Pick<World, 'run'>, { cluster }: Cell, until: () => boolean): void {
-  if (!until()) running.run(electionLimitMs(cluster), until);
-}
-
-type Observation = CoreEvent | ActorEvent;
-
-/**
- * Returns an observer that passes simulated events to `see`, in the same form as events from threads.
- * @param isFull Whether to include writes and the input that caused each event.
- */
-function observerOf(isFull: boolean, see: (event: Observation, stamp: EventStamp) => void): WorldObserver {
-  const emit = (node: SimulatedNode, id: number, event: Observation, atMs: number): void => {
-    const cause = isFull ? causeOf(node.handled, node.lastInputId, node.handledNs / 1e6) : unknownCause;
-    see(event, { id, cause, node: node.id, incarnation: node.state.incarnation, atMs });
-  };
-  const writesBeganMs: number[] = [];
-  /** One input can cause several sequential writes. Each starts when the previous one ends. */
-  const emitWrite = (node: SimulatedNode, { hardState, entries }: PersistEffect, nowMs: number): void => {
-    const beganMs = Math.max(node.handledNs / 1e6, writesBeganMs[node.index] ?? 0);
-    writesBeganMs[node.index] = nowMs;
-    const write = { hardState: hardState !== null, entries: entries.length };
-    const durationMs = nowMs - beganMs;
-    emit(node, 0, { type: 'written', durationMs, heldMs: durationMs, ...write }, nowMs);
-  };
-  return {
-    observed: (node, { id, event }, nowMs) => emit(node, id, event, nowMs),
-    ...(isFull ? { written: emitWrite } : {}),
-  };
-}
-
-/** Records the events of one simulated world, in the same form as events from threads. */
-class WorldLog {
-  readonly isFull: boolean;
-  readonly observer: WorldObserver;
-  readonly #seen: (readonly [Observation, EventStamp])[] = [];
-  #analysis: ElectionAnalysis | null = null;
-  readonly #sentMs: number[] = [];
-
-  /**
-   * Creates an empty log.
-   * @param isFull Whether to include writes and the input that caused each event.
-   */
-  constructor(isFull: boolean) {
-    this.isFull = isFull;
-    this.observer = {
-      sent: (_node, _message, nowMs) => void this.#sentMs.push(nowMs),
-      ...observerOf(isFull, (event, stamp) => {
-        if (isFull || this.#analysis === null) this.#seen.push([event, stamp]);
-        this.#analysis?.see(event, stamp);
-      }),
-    };
-  }
-
-  get events(): KeptEvent[] {
-    return this.#seen.map(([event, stamp]) => ({ ...event, ...stamp }) as KeptEvent);
-  }
-
-  /** Discards the events so far, which precede the election. */
-  forget(): void {
-    this.#seen.length = 0;
-  }
-
-  /**
-   * Runs the election to its end and analyses it.
-   * @param running The world, or the clients that drive it.
-   */
-  finish(running: Pick<World, 'run'>, cell: Cell, loss: LeaderLoss): ObservedElection {
-    const analysis = new ElectionAnalysis(loss);
-    for (const [event, stamp] of this.#seen) analysis.see(event, stamp);
-    this.#analysis = analysis;
-    runUntil(running, cell, () => analysis.isOver);
-    const messages = this.#sentMs.filter((atMs) => atMs >= loss.atMs).length;
-    return { analysis, log: this, messages, outageMs: null };
-  }
-}
-
-const unknownCause: Cause = causeOf(null, -1, 0);

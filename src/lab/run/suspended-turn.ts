@@ -6,6 +6,7 @@
 import { ElectorateError } from '../../base/errors.js';
 import { heldEventLoop } from '../../base/time/held-timers.js';
 import type { Run } from '../result/run.js';
+import type { Trouble } from '../result/trouble.js';
 import type { Task } from './cell-log.js';
 import { SuspensionWatch } from './suspension-watch.js';
 
@@ -34,6 +35,8 @@ export async function runUntilSuspended(
       dropped: unlessSuspended(task.dropped),
       exited: unlessSuspended(task.exited),
       recordRun: (run) => (mustBeKept(run) ? task.recordRun : unlessSuspended(task.recordRun))(run),
+      recordTrouble: (trouble) =>
+        (mayFollowPause(trouble) ? unlessSuspended(task.recordTrouble) : task.recordTrouble)(trouble),
       wrote: unlessSuspended(task.wrote),
       giveUp: unlessSuspended(task.giveUp),
       delivered,
@@ -51,4 +54,9 @@ export async function runUntilSuspended(
 /** No pause excuses two leaders in one term, or a load that died, without which the earlier elections may have run. */
 function mustBeKept(run: Run): boolean {
   return run.violations > 0 || (run.loads ?? []).some(({ died }) => died !== undefined);
+}
+
+/** A pause can make a call look stuck, or end the connection to a host and thereby its nodes. */
+function mayFollowPause(trouble: Trouble): boolean {
+  return trouble.class === 'trouble' || trouble.class === 'failure';
 }

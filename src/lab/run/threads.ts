@@ -3,9 +3,12 @@
  * election of a new cluster.
  */
 import { sharedNowMs } from '../../base/time/clock.js';
+import type { Internals } from '../../cluster/cluster-client.js';
 import { startWith, type Cluster } from '../../cluster/cluster.js';
 import type { StartOptions } from '../../cluster/start.js';
+import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import { deriveSeed } from '../../runtime/supervision/seeds.js';
+import { Commands } from '../client/commands.js';
 import { StallMonitor } from '../contention/stall-monitor.js';
 import {
   resolveClusterOptions,
@@ -21,6 +24,7 @@ import { Recorder } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';
 import { nextDataDir } from './data-folders.js';
 import { clocksOf, deliver, follow, messagesOf, runTrials } from './trials.js';
+import { TroubleWatch } from './trouble-watch.js';
 
 /**
  * Measures the task's elections on one cluster or, for the fault `start`, on a new cluster each.
@@ -42,12 +46,14 @@ export async function measureElections(cell: Cell, task: Task): Promise<void> {
     optionsToStart(cell.cluster, task.seed),
     {
       signal: task.signal,
+      recordTrouble: task.recordTrouble,
       onEvent: (event) => recording.recorder.see(event),
     },
     mayReuseThreads(cell.cluster),
   );
   task.began(cluster);
-  await runTrials(cell, task, { cluster, monitor, beganMs, recording });
+  using commands = new Commands(cell.clientCommands, task.recordWrites);
+  await runTrials(cell, task, { cluster, monitor, commands, beganMs, recording });
 }
 
 /**
@@ -59,18 +65,32 @@ export function mayReuseThreads({ placement, rules, stateMachine }: ResolvedClus
   return placement === 'threads' && !rules.exitNotice && stateMachine === null;
 }
 
+type MeasuredStart = Pick<StartOptions, 'signal' | 'onEvent'> &
+  Pick<Internals, 'onWarning'> &
+  Pick<Task, 'recordTrouble'>;
+
 /**
  * Starts a cluster whose nodes warm up before they start, so that no measurement has cold code or a warm-up in it.
- * It runs in a new subfolder of `dataDir`, so that no cluster continues from the data of another.
+ * It runs in a new subfolder of `dataDir`, so that no cluster continues from the data of another. Every runner
+ * starts its clusters here, so that their trouble is recorded from before the start until after the stop.
  */
 export async function startMeasured(
   options: ClusterOptions,
-  start: StartOptions,
+  { signal, onEvent, onWarning, recordTrouble }: MeasuredStart,
   reusesThreads = false,
 ): Promise<Cluster> {
   const dataDir =
-    options.dataDir && (await nextDataDir(options.dataDir, resolveClusterOptions(options), start.signal));
-  return await startWith({ ...options, dataDir }, { isMeasured: true, reusesThreads }, start);
+    options.dataDir && (await nextDataDir(options.dataDir, resolveClusterOptions(options), signal));
+  const watch = new TroubleWatch(recordTrouble);
+  const see = (event: ClusterEvent): void => {
+    watch.see(event);
+    onEvent?.(event);
+  };
+  return await startWith(
+    { ...options, dataDir },
+    { isMeasured: true, reusesThreads, onWarning },
+    { signal, onEvent: see },
+  );
 }
 
 /** Converts resolved options back into options with which `Cluster.start` starts an equivalent cluster. */
@@ -100,6 +120,7 @@ async function measureStart({ cluster: options }: Cell, task: Task, monitor: Sta
   let atMs = Number.POSITIVE_INFINITY;
   await using cluster = await startMeasured(optionsToStart(options, task.seed), {
     signal: task.signal,
+    recordTrouble: task.recordTrouble,
     // Subscribe from the very start, because the election may finish before `Cluster.start` resolves.
     onEvent: (event) => {
       if (event.type === 'nodeStarted') atMs = Math.min(atMs, event.atMs);

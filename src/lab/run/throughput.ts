@@ -7,6 +7,7 @@ import { realImmediate } from '../../base/time/real-timers.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { timerSlackMs } from '../../base/time/timer-resolution.js';
 import { Cluster } from '../../cluster/cluster.js';
+import { Commands } from '../client/commands.js';
 import { StallMonitor } from '../contention/stall-monitor.js';
 import type ReplicatedMap from '../../runtime/machine/map.js';
 import { invariant } from '../../raft/invariant.js';
@@ -36,11 +37,11 @@ const maxCatchUpMs = 1000;
  */
 export async function measureThroughput(
   cell: Cell,
-  { run, seed, signal, began, wrote }: Task,
+  { run, seed, signal, began, wrote, recordTrouble }: Task,
 ): Promise<void> {
   const options = { ...optionsToStart(cell.cluster, seed), stateMachine: builtInMap() };
   await using monitor = await StallMonitor.start();
-  await using cluster = await startMeasured(options, { signal });
+  await using cluster = await startMeasured(options, { signal, recordTrouble });
   using settings = new InjectedSettings(cluster);
   began(cluster);
   using interruption = new Interruption(signal);
@@ -97,7 +98,7 @@ async function measure(
     invariant(inject !== null, 'the fault can be injected into a running cluster');
     const leader = await cluster.waitForLeader({ signal });
     outage.expect(leader.term);
-    const { atMs, end } = await inject({ cluster, leader: leader.id, settings });
+    const { atMs, end } = await inject({ cluster, leader: leader.id, settings, commands: new Commands() });
     // Keep writing for half the duration after the fault, however long the injection took.
     isWritten = interruption.shorten(after(durationMs / 2));
     await writing;

@@ -7,6 +7,7 @@ import { timerSlackMs } from '../../base/time/timer-resolution.js';
 import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import type { ClusterStatus } from '../../cluster/supervisor-api.js';
 import type { NodeStatus } from '../../runtime/actor/node-status.js';
+import { Commands } from '../client/commands.js';
 import type { StallMonitor } from '../contention/stall-monitor.js';
 import type { NodeId } from '../../raft/brands.js';
 import { invariant } from '../../raft/invariant.js';
@@ -39,6 +40,7 @@ export type TrialTask = Pick<
 export interface MeasuredCluster {
   readonly cluster: Cluster;
   readonly monitor: StallMonitor;
+  readonly commands: Commands;
   /** The time from which `atMs` of an election counts. */
   readonly beganMs: number;
   /** The caller gives every event to this recorder. Each trial replaces it, from one steady state to the next. */
@@ -167,17 +169,21 @@ async function loseLeader(
   context: Trial,
   { leader, term, statuses }: Settled,
 ): Promise<boolean> {
-  const { cluster, settings, monitor, beganMs, random, recorder, heartbeatPhase, moments } = context;
+  const { cluster, settings, commands, monitor, beganMs, random, recorder, heartbeatPhase, moments } =
+    context;
   const { signal } = task;
   const { voters, heartbeatMs } = cluster.options;
   const survivors = voters.filter((id) => id !== leader);
   // Start the clients only after the cluster is stable, because logs are never equal while clients write.
-  using clients = cell.clients === null ? null : new Clients(cluster, cell.clients, leader);
+  using clients = cell.clients === null ? null : new Clients(cluster, cell.clients, leader, commands);
   const firstWrite = async (limit: AbortSignal): Promise<unknown> => clients?.first(0, 0, limit);
   await within(electionLimitMs(cluster.options), signal, firstWrite);
   const hasDivergentLogs = cell.logs === 'different' && clients === null;
   const restoreLinks = settings.saveLinks(leader);
-  if (hasDivergentLogs && !(await divergeLogs(cluster, { leader, term }, random, signal, settings))) {
+  if (
+    hasDivergentLogs &&
+    !(await divergeLogs(cluster, { leader, term }, random, signal, commands, settings))
+  ) {
     await restoreLinks();
     return false;
   }
@@ -201,7 +207,7 @@ async function loseLeader(
   const ownLateness = watchThisThread();
   const { inject } = faults[cell.fault ?? defaultFault];
   invariant(inject !== null, 'the fault can be injected into a running cluster');
-  const { atMs, end } = await inject({ cluster, leader, settings });
+  const { atMs, end } = await inject({ cluster, leader, settings, commands });
   const loss: LeaderLoss = { fault: cell.fault, leader, term, atMs, survivors };
   // A timeout that the leader survived during the wait is no part of this election.
   const sinceMs = (momentMs ?? -Infinity) - heartbeatMs;

@@ -3,6 +3,7 @@ import { isRecord } from '../../base/guards.js';
 import { clusterOptionTable } from '../../base/options/cluster-options.js';
 import type { Cell } from '../result/cell.js';
 import type { CellOptions } from './cell-options.js';
+import { describeCommands } from './client-commands.js';
 
 type Varied = NonNullable<Cell['varied']>;
 
@@ -56,6 +57,8 @@ const transparentGroups = new Set(['cluster', 'rules']);
 function flatten(options: object, prefix = ''): Map<string, Varied[string]> {
   return new Map(
     Object.entries(options).flatMap(([name, value]: [string, unknown]) => {
+      if (name === 'clientCommands' && Array.isArray(value))
+        return [[name, describeCommands(value)] as const];
       if (isRecord(value) && transparentGroups.has(name)) return [...flatten(value)];
       if (isRecord(value) && clusterOptionTable[name]?.type === 'group')
         return [...flatten(value, `${name}.`)];

@@ -1,9 +1,12 @@
 /** Checks a result against the limits of `--fail-above`, and words the verdict. */
 import { inMs, latencyInMs, listed } from '../../base/text/format.js';
+import { isTimed, type Election } from '../result/election.js';
 import { withLabels } from '../result/labels.js';
+import { measuredFaults } from '../result/latency.js';
+import { disturbedFaults, expectsIdleMachine } from '../result/machine-stalls.js';
 import type { CellResult, Result } from '../result/result.js';
 import type { CaseFindingType, Check } from './finding-table.js';
-import { caseFindings, hasFinding, resultFindings } from './findings.js';
+import { caseFindings, hasFinding, resultFindings, type Finding } from './findings.js';
 import { limitedValue } from './limited-values.js';
 import type { Limit } from './limits.js';
 import { reservationOf, sampleShortage } from './reservations.js';
@@ -15,8 +18,8 @@ export interface Sentence {
   readonly tone: 'good' | 'warning' | 'bad';
   /** The reason of the finding that `text` names. A command leaves it to its report. */
   readonly reason?: string | null;
-  /** The finding that a caveat describes for all cases. */
-  readonly covers?: CaseFindingType;
+  /** The findings that a caveat describes for all cases. */
+  readonly covers?: readonly Finding['type'][];
 }
 
 /** Returns whether all cases are within all limits, and the sentences that say so. No limits give no sentences. */
@@ -71,7 +74,21 @@ function aboveLimit(limit: Limit, measured: CellResult): Sentence | null {
   // More samples can outweigh one slow outlier, but they do not excuse a fault or a write that never ended.
   const shortage = value === Infinity ? null : sampleShortage(measured, limit);
   const caveat = shortage === null ? '' : ` ${shortage.text.replace(/^it/u, 'It')}.`;
-  return failureSentence(`${subject} of ${shown} exceeds the limit of ${max}${where}.${caveat}`);
+  return failureSentence(
+    `${subject} of ${shown} exceeds the limit of ${max}${where}.${caveat}${stallNote(limit, measured)}`,
+  );
+}
+
+/** Says so if a case would meet the limit without the elections that a stall of the machine affected. */
+function stallNote(limit: Limit, measured: CellResult): string {
+  if (!expectsIdleMachine(measured)) return '';
+  // No stall excuses a fault without a leader.
+  const stalled = new Set<Election>(disturbedFaults(measured).filter(isTimed));
+  const quiet = { ...measured, elections: measured.elections.filter((election) => !stalled.has(election)) };
+  const value = limitedValue(quiet, limit);
+  return measuredFaults(quiet).length > 0 && value <= limit.max
+    ? ` Only stalled elections exceed it: without the ${stalled.size} that a machine stall affected, it is ${inMs(value)}.`
+    : '';
 }
 
 /** Words a limit that all cases meet, with what their samples leave open. */
@@ -99,7 +116,7 @@ function loadCaveats(cells: readonly CellResult[], limitsCount: boolean): Senten
   if (idle.length > 0)
     caveats.push({
       text: `The contention did not take effect in every run of ${listed(idle)}, so the limits prove less there.`,
-      covers: 'idleRun',
+      covers: ['idleRun', 'unusedQuota'],
     });
   // A shared pause hides false elections, but clients feel it in full.
   const types: CaseFindingType[] = limitsCount
@@ -111,7 +128,7 @@ function loadCaveats(cells: readonly CellResult[], limitsCount: boolean): Senten
     if (loads.length > 0)
       caveats.push({
         text: `The limits prove less, because ${describeLimitation(type, listed(loads))}.`,
-        covers: type,
+        covers: [type],
       });
   }
   return caveats.map((caveat) => ({ ...caveat, tone: 'warning' }));

@@ -9,11 +9,25 @@ import { findingsOf, type Finding } from './findings.js';
 import { optionsOf, parseLimits, type Limit } from './limits.js';
 import { withReason } from './words.js';
 
+/** These findings fail nothing, but may be why a limit is not met. */
+const possibleCauses: ReadonlySet<Finding['type']> = new Set([
+  'nodeTrouble',
+  'haltedAtPlaceholder',
+  'lateClient',
+  'throttled',
+  'stolenCpu',
+  'machineStalls',
+  'busyMachine',
+]);
+
 /** Whether a result passes, and why. */
 export interface Verdict {
   /** Whether every case meets every limit, and no finding fails the command or the limits. */
   readonly passed: boolean;
-  /** The reasons to fail or, if there is none, one line for each limit that is met and a warning for each finding. */
+  /**
+   * The reasons to fail, with a warning for each finding that may explain them. If the result passes, one line for each
+   * limit that is met, and a warning for each finding.
+   */
   readonly message: string;
   /** All findings, including those that fail nothing. An exceeded limit is not a finding. */
   readonly findings: readonly Finding[];
@@ -47,10 +61,10 @@ export function checkResult(result: Result, limits?: string): Verdict {
   const findings = findingsOf(restored);
   const lines = sentences.map(({ text, reason }) => (reason ? withReason(`${text} Reason`, reason) : text));
   if (lines.length === 0) lines.push('✓ No finding fails the result. No limit was checked.');
-  if (passed) {
-    const unnamed = findings.filter(({ type }) => !sentences.some(({ covers }) => covers === type));
-    lines.push(...unnamed.map(({ message }) => `Warning: ${message}`));
-  }
+  const warnings = findings.filter(({ type }) =>
+    passed ? !sentences.some(({ covers }) => covers?.includes(type)) : possibleCauses.has(type),
+  );
+  lines.push(...warnings.map(({ message }) => `Warning: ${message}`));
   return { passed, message: lines.join('\n'), findings };
 }
 

@@ -5,7 +5,9 @@
  */
 import { counted } from '../../base/text/format.js';
 import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from '../analysis/system-figures.js';
+import { minElectionsToValidate } from '../analysis/validate-advice.js';
 import { isFaultInduced } from '../result/election.js';
+import { unforcedElections } from '../result/false-elections.js';
 import { latenciesOf } from '../result/latency.js';
 import { layoutOf } from '../result/layout.js';
 import {
@@ -19,17 +21,51 @@ import {
   whyNotTested,
 } from '../result/loads.js';
 import type { CellResult, Result } from '../result/result.js';
-import { lostLeadersOf, unplannedTerms } from './stability.js';
+import {
+  describeLateClient,
+  describePauses,
+  describeRetries,
+  whyClusterStoppedServing,
+} from './client-findings.js';
+import { describeDrift } from './drift.js';
+import {
+  describeOtherPrograms,
+  describeStalls,
+  describeSteal,
+  describeThrottling,
+  flushesToMemory,
+  unequalFlushes,
+} from './machine-findings.js';
+import { describeMixedPlacements } from './placements.js';
+import {
+  describeMemberExits,
+  describeOlderInterruptions,
+  describeUnworkableTiming,
+  lostLeadersOf,
+  unplannedTerms,
+} from './stability.js';
+import {
+  describeRejections,
+  haltsAtPlaceholders,
+  haltsAtUserCommands,
+  rejectedEveryCommand,
+  troubleReasons,
+} from './trouble-findings.js';
 import { unansweredFailovers } from './unanswered.js';
 
 /** The defects that one benchmark case can have. */
 export type CaseFindingType =
   | 'unsafe'
   | 'severalLeaders'
+  | 'nodeFailed'
+  | 'diverged'
+  | 'halted'
   | 'failed'
   | 'skipped'
   | 'runFailed'
   | 'stoppedServing'
+  | 'clusterStoppedServing'
+  | 'allRejected'
   | 'notTested'
   | 'noLeader'
   | 'unelected'
@@ -47,10 +83,34 @@ export type CaseFindingType =
   | 'commandQuota'
   | 'leftLeader'
   | 'followersOnly'
-  | 'unrecordedLoad';
+  | 'unrecordedLoad'
+  | 'nodeTrouble'
+  | 'rejectedWrites'
+  | 'haltedAtPlaceholder'
+  | 'memberExited'
+  | 'interrupted'
+  | 'unstableRecovery'
+  | 'unworkableTiming'
+  | 'unusedQuota'
+  | 'retriedWrites'
+  | 'lateClient'
+  | 'pausedRun'
+  | 'drifted';
 
 /** The defects of a result as a whole. */
-export type ResultFindingType = 'endedEarly' | 'noCases' | 'noLatency' | 'adviceRefuted';
+export type ResultFindingType =
+  | 'endedEarly'
+  | 'noCases'
+  | 'noLatency'
+  | 'adviceRefuted'
+  | 'adviceUnconfirmed'
+  | 'mixedPlacement'
+  | 'logsInMemory'
+  | 'unequalFlushes'
+  | 'throttled'
+  | 'stolenCpu'
+  | 'machineStalls'
+  | 'busyMachine';
 
 /**
  * What a finding can fail.
@@ -73,6 +133,8 @@ export interface FindingRule<Subject> {
   readonly what: string;
   /** Returns the reasons, or true for a defect without one. False, null and an empty list mean that it is absent. */
   readonly find: (subject: Subject) => boolean | string | readonly string[] | null;
+  /** Set if each reason is a whole message, which needs no subject and no `what`. */
+  readonly isSelfContained?: true;
   readonly fails: readonly Check[];
   /** What the finding makes of a case of `stress`. */
   readonly stress?: Exclude<StressOutcome, 'held'>;
@@ -84,7 +146,9 @@ export interface FindingRule<Subject> {
 export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>>> = {
   unsafe: {
     what: 'had a safety violation',
-    find: ({ runs }) => runs.some(({ violations }) => violations > 0),
+    find: (measured) =>
+      troubleReasons(measured, 'unsafe')[0] ??
+      (measured.runs.some(({ violations }) => violations > 0) && 'two leaders in one term'),
     fails: ['command', 'limits', 'comparison', 'ranking'],
     stress: 'broke',
     warns: true,
@@ -95,6 +159,25 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: ['command', 'limits', 'comparison', 'ranking'],
     stress: 'broke',
     warns: true,
+  },
+  // The next three precede `failed`, which they can cause. The cluster itself has warned the script of each.
+  nodeFailed: {
+    what: 'had a node that failed',
+    find: (measured) => troubleReasons(measured, 'failure'),
+    fails: ['limits', 'comparison'],
+    stress: 'broke',
+  },
+  diverged: {
+    what: 'had diverging state machines',
+    find: (measured) => troubleReasons(measured, 'divergence'),
+    fails: ['limits', 'comparison'],
+    stress: 'broke',
+  },
+  halted: {
+    what: 'had a state machine that halted',
+    find: haltsAtUserCommands,
+    fails: ['limits', 'comparison'],
+    stress: 'broke',
   },
   // The next three leave the outcome of `stress` to `partial`, because the other runs may show that the case broke.
   failed: {
@@ -121,6 +204,19 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: ['limits', 'comparison', 'ranking'],
     stress: 'broke',
     warns: true,
+  },
+  // This fails no comparison, so that a series of loads may go beyond the breaking point.
+  clusterStoppedServing: {
+    what: 'stopped serving',
+    find: whyClusterStoppedServing,
+    fails: ['limits'],
+    stress: 'broke',
+  },
+  allRejected: {
+    what: 'had a state machine that rejected every command',
+    find: (measured) => rejectedEveryCommand(measured) && describeRejections(measured),
+    fails: ['limits', 'comparison'],
+    stress: 'ineffective',
   },
   // This precedes `unstable`, because pauses that were too long can cause interruptions of their own.
   notTested: {
@@ -258,6 +354,69 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
       completedRuns(runs).some(({ loads }) => loads === undefined),
     fails: ['timeout'],
   },
+  // The rest only qualify the figures.
+  nodeTrouble: {
+    what: 'had a node in trouble',
+    find: (measured) => troubleReasons(measured, 'trouble'),
+    fails: [],
+  },
+  rejectedWrites: {
+    what: 'had writes that its state machine rejected',
+    find: (measured) => !rejectedEveryCommand(measured) && describeRejections(measured),
+    fails: [],
+  },
+  haltedAtPlaceholder: {
+    what: 'proposed a placeholder that its state machine does not know',
+    find: haltsAtPlaceholders,
+    fails: [],
+  },
+  memberExited: {
+    what: 'lost a member',
+    find: describeMemberExits,
+    fails: [],
+  },
+  interrupted: {
+    what: 'was interrupted between its faults',
+    find: describeOlderInterruptions,
+    fails: [],
+  },
+  unstableRecovery: {
+    what: 'had false elections in its recovery',
+    find: (measured) => unforcedElections(measured).inRecovery.length > 0,
+    fails: [],
+  },
+  unworkableTiming: {
+    what: 'may get no stable leader',
+    find: describeUnworkableTiming,
+    fails: [],
+  },
+  unusedQuota: {
+    what: 'had a run that did not use up its CPU quota',
+    find: ({ cell, runs }) =>
+      cell.contention !== 'none' && runs.some((run) => !run.exerted && testsContention(cell.contention, run)),
+    fails: [],
+  },
+  // An injected fault makes some attempts fail in every sound run.
+  retriedWrites: {
+    what: 'had write errors',
+    find: (measured) => measured.cell.fault === null && describeRetries(measured),
+    fails: [],
+  },
+  lateClient: {
+    what: 'had a client that fell behind',
+    find: describeLateClient,
+    fails: [],
+  },
+  pausedRun: {
+    what: 'was disturbed',
+    find: describePauses,
+    fails: [],
+  },
+  drifted: {
+    what: 'drifted in the time for pre-vote and vote',
+    find: describeDrift,
+    fails: [],
+  },
 };
 
 /** The findings that no single case shows. */
@@ -290,5 +449,54 @@ export const resultRules: Readonly<Record<ResultFindingType, FindingRule<Result>
     what: 'did not confirm the recommended timeouts',
     find: ({ advice }) => advice?.holds === false,
     fails: ['command'],
+  },
+  adviceUnconfirmed: {
+    what: 'had too few elections to confirm the recommended timeouts',
+    find: ({ advice, cells }) =>
+      Boolean(advice) &&
+      (cells.find(({ cell }) => cell.name === 'tried')?.summary.electedMs?.count ?? 0) <
+        minElectionsToValidate,
+    fails: [],
+  },
+  mixedPlacement: {
+    what: 'mixes placements',
+    find: describeMixedPlacements,
+    fails: [],
+  },
+  logsInMemory: {
+    what: 'flushed to memory',
+    find: flushesToMemory,
+    fails: [],
+    isSelfContained: true,
+  },
+  unequalFlushes: {
+    what: 'compares unequal flushes',
+    find: unequalFlushes,
+    fails: [],
+    isSelfContained: true,
+  },
+  throttled: {
+    what: 'was throttled by a CPU quota',
+    find: describeThrottling,
+    fails: [],
+    isSelfContained: true,
+  },
+  stolenCpu: {
+    what: 'lost CPU time to the hypervisor',
+    find: describeSteal,
+    fails: [],
+    isSelfContained: true,
+  },
+  machineStalls: {
+    what: 'had many machine stalls',
+    find: describeStalls,
+    fails: [],
+    isSelfContained: true,
+  },
+  busyMachine: {
+    what: 'shared the CPUs with other programs',
+    find: describeOtherPrograms,
+    fails: [],
+    isSelfContained: true,
   },
 };

@@ -58,6 +58,12 @@ export function warnedFindings(measured: CellResult): MatchedRule[] {
   return matchRules(caseRules, measured, ({ warns }) => warns === true);
 }
 
+/** Returns the findings of these types that a result has as a whole. */
+export function resultFindingsOfType(result: Result, types: readonly ResultFindingType[]): Finding[] {
+  const isWanted: RuleFilter = (rule) => types.some((type) => resultRules[type] === rule);
+  return matchRules(resultRules, result, isWanted).map((rule) => findingOf(rule, 'The run', null));
+}
+
 /** Whether a case has one particular finding. */
 export function hasFinding(measured: CellResult, type: CaseFindingType): boolean {
   return reasonsOf(caseRules[type], measured).length > 0;
@@ -65,16 +71,17 @@ export function hasFinding(measured: CellResult, type: CaseFindingType): boolean
 
 /** A case has held only if it ran, and no finding says otherwise. */
 export function stressOutcomeOf(measured: CellResult): StressOutcome {
-  const [outcome] = caseFindings(measured).flatMap(({ stress }) => stress ?? []);
-  return outcome ?? (measured.runs.length > 0 ? 'held' : 'unmeasured');
+  const [first] = matchRules(caseRules, measured, ({ stress }) => stress !== undefined);
+  return first?.stress ?? (measured.runs.length > 0 ? 'held' : 'unmeasured');
 }
 
 function findingOf(
-  { type, what, reason, fails }: MatchedRule<Finding['type']>,
+  { type, what, reason, fails, isSelfContained }: MatchedRule<Finding['type']>,
   subject: string,
   cellIndex: number | null,
 ): Finding {
-  return { type, cellIndex, message: withReason(`${subject} ${what}`, reason), fails: [...fails] };
+  const message = isSelfContained && reason !== null ? reason : withReason(`${subject} ${what}`, reason);
+  return { type, cellIndex, message, fails: [...fails] };
 }
 
 /** Selects rules before they run, because some read every election. */

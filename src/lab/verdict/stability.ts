@@ -1,4 +1,7 @@
-/** Counts the leaders that a case lost although no fault had hit them. No side effects. */
+/** Counts the leaders and members that a case lost although no fault had hit them. No side effects. */
+import { counted } from '../../base/text/format.js';
+import { whyNoLeader } from '../analysis/no-leader.js';
+import { isLoadedBench } from '../result/cell.js';
 import { stressRunsOf } from '../result/loads.js';
 import type { CellResult } from '../result/result.js';
 
@@ -16,4 +19,33 @@ export function unplannedTerms({ cell, throughput }: CellResult): number[] {
   return throughput
     .map(({ newTerms = 0, handovers = 0 }) => newTerms - handovers - (cell.fault === null ? 0 : 1))
     .filter((terms) => terms > 0);
+}
+
+/** Counts the members of a system that exited without an injected fault, and says how the last one did. */
+export function describeMemberExits({ exits, elections }: CellResult): string | null {
+  const unforced = exits?.last.filter(({ afterFault }) => !afterFault) ?? [];
+  const count = Math.max(
+    unforced.length,
+    elections.reduce((sum, each) => sum + (each.exits ?? 0), 0),
+  );
+  if (count === 0) return null;
+  const last = unforced.at(-1);
+  const how =
+    last === undefined ? '' : `, most recently ${last.member} with ${last.signal ?? `code ${last.code}`}`;
+  return `a member exited at least ${counted(count, 'time')} without an injected fault${how}`;
+}
+
+/** Counts the interruptions of a system's benchmark from a release that did not record `lostLeaders`. */
+export function describeOlderInterruptions({ cell, runs, lostLeaders }: CellResult): string | null {
+  const count = runs.reduce((sum, { system }) => sum + (system?.interruptions?.count ?? 0), 0);
+  if (!isLoadedBench(cell) || lostLeaders !== undefined || count === 0) return null;
+  return `a leader was lost or a member exited at least ${counted(count, 'time')}. \`stress\` counts such interruptions`;
+}
+
+/** Says why the options of a case explain its missing or lost leaders, or returns null. */
+export function describeUnworkableTiming({ cell, summary, failure }: CellResult): string | null {
+  const hasLostLeaders =
+    cell.contention === null && summary.falseElections + (summary.marks.leaderLost ?? 0) > 0;
+  // The message of a failure has the reason already.
+  return (summary.unelected > 0 || hasLostLeaders) && failure === undefined ? whyNoLeader(cell) : null;
 }

@@ -1,42 +1,28 @@
 /**
- * Describes how a result was measured: the options, the machine, and whether machine stalls make it
- * unreliable.
+ * Describes how a result was measured: the options, the machine, and how far it got.
  */
 import type { Delay } from '../../base/options/delay.js';
-import { whyNoLeader } from '../../lab/analysis/no-leader.js';
 import { isFaultInduced } from '../../lab/result/election.js';
 import { faults } from '../../lab/faults/faults.js';
 import type { FaultName } from '../../lab/faults/names.js';
 import { listed } from '../../base/text/format.js';
-import { raisedNiceness, type Machine } from '../../lab/result/machine.js';
+import type { Machine } from '../../lab/result/machine.js';
 import { isLoadedBench, type Cell } from '../../lab/result/cell.js';
 import { stressRunsOf } from '../../lab/result/loads.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
+import { describeCommands } from '../../lab/run/client-commands.js';
+import { caseAlert, resultAlerts } from '../alerts.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { areExternal, describeExternalMethod } from './external.js';
-import { describeMachine, notableShare, quotaWarnings } from './machine.js';
+import { describeMachine } from './machine.js';
 import { describeNetwork } from './network.js';
 import { describeProtocol } from './protocol-options.js';
-import { describeLogs, flushWarnings, preparedDataNotes } from './storage.js';
+import { describeLogs } from './storage.js';
 import { counted, jitterShareOf, percent } from '../words.js';
 
-/**
- * If machine stalls affect more than this share of the elections, the report warns that the result is
- * unreliable.
- */
-export const maxStalledShare = 0.1;
-
-/** A machine counts as busy when other programs use more than this share of its CPU. */
-export const busyShare = 0.2;
-
-/**
- * This share of steal time explains an unreliable result on an otherwise idle machine: it amounts to a stall of 6 ms
- * on one of two CPUs in every tenth election of 150 ms.
- */
-const stallingStealShare = 0.002;
-
 /** Returns a warning that says how far an interrupted experiment got, or nothing for a complete one. */
-export function endedEarly({ complete, cells }: Result): Block[] {
+export function endedEarly(result: Result): Block[] {
+  const { complete, cells } = result;
   if (complete) return [];
   const held = cells
     .filter(({ cell }) => cell.runs === null)
@@ -52,12 +38,11 @@ export function endedEarly({ complete, cells }: Result): Block[] {
   // The name of a case in a sweep has commas of its own.
   const names = listed(missing.map((name) => (name.includes(',') ? `"${name}"` : name)));
   const rest = missing.length === 0 ? '' : ` Not measured: ${names}.`;
-  return [
-    say(
-      `Ended early, after ${listed(found) || 'no election'}.${cells.map(shortenedRun).join('')}${rest}`,
-      'warning',
-    ),
-  ];
+  return resultAlerts(
+    result,
+    ['endedEarly'],
+    `Ended early, after ${listed(found) || 'no election'}.${cells.map(shortenedRun).join('')}${rest}`,
+  );
 }
 
 /** Returns a sentence about the case's run that the interruption cut short, or nothing. */
@@ -79,7 +64,7 @@ export function failedCases({ cells }: Result): Block[] {
       cell.runs === null ? elections.filter(isFaultInduced).length : runs.length + throughput.length;
     const after = done === 0 ? '' : ` after ${counted(done, cell.runs === null ? 'election' : 'run')}`;
     const subject = cells.length === 1 ? 'The benchmark' : `The case "${cell.name}"`;
-    return [say(`${subject} failed${after}. ${failure.message}`, 'bad')];
+    return caseAlert(cells, ['failed'], `${subject} failed${after}. ${failure.message}`);
   });
 }
 
@@ -88,79 +73,11 @@ export function isMeasured({ elections, runs, throughput }: CellResult): boolean
   return elections.length + runs.length + throughput.length > 0;
 }
 
-/** Returns the warnings that go above the headline, because they say how far to trust it. */
-export function warnings(result: Result): Block[] {
-  const { cells } = result;
+/** Counts the faults that no leader followed. It goes above the headline, which covers them only in part. */
+export function unelectedAlert({ cells }: Result): Block[] {
   const unelected = cells.reduce((sum, { summary }) => sum + summary.unelected, 0);
   const text = `After ${unelected} of ${counted(countFaults(cells), 'injected fault')}, no leader was elected before the measurement ended.`;
-  return [
-    ...preparedDataNotes(result),
-    ...machineWarnings(result),
-    ...(unelected > 0 ? [say(text, 'bad')] : []),
-    ...cells.flatMap(({ cell, summary, failure }) => {
-      // The message of a failure has the reason already.
-      const hadTrouble =
-        summary.unelected > 0 ||
-        (cell.contention === null && summary.falseElections + (summary.marks.leaderLost ?? 0) > 0);
-      const why = !hadTrouble || failure !== undefined ? null : whyNoLeader(cell);
-      return why === null ? [] : [say(cell.name === '' ? why : `${cell.name}: ${why}`, 'warning')];
-    }),
-  ];
-}
-
-/** Warns if the machine's disk, quota, stalls or other programs distort the figures. */
-export function machineWarnings(result: Result): Block[] {
-  const { cells, machine } = result;
-  const exposed = cells.filter(expectsIdleMachine);
-  const stalled = exposed.reduce((sum, { summary }) => sum + summary.stalled, 0);
-  const measured = countFaults(exposed);
-  const isUnreliable = stalled > maxStalledShare * measured;
-  const isOutside = areExternal(cells);
-  const isBusy = machine.busy > busyShare;
-  const { stolen = 0 } = machine;
-  const isStolen = stolen > (isUnreliable && !isBusy ? stallingStealShare : notableShare);
-  const priority = canRaisePriority(result)
-    ? ` or raise the priority of the cluster (\`--niceness ${raisedNiceness}\`)`
-    : '';
-  // Nothing inside a virtual machine wins back the time that its hypervisor withholds.
-  const remedy = isStolen
-    ? 'Measure again later, or on a machine with dedicated CPUs.'
-    : `Close ${isUnreliable ? 'other programs' : 'them'}${priority}, and measure again.`;
-  const found: [applies: boolean, text: string][] = [
-    [isStolen, `The hypervisor withheld ${percent(stolen)} of the CPU time during this measurement.`],
-    [
-      isUnreliable,
-      `The machine was too busy for reliable results: in ${stalled} of ${counted(measured, 'election')}${cells.some(({ cell }) => (cell.contention ?? 'none') !== 'none') ? ' without contention' : ''} (${percent(stalled / measured)}) ` +
-        (isOutside
-          ? 'the polling timer was more than 5 ms late. '
-          : 'a thread or timer was more than 5 ms late, or a disk write took more than 20 ms. ') +
-        remedy,
-    ],
-    [
-      !isUnreliable && isBusy,
-      `This machine is busy: other programs used ${percent(machine.busy)} of its CPU. ${remedy}`,
-    ],
-  ];
-  return [
-    ...flushWarnings(result),
-    ...quotaWarnings(machine),
-    ...found.flatMap(([applies, text]) => (applies ? [say(text, 'warning')] : [])),
-  ];
-}
-
-/** Simulations do not depend on the machine's load, and cases with contention load the machine on purpose. */
-export function expectsIdleMachine({ cell }: CellResult): boolean {
-  return cell.engine === 'threads' && (cell.contention ?? 'none') === 'none';
-}
-
-/** Whether the command has the flag `--niceness`, would accept it from this user, and could gain from it. */
-function canRaisePriority({ experiment, machine, cells }: Result): boolean {
-  return (
-    machine.mayRaisePriority === true &&
-    ['bench', 'stress', 'ablate'].includes(experiment) &&
-    !areExternal(cells) &&
-    cells.every(({ cell: { cluster } }) => cluster.hosts === null && cluster.niceness > raisedNiceness)
-  );
+  return caseAlert(cells, ['unelected'], text);
 }
 
 /** Counts the elections that followed an injected fault. */
@@ -226,7 +143,11 @@ export function conditions({ machine, cells, version }: Result): Block[] {
   const [first = [], ...others] = cells.map(({ cell }) =>
     flatten(
       cell.system === undefined
-        ? { ...cell, varied: {} }
+        ? {
+            ...cell,
+            varied: {},
+            ...(cell.clientCommands && { clientCommands: describeCommands(cell.clientCommands) }),
+          }
         : { system: cell.system.name, fault: cell.fault, ...cell.cluster },
     ),
   );
@@ -320,6 +241,9 @@ function settingsOf(cell: Cell, { fileSystem }: Machine): string[] {
           `values of ${counted(writes.valueBytes, 'byte')}`,
         ]),
     ...writers,
+    ...(cell.clientCommands === undefined
+      ? []
+      : [`client commands ${describeCommands(cell.clientCommands)}`]),
     ...load,
     ...(linkDelay === null
       ? []

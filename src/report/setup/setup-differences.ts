@@ -3,19 +3,22 @@
  * figures.
  */
 import { pairCases } from '../../lab/comparison/pair-cases.js';
-import { isFaultInduced, isStalled } from '../../lab/result/election.js';
+import { isFaultInduced } from '../../lab/result/election.js';
 import type { Cell } from '../../lab/result/cell.js';
 import { unforcedElections } from '../../lab/result/false-elections.js';
 import { labellerOf } from '../../lab/result/labels.js';
+import { measuredFaults } from '../../lab/result/latency.js';
 import { stressRunsOf } from '../../lab/result/loads.js';
 import { layoutOf } from '../../lab/result/layout.js';
+import { disturbedFaults, maxDisturbedShare } from '../../lab/result/machine-stalls.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';
 import { clusterOptionTable } from '../../base/options/cluster-options.js';
-import { inMs } from '../../base/text/format.js';
+import { inCpus, inMs } from '../../base/text/format.js';
 import { plainText } from '../../base/text/plain-text.js';
-import { busyShare, maxStalledShare } from './conditions.js';
-import { inCpus, inGigabytes, notableShare } from './machine.js';
+import { describeCommands } from '../../lab/run/client-commands.js';
+import { busyShare, notableShare } from '../../lab/verdict/machine-findings.js';
+import { inGigabytes } from './machine.js';
 import { optionWords, percent } from '../words.js';
 
 export interface SetupDifference {
@@ -130,6 +133,7 @@ function conditionsOf({ cluster, system, ...cell }: Cell): Facts {
     ...seen,
     ...network,
     ...cell,
+    clientCommands: cell.clientCommands === undefined ? null : describeCommands(cell.clientCommands),
     nodes: voters?.length,
     learners: learners?.length,
     ...options,
@@ -193,9 +197,9 @@ function speedDifferences(a: CellResult, b: CellResult): SetupDifference[] {
       ? []
       : [{ name, first: inMs(median(first)), second: inMs(median(second)) }];
   });
-  const shares = [a, b].map(({ elections }) => elections.filter(isStalled).length / (elections.length || 1));
+  const shares = [a, b].map((each) => disturbedFaults(each).length / (measuredFaults(each).length || 1));
   const [first = '', second = ''] = shares.map(percent);
-  if (Math.max(...shares) <= maxStalledShare || first === second) return costs;
+  if (Math.max(...shares) <= maxDisturbedShare(a.cell) || first === second) return costs;
   return [...costs, { name: 'elections affected by machine stalls', first, second }];
 }
 

@@ -3,6 +3,7 @@ import type { FileSystem } from '../../lab/result/file-system.js';
 import { writesLocalLogs } from '../../lab/result/machine.js';
 import type { Cell } from '../../lab/result/cell.js';
 import type { Result } from '../../lab/result/result.js';
+import { resultAlerts } from '../alerts.js';
 import { say, type Block } from '../blocks.js';
 
 /** Describes where the nodes of a case kept their logs, such as `logs on disk (ext4)`. */
@@ -27,28 +28,6 @@ export function preparedDataNotes(...results: readonly Result[]): Block[] {
 
 /** Returns the warnings about flushes that apply to any of these results, each once. */
 export function flushWarnings(...results: readonly Result[]): Block[] {
-  const texts = [...results.flatMap(flushesToMemory), ...unequalFlushes(results)];
-  return [...new Set(texts)].map((text) => say(text, 'warning'));
-}
-
-function flushesToMemory({ machine: { fileSystem }, cells }: Result): string[] {
-  const cell = cells.map((each) => each.cell).find(writesLocalLogs);
-  if (fileSystem?.inMemory !== true || cell === undefined) return [];
-  const remedy = typeof cell.cluster.dataDir === 'string' ? '`--data-dir`' : 'TMPDIR';
-  return [
-    `The ${cell.system === undefined ? 'logs were' : 'temporary folder was'} in memory (${fileSystem.type}), so no flush reached a disk and writes look faster than they are. ` +
-      `Set ${remedy} to a folder on a disk, and measure again.`,
-  ];
-}
-
-/** Version 0.1.0 wrote through LevelDB. Later versions flush through libuv, which uses F_FULLFSYNC as etcd does. */
-function unequalFlushes(results: readonly Result[]): string[] {
-  const onMacOs = results.filter(
-    ({ machine, version }) => version === '0.1.0' && String(machine.platform).startsWith('darwin'),
-  );
-  if (!onMacOs.some(({ cells }) => cells.some(({ cell }) => cell.system?.name === 'etcd'))) return [];
-  return [
-    "On macOS, a comparison with etcd favors electorate: etcd flushes with F_FULLFSYNC, which waits for the drive's " +
-      'cache, and the store of electorate 0.1.0 does not.',
-  ];
+  const alerts = results.flatMap((result) => resultAlerts(result, ['logsInMemory', 'unequalFlushes']));
+  return [...new Map(alerts.map((alert) => [alert.text, alert])).values()];
 }

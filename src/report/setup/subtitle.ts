@@ -7,7 +7,7 @@ import type { CellResult, Result } from '../../lab/result/result.js';
 import { caseFindings, resultFindings } from '../../lab/verdict/findings.js';
 import { caseNoun } from '../../lab/verdict/words.js';
 import { counted, listed } from '../../base/text/format.js';
-import { isMeasured, machineWarnings, settingOf } from './conditions.js';
+import { isMeasured, settingOf } from './conditions.js';
 import { areExternal } from './external.js';
 import { describeMachine } from './machine.js';
 
@@ -32,11 +32,15 @@ export function subtitleOf(
     ...(cells.some(({ cell }) => cell.engine === 'threads') ? [describeMachine(result.machine)] : []),
   ];
   const findings = [
-    ...new Set(resultFindings(result).map(({ what }) => `The run ${what}.`)),
+    ...new Set(
+      resultFindings(result).flatMap(({ what, isSelfContained }) =>
+        isSelfContained ? [] : `The run ${what}.`,
+      ),
+    ),
     ...describeFindings(planned),
     // The later sentences of a warning give the remedy.
-    ...machineWarnings({ ...result, cells }).flatMap((block) =>
-      block.type === 'sentence' ? block.text.split(/(?<=\.) /u, 1) : [],
+    ...resultFindings({ ...result, cells }).flatMap(({ isSelfContained, reason }) =>
+      isSelfContained && reason !== null ? reason.split(/(?<=\.) /u, 1) : [],
     ),
   ];
   return { setup: setup.join(' '), findings: findings.join(' ') };

@@ -87,7 +87,13 @@ function comparisonAlong(
     option,
     isLoad,
     reference: option.describe(references[0] as CellResult),
-    referenceOf: (measured) => bySetting.get(settingOf(measured)),
+    referenceOf: (measured) => {
+      const reference = bySetting.get(settingOf(measured));
+      // A load on single nodes moves them into processes, which has a cost of its own.
+      return isLoad && reference?.cell.cluster.placement !== measured.cell.cluster.placement
+        ? undefined
+        : reference;
+    },
     settingOf,
   };
 }

@@ -3,12 +3,18 @@ import { latencySummary } from '../../lab/result/latency.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { minSamplesForP99 } from '../../lab/result/statistics.js';
 import { latencyInMs, listed } from '../../base/text/format.js';
+import { caseAlert } from '../alerts.js';
 import { caseDetails } from '../bench.js';
 import { isChart, onPage, say, type Block, type Chart, type Report } from '../blocks.js';
 import { loadWarnings } from '../load-warnings.js';
 import { noteOmittedFaults } from '../omitted-faults.js';
-import { describeFault, conditions, describeExitNotice, titleOf, warnings } from '../setup/conditions.js';
-import { campaignDrift } from '../setup/drift.js';
+import {
+  conditions,
+  describeExitNotice,
+  describeFault,
+  titleOf,
+  unelectedAlert,
+} from '../setup/conditions.js';
 import { formatLatency, timesTable, unstableCases } from '../shared.js';
 import { loadEvidence } from '../stress-runs.js';
 import { counted } from '../words.js';
@@ -37,13 +43,12 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
     title: `${titleOf(fault)} (${counted(cells.length, 'benchmark case')})`,
     cells,
     blocks: [
-      ...warnings(result),
+      ...unelectedAlert(result),
       ...latencyHeadline(cells, grid),
       ...loadWarnings(result),
       ...unstableCases(cells),
       ...casesWithoutLeader(cells),
       ...longestTail(cells),
-      ...campaignDrift(cells),
       say(
         fault === null
           ? `${faults.size} kinds of fault are injected. ${describeExitNotice(cells)}`.trim()
@@ -91,7 +96,7 @@ function casesWithoutLeader(cells: readonly CellResult[]): Block[] {
     .map(({ cell }) => cell.name);
   return names.length === 0 || names.length === cells.length
     ? []
-    : [say(`No leader was elected with ${listed(names)}.`, 'warning')];
+    : caseAlert(cells, ['noLeader'], `No leader was elected with ${listed(names)}.`);
 }
 
 /** Message loss and split votes lengthen the tail long before they move the median. */

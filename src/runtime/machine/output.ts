@@ -76,7 +76,8 @@ export function redirectOutput(): void {
     };
 }
 
-function print({ stream, bytes }: Printed): void {
+/** Writes the output of a state machine to this thread's `stdout` or `stderr`. */
+export function print({ stream, bytes }: Printed): void {
   process[stream].write(Buffer.from(bytes), (error) => {
     // Like `console.log`, ignore a reader that has gone: the `error` event would end the process.
     if (error && process[stream].listenerCount('error') === 0) process[stream].once('error', () => {});

@@ -1,5 +1,6 @@
 import test from 'ava';
 import { ClusterWriter } from '../../../src/lab/client/cluster-writer.js';
+import { Commands } from '../../../src/lab/client/commands.js';
 import type { Acknowledged } from '../../../src/lab/faults/clients.js';
 import { FakeLoop } from '../../runtime/actor/fake-loop.js';
 
@@ -15,7 +16,7 @@ test('of all writes of a run, those are kept that can end the outage of an elect
       all.push({ sentMs, ackedMs, term });
       loop.alarm(ackedMs, () => resolve({ term } as never));
     });
-  const writer = new ClusterWriter({ propose }, () => loop.nowMs());
+  const writer = new ClusterWriter({ propose }, () => loop.nowMs(), new Commands());
   while (loop.nowMs() < 5900) {
     void writer.write(new AbortController().signal);
     loop.advance(10);

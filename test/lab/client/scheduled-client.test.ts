@@ -203,3 +203,20 @@ test('regression: writes at a low, round rate do not keep step with a periodic p
 test('writes that are at most 20 ms apart keep their even schedule', async (t) => {
   t.true((await sentMsOf(20, 1)).every((ms, at) => Math.abs(ms - 20 * at) < 1.5));
 });
+
+for (const [what, lastMs, hasStoppedServing] of [
+  ['no write is open', 0, false],
+  ['the open writes are slow', 9000, false],
+  ['every open write fails', 11_000, true],
+] as const)
+  test(`a cluster has ${hasStoppedServing ? '' : 'not '}stopped serving if ${what} at the end`, async (t) => {
+    const loop = new FakeLoop();
+    let write = taking(loop, 0);
+    const client = new ScheduledClient((signal) => write(signal), load, 1, loop);
+    await run(loop, 100);
+    write = taking(loop, lastMs);
+    await run(loop, 105);
+    const report = client.end();
+    await run(loop, 12_000, 100);
+    t.like(await report, { hasStoppedServing });
+  });

@@ -6,6 +6,7 @@ import type { Worker } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
 import type { Cluster } from '../../../src/cluster/cluster.js';
 import { Watchdog } from '../../../src/cluster/watchdog.js';
+import { Commands } from '../../../src/lab/client/commands.js';
 import { NodeContainers } from '../../../src/lab/contention/containers/node-containers.js';
 import { readContention } from '../../../src/lab/contention/contentions.js';
 import { startContention } from '../../../src/lab/contention/start-contention.js';
@@ -39,7 +40,11 @@ function killerOfNextProcess(t: ExecutionContext): () => Promise<void> {
 for (const text of ['processes:2', 'spawns:2', 'starve:2@all', 'flushes:2'])
   testRequiring('posix').serial(`regression: ${text} reports a process that died`, async (t) => {
     const kill = killerOfNextProcess(t);
-    const load = await startContention(readContention(text), cluster, { leader: n1, seed: 1 });
+    const load = await startContention(readContention(text), cluster, {
+      commands: new Commands(),
+      leader: n1,
+      seed: 1,
+    });
     await kill().finally(() => load.end());
     t.deepEqual(load.evaluate(idlePressure)[0]?.deaths, killed);
   });
@@ -55,7 +60,11 @@ testRequiring('posix').serial("regression: a node's burners report a process tha
 
 test.serial('regression: burners:2 reports a thread that died', async (t) => {
   const started = once(process, 'worker') as Promise<[Worker]>;
-  const load = await startContention(readContention('burners:2'), cluster, { leader: n1, seed: 1 });
+  const load = await startContention(readContention('burners:2'), cluster, {
+    commands: new Commands(),
+    leader: n1,
+    seed: 1,
+  });
   await (await started)[0].terminate();
   await load.end();
   t.deepEqual(load.evaluate(idlePressure)[0]?.deaths, ['a thread exited with code 1']);

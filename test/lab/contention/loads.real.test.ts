@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import test from 'ava';
 import { PackedList } from '../../../src/base/packed-list.js';
+import { Commands } from '../../../src/lab/client/commands.js';
 import { endAll, passed, repeat, type RunningLoad } from '../../../src/lab/contention/running-load.js';
 import { reserveDisk, stallDisks } from '../../../src/lab/contention/on-nodes.js';
 import { faults } from '../../../src/lab/faults/faults.js';
@@ -159,6 +160,7 @@ test.serial('an unresponsive node is sent only a bounded number of proposals', a
     }),
     ['n1', 'n2', 'n3'].map(asNodeId),
     1,
+    new Commands(),
   );
   await eventually(async () => beats >= 6);
   t.deepEqual([sent.get('n1'), sent.get('n2')], [256, 256]);
@@ -180,7 +182,11 @@ test.serial(
     t.teardown(replace(Error, { captureStackTrace }));
     await cluster.node(id).propose('public');
     t.is(sites, 1);
-    const flood = await startContention(readContention('flood:0.1x'), cluster, { leader: id, seed: 1 });
+    const flood = await startContention(readContention('flood:0.1x'), cluster, {
+      commands: new Commands(),
+      leader: id,
+      seed: 1,
+    });
     await eventually(async () => (await valuesAt(cluster, id)).includes('flood')).finally(() => flood.end());
     t.is(sites, 1);
   },
@@ -201,7 +207,11 @@ test.serial('all contention on the nodes is removed at the end', async (t) => {
   const { id } = await cluster.waitForLeader();
   const slowMs = 2000;
   const contention = readContention(`hog:20/40@leader+memory:50+flood:0.1x+disk:${slowMs}+disk:5000/5001`);
-  const exerted = await startContention(contention, cluster, { leader: id, seed: 1 });
+  const exerted = await startContention(contention, cluster, {
+    commands: new Commands(),
+    leader: id,
+    seed: 1,
+  });
   await eventually(async () => (await cluster.node(id).status()).strain.blockedMs > 0);
   await exerted.end();
   const freed = new Set<string>();

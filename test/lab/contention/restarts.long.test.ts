@@ -4,6 +4,7 @@ import { getPriority } from 'node:os';
 import test, { type ExecutionContext } from 'ava';
 import { clientOf, Cluster } from '../../../src/cluster/cluster.js';
 import { Watchdog } from '../../../src/cluster/watchdog.js';
+import { Commands } from '../../../src/lab/client/commands.js';
 import { whyUnavailable } from '../../../src/lab/contention/availability.js';
 import { followProcesses } from '../../../src/lab/contention/containers/follow-processes.js';
 import { NodeContainers } from '../../../src/lab/contention/containers/node-containers.js';
@@ -56,7 +57,11 @@ for (const [text, hasLoad] of Object.entries(probes)) {
           )
         : null;
       await updated;
-      const load = await startContention(contention, cluster, { leader: n1, seed: 1 });
+      const load = await startContention(contention, cluster, {
+        commands: new Commands(),
+        leader: n1,
+        seed: 1,
+      });
       try {
         await restartRepeatedly(t, cluster, hasLoad);
       } finally {
@@ -72,7 +77,11 @@ test.serial('a node that was down when a disk stall began gets the rest of it', 
   await using cluster = await Cluster.start({ nodes: 2 });
   const stalled = stalledNodes(cluster);
   await cluster.crash(n1);
-  const load = await startContention(readContention('disk:59999/60000'), cluster, { leader: n1, seed: 1 });
+  const load = await startContention(readContention('disk:59999/60000'), cluster, {
+    commands: new Commands(),
+    leader: n1,
+    seed: 1,
+  });
   await eventually(async () => stalled.length === 1);
   await cluster.restart(n1);
   await eventually(async () => stalled.length === 2);
@@ -82,7 +91,11 @@ test.serial('a node that was down when a disk stall began gets the rest of it', 
 
 test.serial('a periodic disk stall does not end the fault `disk-stall`, and returns after it', async (t) => {
   await using cluster = await Cluster.start({ nodes: 2 });
-  const load = await startContention(readContention('disk:10/20'), cluster, { leader: n1, seed: 1 });
+  const load = await startContention(readContention('disk:10/20'), cluster, {
+    commands: new Commands(),
+    leader: n1,
+    seed: 1,
+  });
   let fault = await cluster.stallDisk(n1);
   const stalled = stalledNodes(cluster);
   await eventually(async () => {

@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
 import { ElectorateError } from '../../../src/base/errors.js';
 import { Cluster } from '../../../src/cluster/cluster.js';
+import { Commands } from '../../../src/lab/client/commands.js';
 import { readContention } from '../../../src/lab/contention/contentions.js';
 import { allHave } from '../../../src/lab/contention/evidence.js';
 import { startContention } from '../../../src/lab/contention/start-contention.js';
@@ -19,7 +20,7 @@ class StubCluster {
   }
 
   async start(contention: string): ReturnType<typeof startContention> {
-    const first = { leader: asNodeId('n1'), seed: 1 };
+    const first = { commands: new Commands(), leader: asNodeId('n1'), seed: 1 };
     return await startContention(readContention(contention), this as unknown as Cluster, first);
   }
 
@@ -107,7 +108,7 @@ test('no two loads draw the same random intervals, even after one has followed t
   const load = await startContention(
     { text, generators: generators.map((generator) => Object.assign(generator, { begin })) },
     cluster as unknown as Cluster,
-    { leader: asNodeId('n1'), seed: 1 },
+    { commands: new Commands(), leader: asNodeId('n1'), seed: 1 },
   );
   await cluster.emit(elected('n2', 3));
   await load.end();
@@ -124,9 +125,12 @@ test('a start that fails halfway undoes what it had started', async (t) => {
   const verbs = { burden: record('burden'), slowDisk: record('slowDisk') };
   const cluster = { nodeIds: ['n1', 'n2'], ...verbs } as unknown as Cluster;
   const contention = readContention('memory:1@leader+disk:3+burners:1');
-  await t.throwsAsync(startContention(contention, cluster, { leader: asNodeId('n1'), seed: 1 }), {
-    message: 'no such disk',
-  });
+  await t.throwsAsync(
+    startContention(contention, cluster, { commands: new Commands(), leader: asNodeId('n1'), seed: 1 }),
+    {
+      message: 'no such disk',
+    },
+  );
   t.deepEqual(calls, [
     'burden n1 {"type":"memory","megabytesPerSecond":1}',
     'slowDisk n1 {"type":"fixed","ms":3}',

@@ -2,6 +2,7 @@
 import { createRequire } from 'node:module';
 import test from 'ava';
 import { Cluster } from '../../../src/index.js';
+import { Commands } from '../../../src/lab/client/commands.js';
 import { Clients } from '../../../src/lab/faults/clients.js';
 
 test('regression: a committed write is acknowledged with its term, although its command fails', async (t) => {
@@ -13,6 +14,6 @@ test('regression: a committed write is acknowledged with its term, although its 
     code: 'commandFailed',
     details: { index: index + 1, term },
   });
-  using clients = new Clients(cluster, { count: 1, intervalMs: 20 }, id);
+  using clients = new Clients(cluster, { count: 1, intervalMs: 20 }, id, new Commands());
   t.like(await clients.first(0, term - 1, AbortSignal.timeout(20_000)), { term });
 });

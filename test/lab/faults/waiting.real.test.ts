@@ -2,6 +2,7 @@
 import { MessageChannel } from 'node:worker_threads';
 import test from 'ava';
 import { sharedNowMs } from '../../../src/base/time/clock.js';
+import { Commands } from '../../../src/lab/client/commands.js';
 import { spin } from '../../../src/lab/contention/burn.js';
 import { Clients } from '../../../src/lab/faults/clients.js';
 import { pause, pausePrecisely, within } from '../../../src/lab/faults/waiting.js';
@@ -65,7 +66,12 @@ test('clients take turns, and write without waiting for a reply', async (t) => {
     return new Promise(() => {});
   };
   const options = { voters: [n1], electionTimeoutMs: 150 };
-  const clients = new Clients({ options, node: () => ({ propose }) }, { count: 2, intervalMs: 100 }, n1);
+  const clients = new Clients(
+    { options, node: () => ({ propose }) },
+    { count: 2, intervalMs: 100 },
+    n1,
+    new Commands(),
+  );
   t.teardown(() => clients[Symbol.dispose]());
   await reached;
   t.true(sharedNowMs() - fromMs > 140, 'the second client writes half an interval later');

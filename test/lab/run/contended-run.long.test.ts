@@ -16,6 +16,9 @@ const idleParent = {
   exert: async () => {},
   found: () => {},
   dropped: () => {},
+  warn: () => {},
+  recordTrouble: () => {},
+  recordWrites: () => {},
   began: () => {},
   relieve: async () => ({ evidence: [], pauses: [] }),
 };

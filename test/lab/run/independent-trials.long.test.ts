@@ -1,5 +1,6 @@
 import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
+import { Commands } from '../../../src/lab/client/commands.js';
 import { median } from '../../../src/lab/result/statistics.js';
 import { injectLeaderFaults } from '../../../src/lab/run/leader-faults.js';
 import { measure } from './measure.js';
@@ -28,6 +29,7 @@ test.serial('the earlier faults of a stress test do not delay the later failover
   });
   const { signal } = new AbortController();
   const injected = await injectLeaderFaults(cluster, 'disk-stall', {
+    commands: new Commands(),
     forMs: 15_000,
     seed: 1,
     signal,

@@ -77,6 +77,11 @@ export const rows: Readonly<Record<string, Row>> = {
     needs: { clients: 2 },
     isRefused: ({ kind, fault }) => kind === 'writes' || fault === 'start',
   },
+  clientCommands: {
+    set: { clientCommands: [{ set: 'a', to: 1 }] },
+    needs: { clients: 2, cluster: { stateMachine: new URL('../../../src/machine/map.js', import.meta.url) } },
+    isRefused: (context) => isSimulated(context) || context.kind === 'writes' || context.fault === 'start',
+  },
   linkDelay: { set: { linkDelay: fixedDelay(2) }, isRefused: isNotInjected },
   linkLoss: { set: { linkLoss: 0.3 }, isRefused: isNotInjected },
   regions: {

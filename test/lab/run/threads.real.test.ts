@@ -1,6 +1,7 @@
 /** Tests each kind of measurement on real threads. */
 import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
+import { Commands } from '../../../src/lab/client/commands.js';
 import { measureWideArea } from '../../../src/lab/experiments/long-links.js';
 import { divergeLogs } from '../../../src/lab/faults/diverge-logs.js';
 import { settle, statusOf } from '../../../src/lab/faults/settle.js';
@@ -50,7 +51,7 @@ test.serial('different logs: of four survivors each has one entry more than the 
   });
   const { signal } = new AbortController();
   const { leader, term, statuses } = await settle(cluster, signal);
-  t.true(await divergeLogs(cluster, { leader, term }, createRandom(1), signal));
+  t.true(await divergeLogs(cluster, { leader, term }, createRandom(1), signal, new Commands()));
   const followers = cluster.nodeIds.filter((id) => id !== leader);
   const lengths = (await statusOf(cluster, followers, signal)).map(({ lastLogIndex }) => lastLogIndex);
   const before = statuses[0]?.lastLogIndex ?? 0;
@@ -94,7 +95,7 @@ test.serial('a leader that was only cut off stays lost until it has a successor'
   const { id, term } = await cluster.settle();
   const { signal } = new AbortController();
   const ending = new AbortController();
-  const schedule = { forMs: 60_000, seed: 1, signal, interrupted: ending.signal };
+  const schedule = { commands: new Commands(), forMs: 60_000, seed: 1, signal, interrupted: ending.signal };
   const injecting = injectLeaderFaults(cluster, 'isolate', schedule);
   // The first fault has begun, and is completed.
   ending.abort();

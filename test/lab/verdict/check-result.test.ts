@@ -110,7 +110,11 @@ test('regression: a stress result of 0.5.0 is judged by what it has, and says wh
     ['false-elections=0', true, /limits prove less, because .*no record/u],
     ['client-wait=1s', true, /844 ms/u],
     ['client-wait=500ms', false, /844 ms exceeds/u],
-    ['write-p99=9s', false, /^(?:✗ Write latency p99 was not measured .*\n?){4}$/u],
+    [
+      'write-p99=9s',
+      false,
+      /^(?:✗ Write latency p99 was not measured .*\n){4}Warning: This machine is busy.*$/u,
+    ],
   ] as const) {
     const { passed, message } = checkResult(result, limit);
     t.is(passed, passes, limit);

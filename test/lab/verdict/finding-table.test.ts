@@ -1,17 +1,21 @@
 /** Crosses every finding with every kind of run, and checks what each output makes of it. */
 import { readFileSync } from 'node:fs';
 import test from 'ava';
+import { fixedDelay } from '../../../src/base/options/delay.js';
 import { compareCases, hasPassed } from '../../../src/lab/comparison/compare.js';
+import type { Cell } from '../../../src/lab/result/cell.js';
 import { stressRunsOf } from '../../../src/lab/result/loads.js';
+import { expectsIdleMachine } from '../../../src/lab/result/machine-stalls.js';
 import type { CellResult, Result } from '../../../src/lab/result/result.js';
-import type { RunLoad } from '../../../src/lab/result/run.js';
+import type { RunLoad, Run } from '../../../src/lab/result/run.js';
 import { warningOfFailures } from '../../../src/lab/run/failure-warnings.js';
 import { checkResult, judgeResult } from '../../../src/lab/verdict/check-result.js';
 import { caseRules, resultRules } from '../../../src/lab/verdict/finding-table.js';
 import { caseFindings, stressOutcomeOf } from '../../../src/lab/verdict/findings.js';
 import { awaitsWrites } from '../../../src/lab/verdict/unanswered.js';
 import { reportOf } from '../../../src/report/report.js';
-import { needlessOf, throughputOf } from '../../report/fixture.js';
+import type { TroubleClass } from '../../../src/runtime/supervision/event-classes.js';
+import { clientsOf, needlessOf, throughputOf } from '../../report/fixture.js';
 import { watchWarnings } from '../warnings.js';
 import { kinds, leaderless, resultWith, withElections, withRuns, withSystemRuns } from './kinds.js';
 
@@ -21,35 +25,60 @@ import { kinds, leaderless, resultWith, withElections, withRuns, withSystemRuns 
  * confirms no timeout. `ok` is none of these. Any other word is a key of `impossible`.
  */
 const outcomes = `
-                bench   simul.  writes  loaded  stress  fault   system: loaded  stress  fault
-unsafe          runs    runs    runs    ELCWR   ELCWRS  ELCWRS  runs    inside  inside  inside
-severalLeaders  runs    runs    runs    system  system  system  runs    ELCWR   ELCWRS  ELCWRS
-failed          ELCWR   ELCWR   ELCWR   ELCWR   ELCWRS  ELCWRS  ELCWR   ELCWR   ELCWRS  ELCWRS
-skipped         runs    runs    runs    LCW     LCWS    LCWS    runs    LCW     LCWS    LCWS
-runFailed       runs    runs    runs    ELCWR   ELCWRS  ELCWRS  runs    ELCWR   ELCWRS  ELCWRS
-stoppedServing  runs    runs    runs    system  system  system  runs    LCWR    LCWRS   LCWRS
-notTested       runs    runs    runs    LCWR    LCWRS   LCWRS   runs    LCWR    LCWRS   LCWRS
-noLeader        ELC     ELC     faults  ELC     faults  LCS     ELC     ELC     faults  LCS
-unelected       ok      ok      faults  ok      faults  S       ok      ok      faults  S
-noWrite         C       C       faults  C       faults  wait    C       C       faults  CS
-unstable        R       R       R       R       RS      RS      R       R       RS      RS
-droppedTrials   ok      ok      faults  ok      faults  ok      ok      ok      faults  ok
-missedFault     runs    runs    runs    ELC     faults  LCS     runs    ELC     faults  LCS
-notMeasured     ELC     ELC     LC      ELC     LCS     LCS     ELC     ELC     LCS     LCS
-partial         runs    runs    runs    ELCWR   S       S       runs    ELCWR   S       S
-suspended       ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
-noEffect        runs    runs    runs    LC      LCS     LCS     runs    LC      LCS     LCS
-uncounted       runs    runs    runs    system  system  system  runs    count   LCS     LCS
-idleRun         runs    runs    runs    ok      S       S       runs    ok      S       S
-sharedPause     runs    runs    runs    ok      S       S       runs    ok      S       S
-commandQuota    runs    runs    runs    ok      S       S       runs    ok      S       S
-leftLeader      runs    runs    runs    ok      S       S       runs    ok      S       S
-followersOnly   runs    runs    runs    ok      S       S       runs    ok      S       S
-unrecordedLoad  runs    runs    runs    ok      S       S       runs    newer   newer   newer
-endedEarly      ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC
-noCases         ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC
-noLatency       ELC     ELC     faults  ELC     faults  search  ELC     ELC     faults  search
-adviceRefuted   EL      EL      advise  EL      EL      EL      advise  advise  advise  advise
+                      bench   simul.  writes  loaded  stress  fault   system: loaded  stress  fault
+unsafe                ELCWR   ELCWR   ELCWR   ELCWR   ELCWRS  ELCWRS  inside  inside  inside  inside
+severalLeaders        runs    runs    runs    system  system  system  runs    ELCWR   ELCWRS  ELCWRS
+failed                ELCWR   ELCWR   ELCWR   ELCWR   ELCWRS  ELCWRS  ELCWR   ELCWR   ELCWRS  ELCWRS
+skipped               runs    runs    runs    LCW     LCWS    LCWS    runs    LCW     LCWS    LCWS
+runFailed             runs    runs    runs    ELCWR   ELCWRS  ELCWRS  runs    ELCWR   ELCWRS  ELCWRS
+stoppedServing        runs    runs    runs    system  system  system  runs    LCWR    LCWRS   LCWRS
+notTested             runs    runs    runs    LCWR    LCWRS   LCWRS   runs    LCWR    LCWRS   LCWRS
+noLeader              ELC     ELC     faults  ELC     faults  LCS     ELC     ELC     faults  LCS
+unelected             ok      ok      faults  ok      faults  S       ok      ok      faults  S
+noWrite               C       C       faults  C       faults  wait    C       C       faults  CS
+unstable              R       R       R       R       RS      RS      R       R       RS      RS
+droppedTrials         ok      ok      faults  ok      faults  ok      ok      ok      faults  ok
+missedFault           runs    runs    runs    ELC     faults  LCS     runs    ELC     faults  LCS
+notMeasured           ELC     ELC     LC      ELC     LCS     LCS     ELC     ELC     LCS     LCS
+partial               runs    runs    runs    ELCWR   S       S       runs    ELCWR   S       S
+suspended             ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
+noEffect              runs    runs    runs    LC      LCS     LCS     runs    LC      LCS     LCS
+uncounted             runs    runs    runs    system  system  system  runs    count   LCS     LCS
+idleRun               runs    runs    runs    ok      S       S       runs    ok      S       S
+sharedPause           runs    runs    runs    ok      S       S       runs    ok      S       S
+commandQuota          runs    runs    runs    ok      S       S       runs    ok      S       S
+leftLeader            runs    runs    runs    ok      S       S       runs    ok      S       S
+followersOnly         runs    runs    runs    ok      S       S       runs    ok      S       S
+unrecordedLoad        runs    runs    runs    ok      S       S       runs    newer   newer   newer
+endedEarly            ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC
+noCases               ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC
+noLatency             ELC     ELC     faults  ELC     faults  search  ELC     ELC     faults  search
+adviceRefuted         EL      EL      advise  EL      EL      EL      advise  advise  advise  advise
+nodeFailed            LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
+diverged              LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
+halted                LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
+allRejected           LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
+clusterStoppedServing runs    runs    runs    L       LS      LS      inside  inside  inside  inside
+nodeTrouble           ok      ok      ok      ok      ok      ok      inside  inside  inside  inside
+rejectedWrites        ok      ok      ok      ok      ok      ok      inside  inside  inside  inside
+haltedAtPlaceholder   ok      ok      map     ok      ok      ok      inside  inside  inside  inside
+memberExited          system  system  system  system  system  system  ok      ok      ok      ok
+interrupted           system  system  system  system  system  system  runs    ok      stress  stress
+unstableRecovery      runs    runs    runs    bench   ok      ok      inside  inside  inside  inside
+unworkableTiming      ok      ok      faults  ok      faults  S       inside  inside  inside  inside
+unusedQuota           runs    runs    runs    ok      ok      ok      runs    ok      ok      ok
+retriedWrites         runs    runs    runs    faulted ok      faulted runs    faulted ok      faulted
+lateClient            runs    runs    runs    ok      ok      ok      runs    ok      ok      ok
+pausedRun             writes  writes  ok      writes  writes  writes  writes  writes  writes  writes
+drifted               ok      load    faults  load    load    load    inside  inside  inside  inside
+adviceUnconfirmed     ok      ok      advise  ok      ok      ok      advise  advise  advise  advise
+mixedPlacement        ok      virtual map     ok      ok      ok      inside  inside  inside  inside
+logsInMemory          ok      virtual ok      ok      ok      ok      ok      ok      ok      ok
+unequalFlushes        system  system  system  system  system  system  ok      ok      ok      ok
+throttled             ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
+stolenCpu             ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
+busyMachine           ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
+machineStalls         ok      load    faults  load    load    load    ok      load    load    load
 `;
 
 /** Why a finding cannot occur, and the test that the reason holds for a kind. */
@@ -57,11 +86,18 @@ const impossible: Record<string, readonly [reason: string, holds: (of: CellResul
   runs: ['only a case with a contention has runs', ({ runs }) => runs.length === 0],
   faults: ['the case times no faults', ({ elections }) => elections.length === 0],
   system: ['only a system is observed from outside', ({ cell }) => cell.system === undefined],
-  inside: ['the terms of a system are not visible', ({ cell }) => cell.system !== undefined],
+  inside: ['the terms and events of a system are not visible', ({ cell }) => cell.system !== undefined],
   newer: ['every release that loads a system records its loads', ({ cell }) => cell.system !== undefined],
   wait: ['the run does not wait for a write', (of) => !awaitsWrites(of)],
   count: ['a benchmark has no limit on interruptions', ({ cell }) => cell.runs === null],
   search: ['a stress test looks for loads that break a cluster', ({ cell }) => cell.runs !== null],
+  map: ['a throughput case has the built-in map and no load', ({ cell }) => cell.writes !== null],
+  writes: ['the case measures no throughput', ({ cell }) => cell.writes === null],
+  stress: ['a stress test counts interruptions', ({ cell }) => cell.runs !== null],
+  bench: ['a benchmark has no recovery', ({ cell }) => cell.runs === null],
+  faulted: ['the fault explains it', ({ cell }) => cell.fault !== null],
+  load: ['the case does not expect an idle machine', (of) => !expectsIdleMachine(of)],
+  virtual: ['a simulation uses no thread and no disk', ({ cell }) => cell.engine === 'simulation'],
   advise: ['advice has no such case', ({ cell }) => cell.system !== undefined || cell.writes !== null],
 };
 
@@ -73,9 +109,112 @@ const failed = (of: CellResult): CellResult => ({
 const withLoad = (of: CellResult, changes: Partial<RunLoad>): CellResult =>
   withRuns(of, { loads: of.runs[0]?.loads?.map((load) => ({ ...load, ...changes })) });
 
+const withCell = (of: CellResult, changes: Partial<Cell>): CellResult => ({
+  ...of,
+  cell: { ...of.cell, ...changes },
+});
+const withCommands = (of: CellResult): CellResult => withCell(of, { clientCommands: [1] });
+const reporting =
+  (kind: TroubleClass) =>
+  (of: CellResult): CellResult => ({
+    ...of,
+    trouble: [{ type: 'planted', class: kind, node: 'n2', count: 1, message: reason }],
+  });
+const rejecting = (of: CellResult): CellResult => ({
+  ...of,
+  rejectedWrites: { count: 5, applied: 5, firstError: reason },
+});
+const onMachine =
+  (changes: Partial<Result['machine']>) =>
+  (of: CellResult): Result => ({ ...resultWith(of), machine: { ...resultWith(of).machine, ...changes } });
+const withClients = (of: CellResult, changes: Partial<NonNullable<Run['clients']>>): CellResult =>
+  withRuns(of, { clients: { ...clientsOf(5, 6), ...changes } });
+
 /** How to plant each finding and, if it must be in every report, the words that show it. */
 const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | Result, words?: RegExp]> = {
-  unsafe: [(of) => withRuns(of, { violations: 1 }, 1), /SAFETY VIOLATION/u],
+  unsafe: [reporting('unsafe'), /^SAFETY VIOLATION.*planted/u],
+  nodeFailed: [reporting('failure'), /planted/u],
+  diverged: [reporting('divergence'), /planted/u],
+  halted: [(of) => reporting('halt')(withCommands(of)), /planted/u],
+  haltedAtPlaceholder: [reporting('halt'), /planted.*`clientCommands`/u],
+  nodeTrouble: [reporting('trouble'), /planted/u],
+  allRejected: [(of) => rejecting(withCommands(of)), /5 of 5 writes.*planted/u],
+  rejectedWrites: [rejecting, /5 of 5 writes.*planted.*`clientCommands`/u],
+  clusterStoppedServing: [(of) => withRuns(of, { stoppedServing: true }, 1), /Stopped serving/u],
+  memberExited: [
+    (of) => ({
+      ...of,
+      exits: {
+        count: 1,
+        last: [{ run: 1, member: 'n2', code: 7, signal: null, afterFault: false, output: '' }],
+      },
+    }),
+    /n2 with code 7/u,
+  ],
+  interrupted: [
+    (of) => withSystemRuns(of, { interruptions: { count: 1, exact: true } }),
+    /at least 2 times/u,
+  ],
+  unstableRecovery: [
+    (of) => ({ ...of, elections: [...of.elections, needlessOf('runQueue', { atMs: 30_000 })] }),
+    /recovery after the load had 1/u,
+  ],
+  unworkableTiming: [
+    (of) => withCell(withElections(of, leaderless, 5), { linkDelay: fixedDelay(500) }),
+    /no stable leader/u,
+  ],
+  unusedQuota: [(of) => withRuns(withLoad(of, { isLimit: true }), { exerted: false }), /below its target/u],
+  retriedWrites: [
+    (of) => withClients(of, { failedAttempts: 1, commonestError: { message: reason, count: 1 } }),
+    /planted/u,
+  ],
+  lateClient: [
+    (of) =>
+      withClients(withCell(of, { contention: 'none' }), { lateness: { p50Ms: 50, p99Ms: 50, maxMs: 50 } }),
+    /fell behind/u,
+  ],
+  pausedRun: [
+    (of) => ({ ...of, throughput: [{ ...throughputOf(1000), longestStallMs: 900 }] }),
+    /up to 900 ms/u,
+  ],
+  drifted: [
+    (of) =>
+      withElections(
+        { ...of, elections: Array.from({ length: 10 }, () => of.elections).flat() },
+        { phases: { detect: 100, lostRounds: 0, preVote: 1, vote: 1, establish: 2, ready: 0.5 } },
+        30,
+      ),
+    /drifted/u,
+  ],
+  adviceUnconfirmed: [
+    (of) => ({ ...resultWith(of), advice: { holds: true } as Result['advice'] }),
+    /too few/u,
+  ],
+  mixedPlacement: [
+    (of) =>
+      resultWith(
+        of,
+        withCell(of, {
+          contention: 'stop:9/100@n3',
+          cluster: { ...of.cell.cluster, placement: 'processes' },
+        }),
+      ),
+    /in processes under stop.*`cluster.placement`/u,
+  ],
+  logsInMemory: [onMachine({ fileSystem: { type: 'tmpfs', inMemory: true } }), /no flush reached a disk/u],
+  unequalFlushes: [
+    (of) => ({
+      ...onMachine({ platform: 'darwin arm64' })(
+        withCell(of, { system: { name: 'etcd', about: '', askEveryMs: 5 } }),
+      ),
+      version: '0.1.0',
+    }),
+    /F_FULLFSYNC/u,
+  ],
+  throttled: [onMachine({ cpuQuota: { cpus: 1, throttled: 0.5 } }), /quota of 1 CPU throttled/u],
+  stolenCpu: [onMachine({ stolen: 0.2 }), /hypervisor withheld 20 %/u],
+  busyMachine: [onMachine({ busy: 0.9 }), /other programs used 90 %/u],
+  machineStalls: [(of) => withElections(of, { lateMs: { host: 30 } }), /too busy.*6 of 6/u],
   severalLeaders: [
     (of) => withSystemRuns(of, { severalLeaders: { members: ['n1', 'n2'], forMs: 10_000 } }),
     /both claimed to lead/u,
@@ -167,7 +306,7 @@ async function outcomeOf(result: Result, sound: CellResult, warnings: string[]):
   const effects = {
     E: !judgeResult(result, []).passed,
     L: !checkResult(result, limit).passed,
-    C: !hasPassed(compareCases([resultWith(sound)], [result], 0)),
+    C: !hasPassed(compareCases([resultWith(sound, ...result.cells.slice(1))], [result], 0)),
     W: warnings.splice(0).length > 0,
     R: result.cells.some((each) => caseFindings(each, 'ranking').length > 0),
     S:

@@ -1,5 +1,6 @@
 import test from 'ava';
 import { say, type Block } from '../../../src/report/blocks.js';
+import { judgement } from '../../../src/report/judgement.js';
 import { renderText } from '../../../src/report/render/text.js';
 
 const lines = (blocks: readonly Block[], columns?: number): string[] =>
@@ -53,7 +54,7 @@ test('numbers are right-aligned and text is left-aligned', (t) => {
 });
 
 test('colours appear only on request, and HTML-only blocks are omitted', (t) => {
-  const blocks = [say('Beware.', 'warning'), { ...say('Only on a page.'), pageOnly: true }];
+  const blocks = [judgement('Beware.', 'warning'), { ...say('Only on a page.'), pageOnly: true }];
   t.is(renderText({ blocks }), 'Beware.');
   t.is(renderText({ blocks }, { colour: true }), '\u001B[33mBeware.\u001B[39m');
 });

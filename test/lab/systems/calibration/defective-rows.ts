@@ -131,7 +131,7 @@ export const costlyRows: readonly Row[] = (['at once', 'after an await'] as cons
   leaseMs: 2000,
   options: '--contention stop:90/100@current-leader --duration 3s',
   code: 0,
-  says: [/The client fell behind/u],
+  says: [/a client that fell behind/u],
   mayBe: 'not tested',
   check(t, { run, truth }) {
     // The first write was due before it was sent, and one more was due every 10 ms.

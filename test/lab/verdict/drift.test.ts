@@ -1,13 +1,13 @@
 import test from 'ava';
 import { streamOf } from '../../../src/base/random-streams.js';
 import type { CellResult } from '../../../src/lab/result/result.js';
+import { hasFinding } from '../../../src/lab/verdict/findings.js';
 import { drawBetween } from '../../../src/raft/random.js';
-import { campaignDrift } from '../../../src/report/setup/drift.js';
 import { renderMarkdown } from '../../../src/report/render/markdown.js';
 import { renderPage } from '../../../src/report/render/page.js';
 import { reportOf } from '../../../src/report/report.js';
 import { renderText } from '../../../src/report/render/text.js';
-import { cellOf, electionOf, resultOf } from '../fixture.js';
+import { cellOf, electionOf, resultOf } from '../../report/fixture.js';
 
 function campaigns(
   count: number,
@@ -33,12 +33,9 @@ const warming = (share: number): number => (share < 0.4 ? 3.5 : 1.5);
 
 test('a drift of the campaign time is reported with both medians, in every format', async (t) => {
   const sweep = [campaigns(60, () => 2, { name: 'a' }), campaigns(60, warming, { name: 'b' })];
-  for (const [cells, subject] of [
-    [[campaigns(60, warming)], 'vote'],
-    [sweep, 'vote (b)'],
-  ] as const) {
+  for (const cells of [[campaigns(60, warming)], sweep]) {
     const report = reportOf(resultOf('bench', cells));
-    const expected = `${subject} drifted: p50 3.5 ms in the first 20 elections, and 1.5 ms in the last 20.`;
+    const expected = `drifted in the time for pre-vote and vote: p50 3.5 ms in the first 20 elections, and 1.5 ms in the last 20.`;
     for (const text of [renderText(report), renderMarkdown(report), await renderPage(report)])
       t.true(text.replaceAll(/\s+/gu, ' ').includes(expected));
   }
@@ -53,11 +50,11 @@ test('only a large and lasting change of the campaign time on unloaded threads i
     ['a simulation', campaigns(60, warming, { engine: 'simulation' }), false],
     ['injected load', campaigns(60, warming, { contention: 'burners:4x', fault: 'crash' }), false],
   ] as const)
-    t.is(campaignDrift([cell]).length > 0, isDrift, what);
+    t.is(hasFinding(cell, 'drifted'), isDrift, what);
 });
 
 test('campaign times that vary sevenfold at random are called a drift in at most 1 % of the runs', (t) => {
   const random = streamOf(1, 'scheduler');
   const runs = Array.from({ length: 300 }, () => campaigns(60, () => Math.exp(drawBetween(random, 0, 2))));
-  t.true(campaignDrift(runs).length <= 3);
+  t.true(runs.filter((each) => hasFinding(each, 'drifted')).length <= 3);
 });

@@ -1,0 +1,49 @@
+/** Finds the elections that a stall of the machine may have delayed. No side effects. */
+import { faults } from '../faults/faults.js';
+import { hasPlainLinks } from '../faults/network.js';
+import type { Cell } from './cell.js';
+import { isStalled, stallMs, type Election } from './election.js';
+import { measuredFaults } from './latency.js';
+import type { CellResult } from './result.js';
+
+/** Simulations do not depend on the machine's load, and cases with contention load the machine on purpose. */
+export function expectsIdleMachine({ cell }: CellResult): boolean {
+  return cell.engine === 'threads' && (cell.contention ?? 'none') === 'none';
+}
+
+/**
+ * Whether something stalled that takes part in the election. `isStalled` also counts the measuring thread, but the
+ * nodes time their own events. Only a system is timed by the polls of that thread.
+ */
+export function isDisturbed(election: Election, cell: Cell): boolean {
+  if (cell.system !== undefined) return isStalled(election);
+  const { timer = 0, survivor = 0, host = 0, disk = 0, router = 0 } = election.lateMs;
+  return Math.max(timer, survivor, host, disk) > stallMs || (router > stallMs && usesRouter(cell));
+}
+
+/** Whether the messages of an election, or the exit notice that starts it, pass through the supervisor's thread. */
+function usesRouter(cell: Cell): boolean {
+  // An edited result may lack the cluster.
+  const { routing, hosts, rules } = { ...cell.cluster };
+  const isNoticed = rules?.exitNotice && cell.fault !== null && faults[cell.fault].leader === 'ended';
+  return (
+    routing === 'supervisor' ||
+    Array.isArray(hosts) ||
+    Boolean(cell.linkDelay) ||
+    !hasPlainLinks(cell) ||
+    isNoticed
+  );
+}
+
+/** Returns the elections of a case whose latency a stall may have raised. */
+export function disturbedFaults(measured: CellResult): Election[] {
+  return measuredFaults(measured).filter((election) => isDisturbed(election, measured.cell));
+}
+
+/**
+ * Returns the share of disturbed elections above which a result is unreliable. On virtual machines, quiet runs reached
+ * 13 %, and runs whose median had moved began at 22 %. A late poll of a system adds to its latency in full.
+ */
+export function maxDisturbedShare({ system }: Cell): number {
+  return system === undefined ? 0.2 : 0.1;
+}

@@ -1,0 +1,113 @@
+/** Records the events of a simulated election, and analyses them. */
+import { causeOf, type Cause } from '../../runtime/actor/cause.js';
+import type { PersistEffect } from '../../raft/effects.js';
+import type { CoreEvent } from '../../raft/events.js';
+import type { ActorEvent, EventStamp } from '../../runtime/actor/node-events.js';
+import type { SimulatedNode } from '../core-simulator/node.js';
+import type { WorldObserver } from '../core-simulator/observer.js';
+import { World } from '../core-simulator/world.js';
+import { ElectionAnalysis, type LeaderLoss } from '../analysis/analyse.js';
+import type { KeptEvent } from '../analysis/recorder.js';
+import type { Cell } from '../result/cell.js';
+import { electionLimitMs } from '../faults/waiting.js';
+import { withTrouble, type Trouble } from '../result/trouble.js';
+import { TroubleWatch } from './trouble-watch.js';
+
+/** A simulated election that has ended. */
+export interface ObservedElection {
+  readonly analysis: ElectionAnalysis;
+  readonly log: WorldLog;
+  /** The number of messages sent from the loss of the leader until all nodes knew the new one. */
+  readonly messages: number;
+  readonly outageMs: number | null;
+}
+
+/**
+ * Advances virtual time until the condition holds or the election time limit passes.
+ * @param running The world, or the clients that drive it.
+ */
+export function runUntil(running: Pick<World, 'run'>, { cluster }: Cell, until: () => boolean): void {
+  if (!until()) running.run(electionLimitMs(cluster), until);
+}
+
+type Observation = CoreEvent | ActorEvent;
+
+/**
+ * Returns an observer that passes simulated events to `see`, in the same form as events from threads.
+ * @param isFull Whether to include writes and the input that caused each event.
+ */
+export function observerOf(
+  isFull: boolean,
+  see: (event: Observation, stamp: EventStamp) => void,
+): WorldObserver {
+  const emit = (node: SimulatedNode, id: number, event: Observation, atMs: number): void => {
+    const cause = isFull ? causeOf(node.handled, node.lastInputId, node.handledNs / 1e6) : unknownCause;
+    see(event, { id, cause, node: node.id, incarnation: node.state.incarnation, atMs });
+  };
+  const writesBeganMs: number[] = [];
+  /** One input can cause several sequential writes. Each starts when the previous one ends. */
+  const emitWrite = (node: SimulatedNode, { hardState, entries }: PersistEffect, nowMs: number): void => {
+    const beganMs = Math.max(node.handledNs / 1e6, writesBeganMs[node.index] ?? 0);
+    writesBeganMs[node.index] = nowMs;
+    const write = { hardState: hardState !== null, entries: entries.length };
+    const durationMs = nowMs - beganMs;
+    emit(node, 0, { type: 'written', durationMs, heldMs: durationMs, ...write }, nowMs);
+  };
+  return {
+    observed: (node, { id, event }, nowMs) => emit(node, id, event, nowMs),
+    ...(isFull ? { written: emitWrite } : {}),
+  };
+}
+
+/** Records the events of one simulated world, in the same form as events from threads. */
+export class WorldLog {
+  readonly isFull: boolean;
+  readonly observer: WorldObserver;
+  trouble: readonly Trouble[];
+  readonly #seen: (readonly [Observation, EventStamp])[] = [];
+  #analysis: ElectionAnalysis | null = null;
+  readonly #sentMs: number[] = [];
+
+  /**
+   * Creates an empty log.
+   * @param isFull Whether to include writes and the input that caused each event.
+   * @param trouble The trouble of the earlier attempts at this election.
+   */
+  constructor(isFull: boolean, trouble: readonly Trouble[] = []) {
+    const watch = new TroubleWatch((added) => void (this.trouble = withTrouble(this.trouble, added)));
+    this.trouble = trouble;
+    this.isFull = isFull;
+    this.observer = {
+      sent: (_node, _message, nowMs) => void this.#sentMs.push(nowMs),
+      ...observerOf(isFull, (event, stamp) => {
+        watch.seeSimulated(event, stamp);
+        if (isFull || this.#analysis === null) this.#seen.push([event, stamp]);
+        this.#analysis?.see(event, stamp);
+      }),
+    };
+  }
+
+  get events(): KeptEvent[] {
+    return this.#seen.map(([event, stamp]) => ({ ...event, ...stamp }) as KeptEvent);
+  }
+
+  /** Discards the events so far, which precede the election. */
+  forget(): void {
+    this.#seen.length = 0;
+  }
+
+  /**
+   * Runs the election to its end and analyses it.
+   * @param running The world, or the clients that drive it.
+   */
+  finish(running: Pick<World, 'run'>, cell: Cell, loss: LeaderLoss): ObservedElection {
+    const analysis = new ElectionAnalysis(loss);
+    for (const [event, stamp] of this.#seen) analysis.see(event, stamp);
+    this.#analysis = analysis;
+    runUntil(running, cell, () => analysis.isOver);
+    const messages = this.#sentMs.filter((atMs) => atMs >= loss.atMs).length;
+    return { analysis, log: this, messages, outageMs: null };
+  }
+}
+
+const unknownCause: Cause = causeOf(null, -1, 0);

@@ -1,0 +1,60 @@
+/** Detects what the figures of a case's clients hide. Each function returns a clause, or null. No side effects. */
+import { counted, inMs } from '../../base/text/format.js';
+import type { CellResult } from '../result/result.js';
+
+/** The client's lateness matters from these times on, if it is also half of the latency. A busy machine causes less. */
+const minLateMs = { p50Ms: 10, p99Ms: 100 } as const;
+
+/** The load of the benchmark itself delays an idle thread by some tens of milliseconds. */
+const minPauseMs = 100;
+
+/** Detects a cluster that had stopped serving at the end of a run. An older result shows that only if no write succeeded. */
+export function whyClusterStoppedServing({ cell, runs }: CellResult): string | null {
+  const { clients } =
+    runs.find(
+      (run) => run.stoppedServing === true || (run.clients?.acknowledged === 0 && run.clients.sent > 0),
+    ) ?? {};
+  if (cell.system !== undefined || clients?.method === undefined) return null;
+  return `none of the writes that were open at the end of a run was acknowledged within ${clients.method.deadlineMs / 1000} s`;
+}
+
+/** Counts the attempts to write that ended in an error, and gives the commonest error. */
+export function describeRetries({ runs }: CellResult): string | null {
+  const all = runs.flatMap(({ clients }) => clients ?? []);
+  const [error] = all
+    .flatMap(({ commonestError }) => commonestError ?? [])
+    .toSorted((a, b) => b.count - a.count);
+  if (error === undefined) return null;
+  const failed = all.reduce((sum, { failedAttempts = 0 }) => sum + failedAttempts, 0);
+  const sent = all.reduce((sum, clients) => sum + clients.sent, 0);
+  return `the client retried ${counted(failed, 'failed attempt')} for its ${counted(sent, 'write')}. The commonest error: ${error.message}`;
+}
+
+/** Detects a client whose write latency is mostly its own lateness. */
+export function describeLateClient({ cell, runs }: CellResult): string | null {
+  // The loads of a cluster are meant to hit its process, in which the client runs too.
+  if (cell.system === undefined && cell.contention !== 'none') return null;
+  const [worst] = runs
+    .flatMap(({ clients }) =>
+      (['p50Ms', 'p99Ms'] as const).map((key) => ({
+        key,
+        lateMs: clients?.lateness?.[key] ?? 0,
+        ms: clients?.latency?.[key] ?? 0,
+      })),
+    )
+    .filter(({ key, lateMs, ms }) => lateMs >= Math.max(minLateMs[key], ms / 2))
+    .toSorted((a, b) => b.lateMs - a.lateMs);
+  if (worst === undefined) return null;
+  const statistic = worst.key.slice(0, 3);
+  const remedy = cell.system === undefined ? '' : ", or make the adapter's `write` cheaper";
+  return `it sent its writes ${inMs(worst.lateMs)} late at the ${statistic}, so the write ${statistic} of ${inMs(worst.ms)} mostly measures the client. Raise \`--client-interval\`${remedy}`;
+}
+
+/** Detects throughput runs in which the process was paused, which would otherwise look like a slow cluster. */
+export function describePauses({ throughput }: CellResult): string | null {
+  const pausesMs = throughput
+    .map(({ longestStallMs = 0 }) => longestStallMs)
+    .filter((ms) => ms >= minPauseMs);
+  if (pausesMs.length === 0) return null;
+  return `the process was paused or the machine stalled in ${pausesMs.length} of ${counted(throughput.length, 'run')}, for up to ${inMs(Math.max(...pausesMs))}. The figures include that time`;
+}

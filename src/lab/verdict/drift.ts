@@ -1,0 +1,29 @@
+/** Detects that campaigns got faster or slower during a benchmark, as when V8 is still optimizing their code. */
+import { inMs } from '../../base/text/format.js';
+import { isFaultInduced, isWon } from '../result/election.js';
+import { expectsIdleMachine } from '../result/machine-stalls.js';
+import type { CellResult } from '../result/result.js';
+import { kolmogorovSmirnov, kolmogorovSmirnovP, median } from '../result/statistics.js';
+
+/** The p-value is accurate from this many samples on each side. */
+const minSamples = 10;
+/** The level is strict, because consecutive elections are not quite independent. */
+const maxP = 0.001;
+/** In a long run, even a change that is too small to matter is significant. */
+const minRatio = 1.25;
+
+/** Returns a clause if pre-vote and vote differ between the first and the last third of the elections, or else null. */
+export function describeDrift(measured: CellResult): string | null {
+  if (!expectsIdleMachine(measured)) return null;
+  const times = measured.elections
+    .filter(isFaultInduced)
+    .filter(isWon)
+    .map(({ phases }) => phases.preVote + phases.vote);
+  const third = Math.floor(times.length / 3);
+  if (third < minSamples) return null;
+  const [first, last] = [times.slice(0, third), times.slice(-third)];
+  const [firstMs, lastMs] = [median(first), median(last)];
+  if (Math.max(firstMs, lastMs) <= minRatio * Math.min(firstMs, lastMs)) return null;
+  if (kolmogorovSmirnovP(kolmogorovSmirnov(first, last), third, third) > maxP) return null;
+  return `p50 ${inMs(firstMs)} in the first ${third} elections, and ${inMs(lastMs)} in the last ${third}`;
+}

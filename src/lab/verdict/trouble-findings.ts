@@ -1,0 +1,62 @@
+/** Gives the reasons of the findings about a case's nodes and its state machine. No side effects. */
+import { counted, listed } from '../../base/text/format.js';
+import type { TroubleClass } from '../../runtime/supervision/event-classes.js';
+import { declaredLoads } from '../contention/contentions.js';
+import type { Cell } from '../result/cell.js';
+import type { CellResult } from '../result/result.js';
+import type { Trouble } from '../result/trouble.js';
+
+const ownCommandsRemedy = 'Set `clientCommands` to send commands that your state machine knows';
+
+/** Returns one reason for each type of event of this class: its first message, and how often and where it occurred. */
+export function troubleReasons({ trouble = [] }: CellResult, wanted: TroubleClass): string[] {
+  const entries = trouble.filter((each) => each.class === wanted);
+  return [...new Set(entries.map(({ type }) => type))].map((type) => {
+    const alike = entries.filter((each) => each.type === type);
+    const count = alike.reduce((sum, each) => sum + each.count, 0);
+    const nodes = alike.map(({ node }) => node ?? 'other nodes');
+    // The result keeps the whole stack.
+    const [message = '', frame] = (alike[0] as Trouble).message.split(/\n\s*at /u);
+    const first = `${message.replace(/\.$/u, '')}${frame === undefined ? '' : `, at ${frame}`}`;
+    return count === 1 ? first : `${first} (${counted(count, 'time')}, on ${listed(nodes)})`;
+  });
+}
+
+/** Returns the halts that a command of the user's must have caused. */
+export function haltsAtUserCommands(measured: CellResult): string[] {
+  return troubleReasons(measured, 'halt').filter(() => !proposesPlaceholders(measured.cell));
+}
+
+/** Returns the halts of a case that proposes its own placeholders, which no state machine has to know. */
+export function haltsAtPlaceholders(measured: CellResult): string[] {
+  return troubleReasons(measured, 'halt')
+    .filter(() => proposesPlaceholders(measured.cell))
+    .map((reason) => `${reason}. ${ownCommandsRemedy}`);
+}
+
+function proposesPlaceholders({ clientCommands, clients, logs, fault, contention }: Cell): boolean {
+  const isFlooded = declaredLoads(contention ?? 'none').some(({ kind }) => kind === 'flood');
+  return (
+    clientCommands === undefined &&
+    (clients !== null || logs === 'different' || fault === 'disk-stall' || isFlooded)
+  );
+}
+
+/** Whether the state machine accepted none of the user's commands, so that the case tested only its error path. */
+export function rejectedEveryCommand({ cell, rejectedWrites }: CellResult): boolean {
+  return (
+    cell.clientCommands !== undefined &&
+    rejectedWrites !== undefined &&
+    rejectedWrites.count === rejectedWrites.applied
+  );
+}
+
+/** Gives the count and the first error of the rejected writes, or returns null. */
+export function describeRejections({ cell, rejectedWrites }: CellResult): string | null {
+  if (rejectedWrites === undefined) return null;
+  const { count, applied, firstError } = rejectedWrites;
+  const text = `${count.toLocaleString('en')} of ${counted(applied, 'write')}, which still count as acknowledged. ${firstError.replace(/\.$/u, '')}`;
+  return cell.clientCommands === undefined
+    ? `${text}. The measurement proposes placeholders such as \`null\`. ${ownCommandsRemedy}`
+    : text;
+}
