@@ -109,7 +109,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       rule: ruleOption,
       system: systemOption,
       page: pageOption,
-      failAbove: limitsOption('200ms (the p50) or p99=250ms'),
+      failAbove: limitsOption('200ms (p50), p99=1s or campaign=10ms'),
       csv: csvOption,
     },
     first:

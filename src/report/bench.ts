@@ -1,8 +1,9 @@
 /** The report for a single benchmark case: election latency and its breakdown by phase. */
+import { describeSurvivorStalls } from '../lab/analysis/election-delays.js';
+import { firstPhaseName } from '../lab/faults/losses.js';
 import {
   isFaultInduced,
   isWon,
-  stallMs,
   type Election,
   type Mark,
   type Phases,
@@ -13,7 +14,7 @@ import { summarizedFigures } from '../lab/result/election-figures.js';
 import { explain } from '../lab/analysis/explain.js';
 import { faults } from '../lab/faults/faults.js';
 import { idealCdf } from '../lab/result/ideal.js';
-import { latencySummary, measuredFaults } from '../lab/result/latency.js';
+import { campaignsOf, latencySummary, measuredFaults } from '../lab/result/latency.js';
 import { disturbedFaults, expectsIdleMachine } from '../lab/result/machine-stalls.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { summarize } from '../lab/result/statistics.js';
@@ -34,7 +35,7 @@ import {
   formatMedianInterval,
   withoutLatency,
 } from './shared.js';
-import { counted, digits, markWords, percent, phaseWords } from './words.js';
+import { counted, digits, markWords, percent, phaseName, phaseWords } from './words.js';
 import { inTwoLines } from '../base/text/two-lines.js';
 
 export function benchReport(result: Result, measured: CellResult): Report {
@@ -47,6 +48,7 @@ export function benchReport(result: Result, measured: CellResult): Report {
     blocks: [
       ...unelectedAlert(result),
       say(headline(measured), 'answer'),
+      ...latencyParts(measured),
       ...loadWarnings(result),
       ...(expectsIdleMachine(measured) ? excludingStalls(measured) : []),
       say(describeFault([measured])),
@@ -58,19 +60,32 @@ export function benchReport(result: Result, measured: CellResult): Report {
   };
 }
 
+/** Says how much of the latency passes before the campaign, and how much the nodes need for the campaign itself. */
+function latencyParts(measured: CellResult): Block[] {
+  const { cell, summary } = measured;
+  const campaignMs = summary.phases === null ? Infinity : summarize(campaignsOf(measured)).p50;
+  if (summary.phases === null || campaignMs === Infinity) return [];
+  const first = firstPhaseName(cell.fault);
+  const subject = first === 'failure detection' ? 'Failure detection' : `The ${first}`;
+  return [
+    say(
+      `${subject} takes ${inMs(summary.phases.detect.p50)} of that, and the campaign ${inMs(campaignMs)} (each a p50).`,
+    ),
+  ];
+}
+
 /** Explains the last of `won`, under the number that `explain --election` takes. */
 function slowestElection(measured: CellResult, won: readonly TimedElection[]): Block[] {
   const { cell, elections } = measured;
   const [fastest, slowest] = [won[0], won.at(-1)];
   if (fastest === undefined || slowest === undefined || won.length < 2) return [];
   const among = elections.every(isFaultInduced) ? '' : ` of ${elections.length}, counting false elections`;
-  const { survivor = 0 } = slowest.lateMs;
-  // A paused voter leaves no event in the timeline, from which the explanation comes.
-  const isLongPause = survivor > Math.max(stallMs, (slowest.electedMs - fastest.electedMs) / 2);
+  // The main cause of an explanation names no stalled voter.
+  const [stall] = describeSurvivorStalls(slowest, (slowest.electedMs - fastest.electedMs) / 2);
   const pause =
-    isLongPause && (cell.contention ?? 'none') !== 'none'
-      ? ` In that trial, a surviving node was paused for ${inMs(survivor)} under ${cell.contention}.`
-      : '';
+    stall === undefined || (cell.contention ?? 'none') === 'none'
+      ? ''
+      : ` Under ${cell.contention}, ${stall}.`;
   const { sentence } = explain(slowest, measured);
   return [say(`Slowest election (no. ${elections.indexOf(slowest) + 1}${among}): ${sentence}${pause}`)];
 }
@@ -81,7 +96,7 @@ export function caseDetails(
   won: readonly TimedElection[] = timedInOrder(measured.elections),
 ): Block[] {
   const {
-    cell: { system, engine },
+    cell: { system, engine, fault },
     elections,
     summary,
   } = measured;
@@ -99,7 +114,7 @@ export function caseDetails(
       ? timesTable(
           'Phase, ms',
           [
-            [phaseWords.detect, phases?.detect ?? null],
+            [phaseName('detect', fault), phases?.detect ?? null],
             [phaseWords.lostRounds, phases?.lostRounds ?? null],
             [phaseWords.preVote, phases?.preVote ?? null],
             [phaseWords.vote, phases?.vote ?? null],

@@ -79,14 +79,10 @@ export type Chart = {
       readonly y: string;
       /** The y-axis label of the second panel. */
       readonly tail: string;
-      readonly lines: readonly {
-        readonly label: string;
-        /** The number of the line's colour, or null for the neutral one. */
-        readonly colour: number | null;
-        /** The points, sorted by x. */
-        readonly points: readonly TrendPoint[];
-      }[];
+      readonly lines: readonly PanelLine<TrendPoint>[];
     }
+  /** Several figures against one swept parameter, each in a panel of its own. */
+  | { readonly type: 'panels'; readonly panels: readonly Panel[]; readonly isReversed: boolean }
   /** One contention run as panels on one time axis: the load, heartbeat gaps, client latency and the leader. */
   | {
       readonly type: 'run';
@@ -142,6 +138,24 @@ export type Chart = {
       }[];
     }
 );
+
+/** One figure against a swept parameter. */
+export interface Panel {
+  /** The y-axis label. */
+  readonly y: string;
+  readonly lines: readonly PanelLine<Omit<TrendPoint, 'tail'>>[];
+  /** A value to mark with a dashed line. */
+  readonly limit?: number;
+}
+
+/** One variant of a sweep. */
+interface PanelLine<Point> {
+  readonly label: string;
+  /** The number of the line's colour, or null for the neutral one. */
+  readonly colour: number | null;
+  /** The points, from left to right. */
+  readonly points: readonly Point[];
+}
 
 /** One case in a chart of a sweep. Each figure but `x` can be infinite. */
 export interface TrendPoint {

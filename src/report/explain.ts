@@ -10,7 +10,7 @@ import type { Step } from '../lab/analysis/steps.js';
 import { inMs, refusalClause } from '../base/text/format.js';
 import type { RefusalReason } from '../raft/messages.js';
 import { say, type Block, type Report } from './blocks.js';
-import { causeWords, counted, latenessWords, markWords, phaseWords } from './words.js';
+import { causeWords, counted, latenessWords, markWords, phaseName } from './words.js';
 
 export function explanationReport(measured: CellResult, election: Election): Report {
   return {
@@ -54,7 +54,7 @@ function factsOf(election: Election): [name: string, value: string][] {
   const { phases, refusals, lateMs, marks, blame } = election;
   const facts: readonly (readonly [string, string | number | null])[] = [
     ...(Object.entries(phases ?? {}) as [keyof Phases, number][]).map(
-      ([phase, ms]) => [phaseWords[phase], inMs(ms)] as const,
+      ([phase, ms]) => [phaseName(phase, election.fault), inMs(ms)] as const,
     ),
     ...electionFigures
       .filter(({ inExplanation }) => inExplanation)

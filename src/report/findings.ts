@@ -46,11 +46,14 @@ export function withOtherFindings(result: Result, blocks: readonly Block[]): Blo
   const worded = new Set(
     blocks.flatMap((block) => (block.type === 'sentence' ? (block.findings ?? []) : [])),
   );
-  const isImplied = ({ type, cellIndex }: Finding): boolean =>
+  // The state of the machine does not matter to a report that ended before its figures.
+  const hasFigures = blocks.some(({ type }) => type !== 'sentence');
+  const isNeedless = ({ type, cellIndex, fails }: Finding): boolean =>
+    (!hasFigures && cellIndex === null && fails.length === 0) ||
     (type === 'notMeasured' && !result.complete) ||
     (impliedByFailure.has(type) && result.cells[cellIndex ?? -1]?.failure !== undefined);
   const others = findingsOf(result).filter(
-    (each) => !worded.has(each.type) && !shownByFigures.has(each.type) && !isImplied(each),
+    (each) => !worded.has(each.type) && !shownByFigures.has(each.type) && !isNeedless(each),
   );
   const alertsOf = (isWanted: (type: Finding['type']) => boolean): Block[] =>
     mergedAlerts(

@@ -8,19 +8,19 @@ import { caseAlert } from './alerts.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
 import { conditions, describeExitNotice } from './setup/conditions.js';
 import { rangesChart } from './shared.js';
-import { differencesHeadline } from './sweep/differences-headline.js';
 import { differencesTable } from './sweep/differences-table.js';
-import { sweepGridOf, type SweepGrid } from './sweep/grid.js';
+import { sweepGridOf } from './sweep/grid.js';
+import { sweepHeadline } from './sweep/headline.js';
 import { withOptionColumns } from './sweep/option-columns.js';
 import type { SweepFigure } from './sweep/medians.js';
-import { rankingHeadline } from './sweep/ranking.js';
+import { compareSweep, type ComparedSweep } from './sweep/pairs.js';
 import { trendCharts } from './sweep/trends.js';
 import { counted, digits } from './words.js';
 
 const writeThroughput: SweepFigure = {
   name: 'Throughput',
   unit: 'writes/s',
-  better: 'higher',
+  excess: ['reaches', 'more'],
   format: (rate) => `${rounded(rate)} writes/s`,
   digits: rounded,
   label: 'median',
@@ -29,8 +29,8 @@ const writeThroughput: SweepFigure = {
 
 /** @param planned The cases of the result, and those that have no data. */
 export function throughputReport(result: Result, planned: readonly CellResult[]): Report {
-  const grid = sweepGridOf(planned);
   const cells = result.cells.filter(({ throughput }) => throughput.length > 0);
+  const sweep = compareSweep(cells, sweepGridOf(planned), writeThroughput);
   const hasLost = cells.some(({ cell }) => cell.fault !== null);
   const fewestRuns = Math.min(...cells.map(({ throughput }) => throughput.length));
   return {
@@ -38,10 +38,10 @@ export function throughputReport(result: Result, planned: readonly CellResult[])
     cells: [],
     blocks: [
       ...cells.flatMap((cell) => leaderChanges(cell, cells.length > 1)),
-      ...headline(cells, grid),
+      ...headline(sweep),
       ...gapsOf(cells),
       ...cells.flatMap((cell) => overloadOf(cell, cells.length > 1)),
-      ...differencesTable(cells, grid, writeThroughput),
+      ...differencesTable(sweep),
       ...withOptionColumns(
         [
           {
@@ -68,7 +68,7 @@ export function throughputReport(result: Result, planned: readonly CellResult[])
           },
         ],
         cells,
-        grid,
+        sweep,
       ),
       ...throughputTrends(cells),
       ...onPage(
@@ -90,7 +90,8 @@ export function throughputReport(result: Result, planned: readonly CellResult[])
   };
 }
 
-function headline(cells: readonly CellResult[], grid: SweepGrid): Block[] {
+function headline(sweep: ComparedSweep): Block[] {
+  const { cells } = sweep;
   const [first] = cells;
   if (first === undefined) return [say('Nothing was written.', 'answer')];
   if (cells.length === 1) {
@@ -100,9 +101,7 @@ function headline(cells: readonly CellResult[], grid: SweepGrid): Block[] {
     const text = `Throughput: ${rounded(rateOf(writes))} writes/s${range}, ${rounded(rateOf(reads))} reads/s, write latency p50 ${inMs(writes?.p50Ms.p50 ?? 0)}.`;
     return [say(text, 'answer')];
   }
-  return grid.comparisons.length > 0
-    ? differencesHeadline(cells, grid, writeThroughput)
-    : rankingHeadline(cells, writeThroughput);
+  return sweepHeadline(sweep);
 }
 
 /** Warns of the terms that began beyond the one that an injected fault causes, and names handovers apart. */

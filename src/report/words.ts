@@ -4,7 +4,7 @@
  */
 import type { BlameCause, Election, Lateness, Mark, Phases } from '../lab/result/election.js';
 import type { Cell } from '../lab/result/cell.js';
-import { losses } from '../lab/faults/losses.js';
+import { firstPhaseName, losses } from '../lab/faults/losses.js';
 import type { Difference } from '../lab/result/difference.js';
 import { inMs } from '../base/text/format.js';
 
@@ -45,6 +45,11 @@ export const causeWords: Readonly<
   unknown: ['?', 'cause unknown', '--ink'],
 };
 
+/** Names a phase of the elections after this fault. */
+export function phaseName(phase: keyof Phases, fault: Election['fault']): string {
+  return phase === 'detect' ? firstPhaseName(fault) : phaseWords[phase];
+}
+
 export const markWords: Readonly<Record<Mark, string>> = {
   suspectedBefore: 'A follower suspected the leader before the fault was injected',
   leaderLost: 'The first winner lost leadership before its first commit',
@@ -53,7 +58,7 @@ export const markWords: Readonly<Record<Mark, string>> = {
 
 export const latenessWords: Readonly<Record<Lateness, string>> = {
   timer: "winner's timer lag",
-  survivor: 'surviving node thread lag',
+  survivor: "sum of a survivor's stalls in the whole trial",
   router: 'router lag',
   observer: 'measuring thread lag',
   host: 'idle thread lag',

@@ -2,6 +2,7 @@
 import test from 'ava';
 import type { Election } from '../../src/lab/result/election.js';
 import type { CellOptions } from '../../src/lab/run/cell-options.js';
+import { asNodeId } from '../../src/raft/brands.js';
 import { benchReport } from '../../src/report/bench.js';
 import { cellOf, electionOf, resultOf } from './fixture.js';
 
@@ -18,6 +19,17 @@ test('regression: the number of the slowest election says that it counts false e
   );
 });
 
+const emptyTimeline = {
+  heard: [],
+  notices: [],
+  takeovers: [],
+  suspicions: [],
+  rounds: [],
+  writes: [],
+  leaders: [],
+  known: [],
+};
+
 for (const [contention, survivor, isNamed] of [
   ['stop:900/2000@n3', 900, true],
   ['hog:900/2000@n3', 900, true],
@@ -25,8 +37,15 @@ for (const [contention, survivor, isNamed] of [
   ['none', 900, false],
 ] as const)
   test(`regression: the slowest election ${isNamed ? 'names a' : 'names no'} pause under ${contention}`, (t) => {
-    const text = textOf({ contention }, electionOf(950, { lateMs: { survivor } }));
-    t.is(text.includes('a surviving node was paused for'), isNamed);
+    const text = textOf(
+      { contention },
+      electionOf(950, {
+        lateMs: { survivor: 5555 },
+        timeline: { ...emptyTimeline, stalls: [{ node: asNodeId('n3'), count: 2, totalMs: survivor }] },
+      }),
+    );
+    t.is(text.includes('n3 stalled 2 times during the election, for 900 ms in total'), isNamed);
+    t.false(text.includes('5555 ms'), 'the sum over the whole trial');
   });
 
 test('regression: the chart of a simulation does not blame a busy machine', (t) => {

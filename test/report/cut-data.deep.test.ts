@@ -114,14 +114,14 @@ const answers: Readonly<Record<string, readonly string[]>> = {
   sweep: [
     'Nothing was measured.',
     'Election latency with nodes 3: 120 ms (1 election).',
-    'Election latency: best p50 136 ms (nodes 3), worst p50 146 ms (nodes 5), a ratio of 1.07.',
-    'Election latency: best p50 139 ms (nodes 3), worst p50 167 ms (one of nodes 7 and nodes 9), a ratio of 1.20.',
+    'Election latency: "nodes 5" takes 10.0 ms (CI 4 to 16) longer than "nodes 3" (p50 136 ms); the failure detection phase grows most.',
+    'Election latency: "nodes 9" takes 28.0 ms (CI 19 to 37) longer than "nodes 3" (p50 139 ms); the failure detection phase grows most.',
   ],
   writes: [
     'Nothing was measured.',
     'Throughput: 100 writes/s, 200 reads/s, write latency p50 640 ms.',
-    'Throughput: best median 220 writes/s (clients 8), worst median 110 writes/s (clients 1), a ratio of 2.00.',
-    'Throughput: best median 440 writes/s (one of clients 64 and clients 512), worst median 110 writes/s (clients 1), a ratio of 4.00.',
+    'Throughput: "clients 8" reaches 110 writes/s (CI 70 to 160) more than "clients 1" (median 110 writes/s).',
+    'Throughput: "clients 512" reaches 330 writes/s (CI 228 to 462) more than "clients 1" (median 110 writes/s).',
   ],
   stress: [
     'Nothing was measured.',

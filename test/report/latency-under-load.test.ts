@@ -30,7 +30,7 @@ const limitOf = (result: Result, limit: string): ReturnType<typeof checkLimits> 
 
 test('a sweep of loads has the report of a benchmark, and a chart that explains itself', async (t) => {
   const result = bench(loaded('none', 140), loaded('burners:1x', 150), loaded('burners:4x', 200));
-  t.regex(textOf(result), /^Election latency: burners:4x raises the idle p50 of 142 ms by 60\.0 ms/u);
+  t.regex(textOf(result), /^Election latency: burners:4x takes 60\.0 ms/u);
   t.is([...csvOf(result)].join('').split('\n').length, 1 + 18 + 1);
   const chart = (await renderPictures(reportOf(result))).get('election-latency-by-load') ?? '';
   for (const text of [
@@ -106,7 +106,7 @@ test('regression: `stress --fault` answers with the election latency, and claims
   const loads = [caseOf('burners:1', faulted(150)), caseOf('burners:2', faulted(200))];
   for (const cells of [loads, loads.slice(1), sweep({ [pause]: [faulted(100), faulted(200)] })]) {
     const report = reportOf(resultOf('stress', cells));
-    t.regex(renderText(report), /^Election latency[^\n]* p50 .*faults can hide false elections/su);
+    t.regex(renderText(report), /^Election latency[^\n]* longer .*faults can hide false elections/su);
     t.notRegex(JSON.stringify(report.blocks), /stable|No false|rate is below|per minute/u);
     t.true((await renderPictures(report)).has('election-latency-range'));
     const { passed, text } = gate('false-elections=1/min', ...cells);
@@ -156,7 +156,7 @@ test('regression: the headline covers the heaviest load, even if that load cause
   const unstable = { ...heavy, summary: { ...heavy.summary, falseElections: 1 } };
   t.regex(
     textOf(bench(loaded('none', 140), unstable)),
-    /^Election latency: burners:16x raises the idle p50 of 142 ms by 60\.0 ms.*^burners:16x +1 false election/msu,
+    /^Election latency: burners:16x takes 60\.0 ms.*^burners:16x +1 false election/msu,
   );
 });
 

@@ -124,6 +124,7 @@ test('if the hypervisor withheld the CPU, a report says so and advises nothing t
     t.is(text.split('hypervisor withheld').length - 1, Number(isHypervisor), text);
     t.is(/Close |--niceness/u.test(text), !isHypervisor && machine.busy > 0.2, text);
   }
+  t.regex(textOf(on({ busy: 0.98, stolen: 0.06 })), /Close\s+them/u);
   t.deepEqual(findingsOf(on({ busy: 0, stolen: 0.01 })), [], 'a little steal time without stalls');
 });
 

@@ -53,7 +53,7 @@ test('the report begins with the median and maximum election latency', (t) => {
 });
 
 test('a run disturbed by the machine warns before the summary, and quotes the undisturbed elections', (t) => {
-  const [warning, answer, undisturbed] = blocksOf(
+  const [warning, answer, , undisturbed] = blocksOf(
     benchOf([...times(57).map((ms) => ms + 60), 140, 141, 142], 57),
     'sentence',
   );
@@ -68,7 +68,7 @@ test('a run disturbed by the machine warns before the summary, and quotes the un
 });
 
 test('a single undisturbed election is shown as one figure, not as a median', (t) => {
-  const [, , undisturbed] = blocksOf(benchOf([...times(9), 141], 9), 'sentence');
+  const [, , , undisturbed] = blocksOf(benchOf([...times(9), 141], 9), 'sentence');
   t.deepEqual(undisturbed?.text.match(/\d+ ms/gu), ['141 ms']);
 });
 
@@ -109,7 +109,7 @@ test('3 elections get no curve, and 60 get a maximum instead of a p99', (t) => {
 test('the report states whether exit notices were sent', (t) => {
   const [told = '', untold = ''] = [true, false].map((exitNotice) => {
     const cell = cellOf({ cluster: { rules: { exitNotice } } }, [electionOf(140)]);
-    return blocksOf(reportOf(resultOf('bench', [cell])), 'sentence')[1]?.text;
+    return blocksOf(reportOf(resultOf('bench', [cell])), 'sentence')[2]?.text;
   });
   t.regex(untold, /by timeout/u);
   t.notRegex(told, /by timeout/u);
@@ -150,8 +150,8 @@ test('a sweep overlays its curves, each with its own name and colour', (t) => {
   const [chart, ...others] = blocksOf(report, 'lines');
   t.deepEqual(others, []);
   t.deepEqual(chart?.lines.map(({ label, series }) => [label, series]), [['3 nodes', 0], ['5 nodes', 1], ['7 nodes', 2]]); // prettier-ignore
-  t.deepEqual(Object.keys(rowsOf(report, /p50/u)), ['3 nodes', '5 nodes', '7 nodes']);
-  t.regex(blocksOf(report, 'sentence')[0]?.text ?? '', /3 nodes.*7 nodes/u);
+  t.deepEqual(Object.keys(rowsOf(report, /ratio/u)), ['3 nodes', '5 nodes', '7 nodes']);
+  t.regex(blocksOf(report, 'sentence')[0]?.text ?? '', /7 nodes.*3 nodes/u);
 });
 
 function sideOf(name: string, more: number): CellResult {

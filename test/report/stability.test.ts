@@ -37,10 +37,10 @@ for (const [kind, caseOf] of Object.entries(kinds)) {
       renderText(reportOf(resultOf('bench', [caseOf('a', 50, 2), ...others])), { columns: 1000 });
     t.regex(
       textOf(caseOf('b', 100, 0), caseOf('c', 200, 0)),
-      /best [^(]*\(b\), worst [^(]*\(c\), a ratio of 2\.00; 1 unstable case is not ranked/u,
+      /than "[bc]".*; 1 unstable case is not compared/u,
     );
-    t.regex(textOf(caseOf('b', 100, 0)), /the only stable case \(b\)/u);
-    t.regex(textOf(caseOf('b', 100, 1)), /every case is unstable/u);
+    t.regex(textOf(caseOf('b', 100, 0)), /with b; 1 unstable/u);
+    t.regex(textOf(caseOf('b', 100, 1)), /2 unstable cases are not compared/u);
   });
 }
 

@@ -282,8 +282,8 @@ test('without a sweep, the headline counts the false elections or qualifies thei
     ...[idle, skipped, halfFailed].flatMap((untested) => [
       [[caseOf('none'), caseOf('disk:5', untested)], /^Inconclusive; not fully tested: disk:5\./u] as const,
       [
-        [caseOf('disk:5'), caseOf('disk:9', untested)],
-        /^No false elections under disk:5; not fully tested: disk:9\./u,
+        [caseOf('disk:5'), caseOf('pool:9', untested)],
+        /^No false elections under disk:5; not fully tested: pool:9\./u,
       ] as const,
     ]),
     [[caseOf('disk:5'), caseOf('stop:1/2')], /^No false elections under disk:5 and stop:1\/2\./u],

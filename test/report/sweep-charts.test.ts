@@ -46,7 +46,7 @@ test('regression: a colour stands for the same cases in every chart of a page', 
       ? block.lines.flatMap(({ label, colour }) => (colour === null ? [] : `${colour} ${label.slice(0, 4)}`))
       : [],
   );
-  t.is(meanings.length, 2 + 4 + 4);
+  t.is(meanings.length, 2 + 2 + 4 + 4);
   t.deepEqual([...new Set(meanings)], ['0 ours', '1 etcd']);
 });
 

@@ -15,7 +15,9 @@ const headlineOf = (result: Result): string =>
   /^(?:Election latency|Throughput): (.*)\.$/mu.exec(textOf(result))?.[1] ?? '';
 
 const cost =
-  'burners:4x raises the idle p50 by 60.0 ms with election timeout 150 ms and 30.0 ms with 300 ms; the vote phase grows most';
+  'burners:4x takes 30.0 ms to 60.0 ms longer than no load, a ratio of 1.10 to 1.40; the vote phase grows most';
+const costOfTimeout =
+  'election timeout 300 ms takes 150 ms longer than election timeout 150 ms, a ratio of 2.00; the failure detection phase grows most';
 
 for (const [what, lists, headline] of [
   ['load and timeout', { contention, electionTimeoutMs }, cost],
@@ -27,68 +29,64 @@ for (const [what, lists, headline] of [
   [
     'loads',
     { contention: [...contention, 'burners:1x'] },
-    'burners:4x raises the idle p50 of 150 ms by 60.0 ms; the vote phase grows most, from a mean of 3.0 ms to 63.0 ms',
+    'burners:4x takes 60.0 ms (CI) longer than no load (p50 150 ms); the vote phase grows most',
   ],
   [
     'loads without an idle case',
     { contention: ['burners:4x', 'burners:1x'] },
-    'burners:1x changes the p50 under burners:4x of 210 ms by −45.0 ms',
+    'burners:4x takes 45.0 ms (CI) longer than burners:1x (p50 165 ms); the vote phase grows most',
   ],
+  ['three options', { nodes: [3, 5], contention, electionTimeoutMs }, cost],
   [
-    'three options',
-    { nodes: [3, 5], contention, electionTimeoutMs },
-    'burners:4x raises the idle p50 by between 30.0 ms and 60.0 ms; the vote phase grows most',
+    'profiles',
+    { profile },
+    'profile vanilla takes 30.0 ms (CI) longer than profile standard (p50 150 ms); the failure detection phase grows most',
   ],
   [
     'timeouts and profiles',
     { electionTimeoutMs, profile },
-    'profile vanilla has 1.20 times the p50 of profile standard at equal settings',
+    'profile vanilla takes 30.0 ms to 60.0 ms longer than profile standard, a ratio of 1.20; the failure detection phase grows most',
   ],
   [
     'timeouts and systems',
     { electionTimeoutMs, system },
-    'etcd has 1.20 times the p50 of ours at equal settings',
+    'etcd takes 30.0 ms to 60.0 ms longer than ours, a ratio of 1.20',
   ],
   [
     'systems and loads',
     { system, contention },
-    'burners:4x raises the idle p50 by 60.0 ms with ours and 60.0 ms with etcd',
+    'burners:4x takes 60.0 ms longer than no load, a ratio of 1.33 to 1.40',
   ],
-  [
-    'timeouts and sizes',
-    { electionTimeoutMs, nodes: [3, 5] },
-    'election timeout 300 ms has 2.00 times the p50 of election timeout 150 ms at equal settings',
-  ],
-  [
-    'sizes and timeouts',
-    { nodes: [3, 5], electionTimeoutMs },
-    'p50 150 ms to 300 ms, and cases that differ only in nodes are tied within 10 %',
-  ],
+  ['timeouts and sizes', { electionTimeoutMs, nodes: [3, 5] }, costOfTimeout],
+  ['sizes and timeouts', { nodes: [3, 5], electionTimeoutMs }, costOfTimeout],
 ] as const)
   test(`regression: the headline of a sweep of ${what} compares like with like`, (t) => {
     const result = sweepOver(lists, typicalElections);
-    t.is(headlineOf(result), headline);
+    t.is(headlineOf(result).replace(/CI [\d.]+ to [\d.]+/u, 'CI'), headline);
     t.regex(textOf(result, 80), /^.+(?:\n.+)?\n\n/u);
   });
 
 test('a sweep of systems under a load also compares the systems', (t) => {
   t.regex(
     textOf(sweepOver({ system, contention }, typicalElections)),
-    /^By system: etcd has 1\.14 to 1\.20 times the p50 of ours at equal settings\.$/mu,
+    /^By system: etcd takes 30\.0 ms longer than ours, a ratio of 1\.14 to 1\.20\.$/mu,
   );
 });
 
-test('cases that form no grid are ranked, and keep their names', (t) => {
+test('cases that form no grid are compared with the first, and keep their names', (t) => {
   const { cells } = sweepOver({ contention, electionTimeoutMs }, typicalElections);
-  for (const some of [cells.slice(1), cells.toSpliced(1, 2), [...cells, ...cells]])
-    t.regex(textOf(resultOf('bench', some)), /^Election latency: best p50 .*^Election latency, ms +p50/msu);
+  for (const some of [cells.slice(1), [...cells, ...cells]])
+    t.regex(
+      textOf(resultOf('bench', some)),
+      /^Election latency: .*" takes .* longer than ".*^Election latency, ms +p50/msu,
+    );
 });
 
 test('a reference without data is not replaced by another case', (t) => {
   const result = sweepOver({ contention, electionTimeoutMs }, (values) =>
     values.contention === 'none' && values.electionTimeoutMs === 150 ? [] : typicalElections(values),
   );
-  t.regex(headlineOf(result), /by 30\.0 ms with election timeout 300 ms \(shown for 1 of 2 settings\)/u);
+  t.regex(headlineOf(result), /takes 30\.0 ms .* with election timeout 300 ms/u);
   t.regex(textOf(result), /^burners:4x +150 +210 +\d+–\d+ +212 /mu);
 });
 
@@ -98,7 +96,7 @@ test('an unstable case shows the cost of a load, but no advantage of a profile',
   t.is(headlineOf(sweepOver({ contention, electionTimeoutMs }, unstable)), cost);
   t.regex(
     headlineOf(sweepOver({ profile, electionTimeoutMs }, unstable)),
-    /no case can be compared; 4 unstable cases/u,
+    /^p50 150 ms to 360 ms; 4 unstable cases are not compared/u,
   );
 });
 
@@ -121,7 +119,7 @@ test('the headline names the phase that a load lengthens, but none whose growth 
   ] as const)
     t.true(headlineOf(withLoad(electionsWith(phases))).includes(`the ${words} phase grows most`), words);
   const outliers = [...electionsWith({ vote: 23 }), ...electionsWith({ lostRounds: 900 }, 2)];
-  t.regex(headlineOf(withLoad(outliers)), /by 20\.\d ms$/u);
+  t.regex(headlineOf(withLoad(outliers)), /takes 20\.\d ms .*the vote phase grows most$/u);
 });
 
 test('faults without a leader give a difference without an undefined figure', (t) => {
@@ -151,11 +149,11 @@ test('regression: each swept option has a column, and each case one line with th
     text,
     /─\nnone +150 .* 1\.00 .*\nnone +300 .* 1\.00 .*\nburners:4x +150 .* 1\.40 .*\nburners:4x +300 .* 1\.10 .*\n/u,
   );
-  t.regex(text, /^burners:4x +300 +\+30 \(\+28\S* to \+3\S+\) +vote \+30$/mu);
+  t.regex(text, /^burners:4x +300 +\+30 \(\+2\S* to \+3\S+\) +\+30 \(.*\) +vote \+30$/mu);
   t.regex(textOf(result, 44), /^burners:4x +300 .* 332 +330$/mu, 'a table that is split repeats all options');
   const page = await renderPage(reportOf(result));
   t.regex(page, /<span class="interval">149–151<\/span>/u);
-  t.regex(page, /<span class="interval">\(\+28[^<]* to [^<]*\)<\/span>/u);
+  t.regex(page, /<span class="interval">\(\+2[^<]* to [^<]*\)<\/span>/u);
 });
 
 test("the table of a sweep keeps a script's own names beside the options", (t) => {
@@ -174,7 +172,7 @@ test('regression: a sweep of throughput compares like with like', (t) => {
   );
   t.is(
     headlineOf(resultOf('bench', cells)),
-    'nodes 5 has 0.60 times the median of nodes 3 at equal settings',
+    'nodes 3 reaches 200 writes/s to 12,800 writes/s more than nodes 5, a ratio of 1.67',
   );
   t.regex(textOf(resultOf('bench', cells)), /^ *5 +64 +19,200 /mu);
 });
@@ -185,12 +183,12 @@ const misleading: Record<string, [...Parameters<typeof sweepOver>, RegExp]> = {
   'the heaviest load has few samples': [
     { contention: [...contention, 'burners:16x'] },
     (values) => typicalElections(values).slice(0, values.contention === 'burners:16x' ? 2 : 21),
-    /^burners:4x raises .*; contention burners:16x may differ more/u,
+    /burners:4x takes .*; burners:16x may differ more/u,
   ],
   'the first value is unstable': [
     { electionTimeoutMs: [20, 150, 300], nodes: [3, 5] },
     (values) => [...typicalElections(values), ...unstableIf(values.electionTimeoutMs === 20)],
-    /2\.00 times the p50 of election timeout 150 ms.*; 2 unstable cases/u,
+    /150 ms longer than election timeout 150 ms.*; 2 unstable cases/u,
   ],
   'the only value that differs is unstable': [
     { nodes: [3, 5, 7], profile },
@@ -198,12 +196,12 @@ const misleading: Record<string, [...Parameters<typeof sweepOver>, RegExp]> = {
       ...electionsWith({ detect: nodes === 7 && name === 'vanilla' ? 900 : 136 }),
       ...unstableIf(nodes === 7),
     ],
-    /^p50 140 ms, with a tie in 2 of 3 comparisons with profile standard; 2 unstable/u,
+    /^p50 140 ms, with a tie in 2 of 3 comparisons; 2 unstable/u,
   ],
   'the reference lies between two systems': [
     { system: [...system, 'slow'], nodes: [3, 5] },
     (values) => electionsWith({ detect: { etcd: 66, slow: 196 }[values.system ?? ''] ?? 96 }),
-    /^slow has 2\.00 times .*; etcd reaches 0\.70 times$/u,
+    /^slow takes 100 ms longer than ours.*; ours takes 30\.0 ms longer than etcd$/u,
   ],
   'the phase depends on the setting': [
     { contention, nodes: [3, 5] },
@@ -226,5 +224,5 @@ for (const [what, [lists, electionsOf, headline]] of Object.entries(misleading))
 
 test('regression: a sweep states the effect of each option but the seed', (t) => {
   const text = textOf(sweepOver({ seed: [1, 2], nodes: [3, 5], electionTimeoutMs }, typicalElections));
-  t.regex(text, /^Election latency: .* only in nodes .*\n\nBy election timeout: .* 2\.00 times .*\n\nFault/u);
+  t.regex(text, /^Election latency: election timeout .*\n\nBy nodes: .* a tie .*\n\nFault/u);
 });

@@ -37,28 +37,20 @@ test('cases that the data show to be about equal are called a tie', (t) => {
         (ms, at) => [{ name: 'abcd'.charAt(at) }, electionsWith({ detect: ms - 4 }, 41, 7)] as const,
       ),
     );
-  t.regex(
-    textOf(faults(137, 138, 136, 256)),
-    /best p50 136 ms \(tie of a, b and c\), worst p50 256 ms \(d\)/u,
-  );
-  t.regex(textOf(faults(137, 138, 136)), /p50 136 ms to 138 ms, a tie of all 3 cases/u);
-  t.regex(textOf(faults(100, 200, 201)), /best p50 100 ms \(a\), worst p50 201 ms \(tie of b and c\)/u);
-  const many = [1, 2, 3, 4].map(
-    (at) => [{ name: `nodes ${at}, fault hang` }, electionsWith({ detect: 96 })] as const,
-  );
-  t.regex(textOf(sweepOf(...many, [{ name: 'e' }, around(200)])), /\(tie of 4 cases with fault hang\)/u);
+  t.regex(textOf(faults(137, 138, 136, 256)), /"d" takes 119 ms .* longer than "a"/u);
+  t.regex(textOf(faults(137, 138, 136)), /p50 136 ms to 138 ms, a tie within 10 %/u);
   const noisy = [
     [100, 400, 900],
     [300, 500, 1500],
   ].map((all, at) => [{ name: `${at}` }, all.map((ms) => electionOf(ms))] as const);
-  t.regex(textOf(sweepOf(...noisy)), /400 ms to 500 ms, from too few samples to rank/u);
+  t.regex(textOf(sweepOf(...noisy)), /400 ms to 500 ms, from too few samples to show/u);
   const tailed = sweepOf(
     [{ name: 'a' }, around(137, 300)],
     [{ name: 'b' }, [...around(137, 290), ...around(700, 10)]],
   );
-  t.regex(textOf(tailed), /a tie of both cases\.\n\nThe p99 reaches 700 ms \(b\)/u);
+  t.regex(textOf(tailed), /a tie within 10 %\.\n\nThe p99 reaches 700 ms \(b\)/u);
   const few = sweepOf([{ name: 'a' }, around(100, 2)], [{ name: 'b' }, around(200, 2)]);
-  t.regex(textOf(few), /too few samples to rank/u);
+  t.regex(textOf(few), /too few samples to show/u);
   const rates = [1000, 1010].map((rate, at) =>
     cellOf(
       { writes: true, name: `case ${at}` },
@@ -67,7 +59,7 @@ test('cases that the data show to be about equal are called a tie', (t) => {
       [0.97, 0.98, 0.99, 1, 1.01, 1.02].map((share) => throughputOf(share * rate)),
     ),
   );
-  t.regex(textOf(resultOf('bench', rates)), /a tie of both cases/u);
+  t.regex(textOf(resultOf('bench', rates)), /a tie within 10 %/u);
 });
 
 test('a case that mostly elects no leader is not the best, however fast its few elections are', (t) => {
@@ -75,7 +67,7 @@ test('a case that mostly elects no leader is not the best, however fast its few 
     [{ name: 'lossy' }, [...around(20, 10), ...lost(30)]],
     [{ name: 'sound' }, around(137)],
   );
-  t.regex(textOf(result), /best p50 137 ms \(sound\), worst p50 ∞ \(lossy\)/u);
+  t.regex(textOf(result), /most faults get no leader with lossy/u);
   t.regex(textOf(result), /faults without a leader\n─+\nlossy +30\n/u);
   t.regex(
     textOf(sweepOf([{}, [...around(20, 2), ...lost(8)]])),

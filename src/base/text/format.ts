@@ -30,7 +30,7 @@ export function describeSilence(silence: Silence): string {
   const wallMs = wallSilenceMs(silence);
   const stalledMs = wallMs - silence.silentMs;
   // Times are rounded to microseconds, so a tiny difference is not a stall.
-  const stalled = stalledMs > 0.01 ? ` (itself stalled for ${inMs(stalledMs)})` : '';
+  const stalled = stalledMs > 0.01 ? ` (own stalls total ${inMs(stalledMs)})` : '';
   return `${inMs(wallMs)} without a heartbeat${stalled}`;
 }
 
@@ -65,8 +65,11 @@ export function ordinal(position: number): string {
 
 const ordinals = new Intl.PluralRules('en', { type: 'ordinal' });
 
-/** Describes why a vote was refused, to follow words such as "refused by n4:". */
-export function refusalClause(reason: RefusalReason): string {
+/**
+ * Describes why a vote was refused, to follow words such as "refused by n4:".
+ * @param leaseMs The rest of the voter's lease, if known. A voter that was stalled also gives `leaseLive`, with none left.
+ */
+export function refusalClause(reason: RefusalReason, leaseMs: number | null = null): string {
   switch (reason) {
     case 'notInConfiguration':
       return "not a voter in the receiver's configuration";
@@ -75,7 +78,10 @@ export function refusalClause(reason: RefusalReason): string {
     case 'leaderActive':
       return 'the leader is still active';
     case 'leaseLive':
-      return 'the follower lease has not expired';
+      if (leaseMs === null) return 'follower lease or stalled voter';
+      return leaseMs > 0
+        ? 'the follower lease has not expired'
+        : 'the voter was stalled, and gives the leader more time';
     case 'staleLog':
       return 'stale log';
     case 'votedForAnother':

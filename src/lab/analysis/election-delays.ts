@@ -111,7 +111,7 @@ function timerOf(campaign: Campaign | undefined): Finding[] {
       ? []
       : [
           {
-            text: `${campaign.node}'s thread stalled for ${inMs(lostMs)} while its timer was pending`,
+            text: `${campaign.node}'s thread stalled for ${inMs(lostMs)} in total while its timer was pending`,
             lostMs,
           },
         ]),
@@ -166,18 +166,27 @@ function stagesOf(
   });
 }
 
-/** Reports stalls that were measured outside the nodes' events, so the affected node is not always known. */
-function threadStalls({ lateMs }: Election, campaign: Campaign | undefined): Finding[] {
+/** Reports the stalls that the winner's timer does not show. */
+function threadStalls(election: Election, campaign: Campaign | undefined): Finding[] {
   const ownMs = campaign?.rounds[0]?.timer?.lostMs ?? 0;
-  const { survivor = 0, host = 0, router = 0 } = lateMs;
-  const stalls = [
-    [survivor > ownMs ? survivor : 0, "a surviving node's thread stalled for", ''],
-    [host, 'the host stalled an idle probe thread for', ''],
-    [router, 'the router was up to', ' behind'],
-  ] as const;
-  return stalls
-    .filter(([ms]) => ms > stallMs)
-    .map(([ms, before, behind]) => ({ text: `${before} ${inMs(ms)}${behind}`, lostMs: null }));
+  const { host = 0, router = 0 } = election.lateMs;
+  return [
+    ...describeSurvivorStalls(election, ownMs),
+    ...(host > stallMs ? [`the host stalled an idle probe thread for ${inMs(host)} in this trial`] : []),
+    ...(router > stallMs ? [`the router was up to ${inMs(router)} behind in this trial`] : []),
+  ].map((text) => ({ text, lostMs: null }));
+}
+
+/** Returns a clause about the survivor that stalled longest during the election, if that was for more than `minMs`. */
+export function describeSurvivorStalls({ timeline }: Election, minMs: number): string[] {
+  const [worst] = timeline?.stalls ?? [];
+  if (worst === undefined || worst.totalMs <= Math.max(stallMs, minMs)) return [];
+  const { node, count, totalMs } = worst;
+  return [
+    count === 1
+      ? `${node} stalled for ${inMs(totalMs)} during the election`
+      : `${node} stalled ${count} times during the election, for ${inMs(totalMs)} in total`,
+  ];
 }
 
 function isSlow(tookMs: number, typicalMs: number): boolean {

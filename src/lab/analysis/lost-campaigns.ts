@@ -153,7 +153,8 @@ function reasonOf({ node, term, last }: Campaign, winner: NodeId | null): Reason
   const leases = refused.filter(({ answer }) => answer === 'leaseLive');
   const newer = refused.filter(({ answer }) => answer === 'staleLog');
   if (leases.length > 0 && leases.length === refused.length) {
-    return { reason: `${node} lease`, text: `refused by ${leaseHolders(leases)}`, isClause: false };
+    const reason = `${node} ${leases.some(({ leaseMs }) => leaseMs === 0) ? 'stall' : 'lease'}`;
+    return { reason, text: `refused by ${waitingVoters(leases)}`, isClause: false };
   }
   if (newer.length > 0) {
     const logs = newer.length === 1 ? 'whose log is newer' : 'whose logs are newer';
@@ -165,6 +166,18 @@ function reasonOf({ node, term, last }: Campaign, winner: NodeId | null): Reason
   }
   const other = winner === node ? null : winner;
   return { reason: `${node} outvoted`, text: outvoted(last.outcome, refused, other), isClause: false };
+}
+
+/** Tells the voters whose lease was running from those that refused only because they had been stalled. */
+function waitingVoters(refusals: readonly Request[]): string {
+  const stalled = refusals.filter(({ leaseMs }) => leaseMs === 0).map(({ to }) => to);
+  const leases = refusals.filter(({ leaseMs }) => leaseMs !== null && leaseMs > 0);
+  const unknown = refusals.filter(({ leaseMs }) => leaseMs === null).map(({ to }) => to);
+  return [
+    ...(stalled.length === 0 ? [] : [`${named(stalled)}, which had been stalled`]),
+    ...(leases.length === 0 ? [] : [leaseHolders(leases)]),
+    ...(unknown.length === 0 ? [] : [`${named(unknown)}: ${refusalClause('leaseLive')}`]),
+  ].join(', and by ');
 }
 
 function leaseHolders(leases: readonly Request[]): string {

@@ -1,7 +1,7 @@
 /** Picks the one cause that the first sentence of an explanation names. No side effects. */
 import type { RefusalReason } from '../../raft/messages.js';
 import { inMs, refusalClause } from '../../base/text/format.js';
-import { losses } from '../faults/losses.js';
+import { firstPhaseName } from '../faults/losses.js';
 import { countOrNull, type Blame, type Election, type Phases, type UnfitDelay } from '../result/election.js';
 import type { CellSummary } from '../result/result.js';
 import { describeUnfitDelay, type ElectionDelays } from './election-delays.js';
@@ -135,9 +135,9 @@ function part(name: string, ms: number, details: readonly string[]): string[] {
 }
 
 function detectionName({ fault }: Election): string {
-  const leader = fault === null ? 'givesWay' : losses[fault].leader;
-  if (leader === 'none') return 'the wait for the first campaign';
-  return leader === 'givesWay' ? 'the handover' : 'failure detection';
+  // A false election gets here only if it began with a transfer.
+  const name = firstPhaseName(fault ?? 'transfer');
+  return name === 'failure detection' ? name : `the ${name}`;
 }
 
 /** Returns the costliest finding if it explains more than half of `totalMs`, and otherwise nothing. */

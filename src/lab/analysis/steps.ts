@@ -67,7 +67,7 @@ function stepsOfRound({
 }: TimelineRound): Step[] {
   const what = phase === 'preVote' ? 'pre-vote' : 'vote';
   const stall =
-    timer !== null && timer.lostMs >= 0.005 ? `; its thread stalled for ${inMs(timer.lostMs)}` : '';
+    timer !== null && timer.lostMs >= 0.005 ? `; its thread stalled for ${inMs(timer.lostMs)} in total` : '';
   const late = timer === null || timer.lateMs < 0.005 ? '' : `; its timer fired ${inMs(timer.lateMs)} late`;
   const end = outcome === 'won' ? `wins the ${what} for term ${term}` : `loses the ${what} for term ${term}`;
   return [
@@ -87,8 +87,8 @@ function describeReply(request: TimelineRound['requests'][number]): string {
   const { sentMs, arrivedMs, handledMs, decidedMs, answer, leaseMs, answerArrivedMs, answerHandledMs } =
     request;
   if (answer === null) return 'no reply';
-  const lease = leaseMs === null ? '' : ` (${inMs(leaseMs)} left)`;
-  const decision = answer === 'granted' ? answer : `refused, ${refusalClause(answer)}${lease}`;
+  const lease = leaseMs === null || leaseMs === 0 ? '' : ` (${inMs(leaseMs)} left)`;
+  const decision = answer === 'granted' ? answer : `refused, ${refusalClause(answer, leaseMs)}${lease}`;
   const stages = [
     stage('in transit', sentMs, arrivedMs),
     stage('queued', arrivedMs, handledMs),

@@ -28,6 +28,9 @@ export function timelineOf(loss: LeaderLoss, events: readonly KeptEvent[]): Time
   const opened = of('roundOpened');
   const beganMs = Math.min(loss.atMs, suspicions[0]?.atMs ?? Infinity, opened[0]?.atMs ?? Infinity);
   const later = of('elected', 'established', 'ready', 'leaderKnown').filter(({ term }) => term > loss.term);
+  const ready = later.find(({ type }) => type === 'ready');
+  const won = later.find(({ type, term }) => type === 'elected' && term === ready?.term);
+  const stalls = stallsOf(loss, won?.atMs ?? loss.atMs, of('stalled'));
   return {
     heard: lastContacts(of('suspected', 'voteGranted', 'voteRefused')).map(stamp),
     notices: of('exitNoticed').map(stamp),
@@ -61,7 +64,30 @@ export function timelineOf(loss: LeaderLoss, events: readonly KeptEvent[]): Time
     known: later
       .filter((event) => event.type === 'leaderKnown')
       .map((event) => ({ ...stamp(event), leader: event.leaderId, term: event.term })),
+    ...(stalls.length > 0 && { stalls }),
   };
+}
+
+/** Adds up the parts of each survivor's stalls that lie within the election. */
+function stallsOf(
+  loss: LeaderLoss,
+  electedAtMs: number,
+  events: readonly EventOf<'stalled'>[],
+): NonNullable<Timeline['stalls']> {
+  return loss.survivors
+    .map((node) => {
+      const partsMs = events
+        .filter((event) => event.node === node)
+        .map(({ atMs, durationMs }) => Math.min(atMs, electedAtMs) - Math.max(atMs - durationMs, loss.atMs))
+        .filter((ms) => ms > 0);
+      return {
+        node,
+        count: partsMs.length,
+        totalMs: toMicrosecond(partsMs.reduce((sum, ms) => sum + ms, 0)),
+      };
+    })
+    .filter(({ count }) => count > 0)
+    .toSorted((a, b) => b.totalMs - a.totalMs);
 }
 
 /**

@@ -16,7 +16,8 @@ export interface ComparedFigure extends Difference {
    * `newTerms` is per run.
    * - Contention runs: `needless` (false elections), `nearMisses`, `leaderless` (ms) and `unserved` (client outage, ms)
    * are per minute. `longestWait` is the longest client wait of a run. `writeP50`, `writeP99` and `writeMax` are the
-   * write latency of a run, and are compared only if both results have it.
+   * write latency of a run, and are compared only if both results have it. `heartbeatGap` is the longest heartbeat gap
+   * of a run, in percent of the election timeout.
    * - Contention runs of an external system: `interruptions`, or `polledInterruptions` if the system does not count them,
    * are per minute. `failedWrites`, `cpu` (all members, of one CPU) and `throttled` (the worst member) are percentages.
    */

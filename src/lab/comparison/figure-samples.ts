@@ -15,6 +15,7 @@ import {
   type ElectionFigure,
 } from '../result/election-figures.js';
 import { recoveryTest } from '../result/false-elections.js';
+import { campaignOf } from '../result/latency.js';
 import { stressRunsOf } from '../result/loads.js';
 import type { CellResult } from '../result/result.js';
 import {
@@ -113,7 +114,7 @@ function electionSamplers(measured: CellResult): Sampler[] {
   const times = fieldSamplers('ms');
   const samplers: Sampler[] = [
     ...times.slice(0, 1),
-    ['campaign', ({ phases }) => phases && phases.lostRounds + phases.preVote + phases.vote],
+    ['campaign', campaignOf],
     ...phaseNames.map((name): Sampler => [name, ({ phases }) => phases && phases[name]]),
     ...times.slice(1),
     ['recovered', ({ electedMs }) => electedMs],

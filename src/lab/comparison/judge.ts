@@ -3,6 +3,7 @@ import {
   differenceOf,
   differenceOfRates,
   differenceOfRounds,
+  differenceOfZeroRates,
   latencyNoiseMs,
   type Difference,
 } from '../result/difference.js';
@@ -122,6 +123,12 @@ function differenceOver(
   level: number,
   { drifts, isCount }: { readonly drifts: boolean; readonly isCount: boolean },
 ): Difference {
+  const exposureOf = (side: 0 | 1): number =>
+    turns.reduce((sum, turn) => sum + (turn[side].exposure ?? 0), 0);
+  if (
+    turns.flat().every(({ values, exposure }) => exposure !== undefined && values.every((rate) => rate === 0))
+  )
+    return differenceOfZeroRates(exposureOf(0), exposureOf(1), level);
   const rounds = turns.map(([a, b]) => ({
     ...(a.exposure === undefined || b.exposure === undefined
       ? differenceOf(a.values, b.values, shares[statistic], level, drifts)

@@ -3,11 +3,16 @@ import { declaredLoads } from './contentions.js';
 import { contentions } from './kinds.js';
 
 /** Contentions that differ only in their intensity. */
-interface IntensityScale {
+export interface IntensityScale {
   /** The contention with `N` in place of the number, such as `burners:Nx`. */
   readonly pattern: string;
   /** What the number counts. */
   readonly unit: string;
+  /**
+   * Whether a larger number is a lighter load, as with a quota or the period of a duty cycle. A longer period of a
+   * quota makes each pause longer, and so is heavier.
+   */
+  readonly isReversed: boolean;
   /** The number of each contention. `none` is 0 if that is the same as no load. */
   readonly intensities: ReadonlyMap<string, number>;
 }
@@ -28,6 +33,7 @@ export function intensityScales(texts: readonly string[]): IntensityScale[] {
         const scale = scales.get(pattern) ?? {
           pattern,
           unit: place > 0 ? 'ms' : unitOf(kind, suffix),
+          isReversed: isLimit ? place === 0 : place > 0,
           intensities: new Map(startsAtNone ? [['none', 0]] : []),
         };
         scale.intensities.set(text, Number(digits));

@@ -43,7 +43,7 @@ export function describeEvent(event: CoreEvent): string {
     case 'voteGranted':
       return `grants ${event.candidateId} a ${round(event)}`;
     case 'voteRefused':
-      return `refuses ${event.candidateId}: ${refusalClause(event.reason)}`;
+      return `refuses ${event.candidateId}: ${refusalClause(event.reason, event.followerLeaseLeftMs)}`;
     case 'elected':
       return `is elected in term ${event.term}, by ${listed(event.votes)}`;
     case 'established':

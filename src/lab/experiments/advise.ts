@@ -236,7 +236,7 @@ export async function adviseTimeouts(options: AdviseOptions = {}, run: Experimen
       cells: [...earlier, ...result.cells],
     }));
     const result = await runExperiment('advise', steps, part);
-    last = { ...result, machine: last?.machine ?? result.machine };
+    last = { ...result, machine: withLaterStep(last?.machine, result.machine) };
     cells.push(...result.cells);
     if (!isAborted()) result.cells.forEach(checkMeasured);
     return [...result.cells];
@@ -471,4 +471,15 @@ function asDelay(samplesMs: readonly number[]): Delay {
 function expectationOf({ summary, elections }: CellResult): AdviceTrial['predicted'] {
   const { mean = 0, p99 = 0 } = summary.electedMs ?? {};
   return { meanMs: mean, p99Ms: p99, splitVotes: summary.splitVotes / elections.length };
+}
+
+/** Keeps the machine of the first step in real time, with the most CPU time that was withheld in any step. */
+function withLaterStep(first: Result['machine'] | undefined, later: Result['machine']): Result['machine'] {
+  if (first?.stolen === undefined) return later;
+  const isMoreThrottled = (later.cpuQuota?.throttled ?? 0) > (first.cpuQuota?.throttled ?? 0);
+  return {
+    ...first,
+    stolen: Math.max(first.stolen, later.stolen ?? 0),
+    cpuQuota: (isMoreThrottled ? later : first).cpuQuota,
+  };
 }

@@ -43,6 +43,7 @@ export class Clients implements Disposable {
   readonly #acknowledged: Acknowledged[] = [];
   readonly #timers: Cancel[] = [];
   readonly #replies = new EventEmitter();
+  #hasHalted = false;
 
   /**
    * Starts the clients.
@@ -66,12 +67,13 @@ export class Clients implements Disposable {
 
   /**
    * Waits for the first write that was sent after `sentAfterMs` and acknowledged by a leader of a term after
-   * `afterTerm`.
+   * `afterTerm`. Resolves with null once a state machine has halted, because every other halts at the same command.
    * @throws The signal's reason.
    */
-  first(sentAfterMs: number, afterTerm: number, signal: AbortSignal): Promise<Acknowledged> {
+  async first(sentAfterMs: number, afterTerm: number, signal: AbortSignal): Promise<Acknowledged | null> {
     const counts = ({ sentMs, term }: Acknowledged): boolean => sentMs > sentAfterMs && term > afterTerm;
-    return firstFound(() => this.#acknowledged.find(counts) ?? null, this.#replies, signal);
+    await firstFound(() => this.#hasHalted || this.#acknowledged.some(counts) || null, this.#replies, signal);
+    return this.#acknowledged.find(counts) ?? null;
   }
 
   [Symbol.dispose](): void {
@@ -93,6 +95,10 @@ export class Clients implements Disposable {
     } catch (error) {
       if (signal.aborted) return;
       if (!(error instanceof ElectorateError)) throw error;
+      if (error.code === 'unknownCommand') {
+        this.#hasHalted = true;
+        this.#replies.emit('news');
+      }
       // Keep sending to this node: it is still the leader, but is busy or waiting for a heartbeat reply.
       if (error.code === 'leaderUnconfirmed' || error.code === 'mailboxFull') return;
       const { leaderId } = error.details;

@@ -14,3 +14,10 @@ export const losses: Readonly<Record<LossName, Loss>> = {
   burden: { verb: 'is put under load', leader: 'silent' },
   followers: { verb: 'loses its quorum to faulty followers', leader: 'heard' },
 };
+
+/** Names the phase before the campaign. Nobody detects a failure at a cold start, or if the leader gives way. */
+export function firstPhaseName(fault: LossName | null): 'failure detection' | 'handover' | 'initial wait' {
+  const leader = fault === null ? 'silent' : losses[fault].leader;
+  if (leader === 'none') return 'initial wait';
+  return leader === 'givesWay' ? 'handover' : 'failure detection';
+}

@@ -82,6 +82,12 @@ export function differenceOfRates(
   return widened(result, studentQuantile(level, Infinity) * Math.sqrt(variance));
 }
 
+/** Compares two rates of an event that neither side had. Each can be as high as the Poisson bound of a count of 0. */
+export function differenceOfZeroRates(exposureA: number, exposureB: number, level: number): Difference {
+  const count = -Math.log((1 - level) / 2);
+  return { a: 0, b: 0, difference: 0, interval: [-count / exposureA, count / exposureB] };
+}
+
 /** The comparison of one round: a measurement of A and the measurement of B that followed it. */
 export interface Round extends Difference {
   /** How much the round counts on a steady machine, in proportion to its samples. */

@@ -124,7 +124,8 @@ export interface Election {
   readonly messages: number | null;
   /**
    * The worst delay of each monitored timer, thread or disk, in ms. A value above 5 means that a machine
-   * stall affected the election.
+   * stall affected the election. `survivor` is a sum: that of one node's stalls in the whole trial, which begins
+   * before the fault and ends after the election.
    */
   readonly lateMs: Readonly<Partial<Record<Lateness, number>>>;
   /** Anomalies that affect how the times should be read. Usually empty. */
@@ -355,6 +356,20 @@ export interface Timeline {
     /** When its first entry was committed, or null if that did not happen. */
     readonly readyMs: number | null;
   }[];
+  /**
+   * The survivors that stalled between the loss of the leader and the election, longest first. Absent if none did, and
+   * in results of earlier releases.
+   */
+  readonly stalls?:
+    | readonly {
+        /** The node whose thread stalled. */
+        readonly node: NodeId;
+        /** The number of its stalls. */
+        readonly count: number;
+        /** The sum of their parts within the election, in ms. */
+        readonly totalMs: number;
+      }[]
+    | undefined;
   /** When each follower first accepted an AppendEntries from each new leader. */
   readonly known: readonly {
     /** The follower. */

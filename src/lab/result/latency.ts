@@ -1,5 +1,5 @@
 /** The latencies of a case in which a fault without a leader counts as infinitely slow. No side effects. */
-import { isFaultInduced, type Election } from './election.js';
+import { isFaultInduced, type Election, type Phases } from './election.js';
 import { recoveryTest } from './false-elections.js';
 import type { CellResult } from './result.js';
 import { summarize, type Summary } from './statistics.js';
@@ -27,4 +27,17 @@ export function latencySummary(measured: CellResult): Summary | null {
   return unelected === 0
     ? electedMs
     : { ...summarize(latenciesOf(measured)), mean: Infinity, meanCi95: null };
+}
+
+/** The phases of the campaign, which is the election latency after failure detection. */
+export const campaignPhases: readonly (keyof Phases)[] = ['lostRounds', 'preVote', 'vote'];
+
+/** Returns the campaign of an election, or null if it has no winner or is of a system. */
+export function campaignOf({ phases }: Election): number | null {
+  return phases && phases.lostRounds + phases.preVote + phases.vote;
+}
+
+/** Like {@link latenciesOf}, for the campaign. */
+export function campaignsOf(measured: Pick<CellResult, 'elections' | 'runs'>): number[] {
+  return measuredFaults(measured).map((election) => campaignOf(election) ?? Infinity);
 }

@@ -172,6 +172,7 @@ const timeline: Shape<Timeline> = object({
     }),
   ),
   known: listOf(object({ node, leader: node, term, atMs: number })),
+  stalls: maybe(listOf(object({ node, count: number, totalMs: number }))),
 });
 
 const phasesInAnyOrder: Shape<NonNullable<Election['phases']>> = object(sameFor(phaseNames, number));

@@ -24,6 +24,7 @@ export type ComparedRunFigure =
   | 'longestWait'
   | 'failedWrites'
   | 'nearMisses'
+  | 'heartbeatGap'
   | 'leaderless'
   | 'cpu'
   | 'throttled';
@@ -237,7 +238,12 @@ export const runFigures: readonly RunFigure[] = [
         'Gap: how long a follower ran without hearing from the leader, in % of the timeout. A timeout need not cause an election.',
     },
     limit: null,
-    compared: null,
+    compared: {
+      figure: 'heartbeatGap',
+      label: 'max heartbeat gap, % of timeout',
+      decides: null,
+      adjust: (share) => 100 * share,
+    },
   },
   {
     column: 'withoutLeaderMs',

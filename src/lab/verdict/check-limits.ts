@@ -135,7 +135,8 @@ function loadCaveats(cells: readonly CellResult[], limitsCount: boolean): Senten
 }
 
 function nameOf(limit: Limit, cells: readonly CellResult[]): string {
-  if (limit.figure === 'latency') return `Election latency ${limit.name}`;
+  if (limit.figure === 'latency')
+    return `${limit.isCampaign ? 'Campaign' : 'Election latency'} ${limit.name}`;
   if (limit.figure === 'ofRuns') return limit.subject;
   return `The ${lossNoun(cells)} ${limit.per !== null ? 'rate' : 'count'}`;
 }

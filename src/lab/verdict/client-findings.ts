@@ -9,13 +9,14 @@ const minLateMs = { p50Ms: 10, p99Ms: 100 } as const;
 const minPauseMs = 100;
 
 /** Detects a cluster that had stopped serving at the end of a run. An older result shows that only if no write succeeded. */
-export function whyClusterStoppedServing({ cell, runs }: CellResult): string | null {
+export function whyClusterStoppedServing({ cell, runs, trouble = [] }: CellResult): string | null {
   const { clients } =
     runs.find(
       (run) => run.stoppedServing === true || (run.clients?.acknowledged === 0 && run.clients.sent > 0),
     ) ?? {};
   if (cell.system !== undefined || clients?.method === undefined) return null;
-  return `none of the writes that were open at the end of a run was acknowledged within ${clients.method.deadlineMs / 1000} s`;
+  const cause = trouble.some((each) => each.class === 'halt') ? ', after a state machine had halted' : '';
+  return `a run acknowledged ${clients.acknowledged.toLocaleString('en')} of ${counted(clients.sent, 'write')}, and in ${clients.method.deadlineMs / 1000} s none of those that were open at its end${cause}`;
 }
 
 /** Counts the attempts to write that ended in an error, and gives the commonest error. */

@@ -1,7 +1,7 @@
 /** Computes the figure of a case that a limit applies to. No side effects. */
 import { interruptionsOf } from '../analysis/system-figures.js';
 import { unforcedElections } from '../result/false-elections.js';
-import { latenciesOf } from '../result/latency.js';
+import { campaignsOf, latenciesOf } from '../result/latency.js';
 import { stressRunsOf } from '../result/loads.js';
 import type { CellResult } from '../result/result.js';
 import { samplesOf, valueInRun } from '../result/run-figures.js';
@@ -13,7 +13,7 @@ export function limitedValue(measured: CellResult, limit: Limit): number {
   const runs = stressRunsOf(measured);
   switch (limit.figure) {
     case 'latency': {
-      const latencies = latenciesOf(measured);
+      const latencies = limitedTimes(measured, limit);
       // A stress run injects no fault while it has no leader.
       if (latencies.length === 0) return measured.cell.fault === null ? Number.NaN : Infinity;
       return limit.share === null
@@ -39,6 +39,14 @@ export function limitedValue(measured: CellResult, limit: Limit): number {
     case 'falseElections':
       return lossCount(measured, limit.per) / (limit.per === null ? 1 : minutesOf(measured));
   }
+}
+
+/** Returns the time of each fault that a limit on the latency or the campaign applies to. */
+export function limitedTimes(
+  measured: CellResult,
+  { isCampaign }: Extract<Limit, { figure: 'latency' }>,
+): number[] {
+  return isCampaign ? campaignsOf(measured) : latenciesOf(measured);
 }
 
 /**

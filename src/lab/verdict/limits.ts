@@ -11,6 +11,8 @@ export type Limit = { readonly max: number } & (
       /** The statistic as the user wrote it, such as `p99`, and its percentile as a fraction. Null is the mean. */
       readonly name: string;
       readonly share: number | null;
+      /** Set if the limit covers only the campaign. */
+      readonly isCampaign?: true;
     }
   /** A figure of each run, so that the worst run decides. Of a benchmark, the client wait is the outage of each fault. */
   | ({ readonly figure: 'ofRuns'; readonly of: RunFigure } & NonNullable<RunFigure['limit']>)
@@ -25,7 +27,7 @@ export type Limit = { readonly max: number } & (
 type Options = Readonly<Record<string, unknown>>;
 
 const runLimits = runFigures.flatMap((of) => (of.limit === null ? [] : { of, ...of.limit }));
-const forms = `200ms (the p50), p99=200ms, max=1s, mean=150ms, ${runLimits.map(({ word }) => `${word}=500ms`).join(', ')}, false-elections=0 or false-elections=2/min`;
+const forms = `200ms (the p50), p99=200ms, max=1s, mean=150ms, campaign=10ms, ${runLimits.map(({ word }) => `${word}=500ms`).join(', ')}, false-elections=0 or false-elections=2/min`;
 
 /**
  * Parses the values of all `--fail-above` flags, each a comma-separated list of limits. Limits on different figures add
@@ -94,7 +96,7 @@ function parseList(text: string, option: string): { word: string; limit: Limit }
 }
 
 function kindOf(limit: Limit): string {
-  if (limit.figure === 'latency') return limit.name;
+  if (limit.figure === 'latency') return limit.isCampaign ? 'campaign' : limit.name;
   if (limit.figure === 'ofRuns') return limit.word;
   return limit.per !== null ? 'falseElectionRate' : limit.figure;
 }
@@ -111,10 +113,11 @@ function parseLimit(word: string, option: string): Limit {
   const percentile = Number(/^p(\d+(?:\.\d+)?)$/u.exec(name)?.[1]);
   const share = name === 'max' ? 1 : name === 'mean' ? null : percentile / 100;
   const ofRuns = runLimits.find((each) => each.word.replaceAll('-', '') === name);
-  const isKnown = ofRuns !== undefined || share === null || (share > 0 && share <= 1);
+  const isKnown = name === 'campaign' || ofRuns !== undefined || share === null || (share > 0 && share <= 1);
   const ms = parseMs(value);
   if (!isKnown || ms === null) refuseOption(option, word, `to be a limit such as ${forms}`);
   const max = checkValue(option, { type: 'number', above: 0 }, ms);
+  if (name === 'campaign') return { figure: 'latency', name: 'p50', share: 0.5, isCampaign: true, max };
   return ofRuns === undefined
     ? { figure: 'latency', name, share, max }
     : { figure: 'ofRuns', ...ofRuns, max };
@@ -128,6 +131,8 @@ function brokenRule(limit: Limit, command: string, options: Options): string | n
     return 'to be omitted with `writes`, which measures throughput instead of election latency';
   switch (limit.figure) {
     case 'latency':
+      if (limit.isCampaign && system !== undefined)
+        return 'to be a limit such as p50=500ms, because the campaign of a system is not visible from outside';
       return isStress && fault === undefined
         ? 'to be a limit such as false-elections=0 or write-p99=500ms, because election latency needs a run with `--fault`'
         : null;

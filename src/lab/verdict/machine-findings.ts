@@ -80,9 +80,10 @@ function excessiveStalls({ cells }: Result): { disturbed: number; all: number } 
 
 /** Advises only against a cause that was measured. */
 function remedyOf(result: Result, programs: string): string {
-  const { busy, cpuQuota } = result.machine;
+  const { busy, cpuQuota, stolen = 0 } = result.machine;
   // Nothing inside a virtual machine wins back the time that its hypervisor withholds.
-  if (describeSteal(result) !== null) return 'Measure again later, or on a machine with dedicated CPUs.';
+  if (describeSteal(result) !== null && busy <= Math.max(busyShare, 2 * stolen))
+    return 'Measure again later, or on a machine with dedicated CPUs.';
   const priority = canRaisePriority(result)
     ? ` or raise the priority of the cluster (\`--niceness ${raisedNiceness}\`)`
     : '';

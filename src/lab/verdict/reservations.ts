@@ -5,7 +5,7 @@ import { latenciesOf } from '../result/latency.js';
 import { stressRunsOf } from '../result/loads.js';
 import type { CellResult } from '../result/result.js';
 import { countBound, shareBound, summarize } from '../result/statistics.js';
-import { lossCount, minutesOf } from './limited-values.js';
+import { limitedTimes, lossCount, minutesOf } from './limited-values.js';
 import type { Limit } from './limits.js';
 import { faultsHide, lossNoun } from './words.js';
 
@@ -20,7 +20,7 @@ export function reservationOf(measured: CellResult, limit: Limit): Reservation |
   const isOverTime = stressRunsOf(measured).length > 0;
   switch (limit.figure) {
     case 'latency':
-      return sampleShortage(measured, limit) ?? latencyReservation(latenciesOf(measured), limit);
+      return sampleShortage(measured, limit) ?? latencyReservation(limitedTimes(measured, limit), limit);
     case 'ofRuns':
       if (!isOverTime) return maximumReservation(latenciesOf(measured, 'outageMs').length);
       // One stall delays many writes, so they are not independent samples, and give no confidence bound.

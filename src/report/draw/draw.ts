@@ -12,7 +12,7 @@ import type { Plan } from './plan.js';
 import { drawBars, drawRanges } from './rows.js';
 import { drawRun } from './run.js';
 import { formatTick, logTicks } from './ticks.js';
-import { drawTrend } from './trend.js';
+import { drawPanels, drawTrend } from './trend.js';
 
 /**
  * A chart drawn at two widths. Phones get their own drawing, because scaling one down would make the text too
@@ -33,10 +33,10 @@ const widths = [640, 340];
 
 export function draw(chart: Chart): Drawn {
   const plans = widths.map((width) => ({ width, plan: planOf(chart, width) }));
-  const { legend, points, secondPanel } = (plans[0] as (typeof plans)[number]).plan;
+  const { legend, points, otherPanels = [] } = (plans[0] as (typeof plans)[number]).plan;
   return {
     legend,
-    points: [...points, ...(secondPanel?.points ?? [])],
+    points: [...points, ...otherPanels.flatMap((panel) => panel.points)],
     drawings: plans.map(({ width, plan }) => drawingOf(width, plan)),
   };
 }
@@ -47,6 +47,8 @@ function planOf(chart: Chart, width: number): Plan {
       return drawLines(chart);
     case 'trend':
       return drawTrend(chart, width);
+    case 'panels':
+      return drawPanels(chart, width);
     case 'run':
       return drawRun(chart, width);
     case 'grid':
@@ -73,14 +75,13 @@ const grid = { stroke: 'var(--grid)', strokeOpacity: 1 };
 
 function drawingOf(width: number, plan: Plan): Drawn['drawings'][number] {
   const first = panelOf(width, plan);
-  if (plan.secondPanel === undefined) return first;
-  const second = panelOf(width, plan.secondPanel);
-  // The second panel is drawn first, so that its grid does not cross labels that reach into it.
-  const content = second.svg.replaceAll(/^<svg[^>]*>|<\/svg>$/gu, '');
+  const others = (plan.otherPanels ?? []).map((panel) => panelOf(width, panel));
+  // The other panels are drawn first, so that their grids do not cross labels that reach into them.
+  const content = others.map(({ svg }) => svg.replaceAll(/^<svg[^>]*>|<\/svg>$/gu, '')).join('');
   return {
     ...first,
     svg: first.svg.replace(/^<svg[^>]*>/u, (tag) => tag + content),
-    places: [...first.places, ...second.places],
+    places: [first, ...others].flatMap(({ places }) => places),
   };
 }
 

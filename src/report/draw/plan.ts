@@ -5,8 +5,8 @@ import type { Election } from '../../lab/result/election.js';
 export interface Plan {
   /** The Plot options, apart from the default size, grid and fonts that `draw.ts` adds. */
   readonly options: Plot.PlotOptions;
-  /** A panel with scales of its own. It has the same size, and the margins of the two panels keep them apart. */
-  readonly secondPanel?: Pick<Plan, 'options' | 'points'>;
+  /** Panels with scales of their own. They have the same size, and their margins keep them apart. */
+  readonly otherPanels?: readonly Pick<Plan, 'options' | 'points'>[];
   /** The legend entries. Each swatch is SVG for a 28 × 12 box. */
   readonly legend: readonly { readonly label: string; readonly swatch: string }[];
   /** The points that the user can inspect with the pointer or keyboard, in keyboard navigation order. */

@@ -40,14 +40,16 @@ export function drawBars(chart: Bars, width: number): Plan {
       marginRight: width - split + totalWidth,
       x: { ...options.x, ...axis, label: `total, ${x}` },
     },
-    secondPanel: {
-      points: ends.points,
-      options: {
-        ...ends.options,
-        marginLeft: split,
-        x: { ...ends.options.x, ...axis, label: `${enlarged}, ${x}` },
+    otherPanels: [
+      {
+        points: ends.points,
+        options: {
+          ...ends.options,
+          marginLeft: split,
+          x: { ...ends.options.x, ...axis, label: `${enlarged}, ${x}` },
+        },
       },
-    },
+    ],
   };
 }
 

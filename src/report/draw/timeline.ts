@@ -44,7 +44,7 @@ function drawPhases(phases: Phases): TimelineDrawing {
   const parts = Object.keys(phaseWords) as (keyof Phases)[];
   const rows = [
     ['From the loss of the leader', parts],
-    ['After failure detection', parts.slice(1)],
+    ['From the start of the campaign', parts.slice(1)],
   ] as const;
   const boxes = rows.flatMap(([title, drawn], row) => {
     const whole = drawn.reduce((sum, part) => sum + phases[part], 0) || 1;

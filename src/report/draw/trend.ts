@@ -1,6 +1,6 @@
-/** Draws a figure against a swept parameter: one line for each variant, with error bars, and the tail in a panel below. */
+/** Draws figures against a swept parameter: a panel for each figure, and in it a line for each variant. */
 import * as Plot from '../../base/libraries/plot.cjs';
-import type { Chart } from '../blocks.js';
+import type { Chart, Panel } from '../blocks.js';
 import { seriesColour } from './palette.js';
 import type { Plan } from './plan.js';
 import { formatTick, logTicks, spacedTicks } from './ticks.js';
@@ -23,44 +23,80 @@ const dodge = 3;
 type Trend = Extract<Chart, { readonly type: 'trend' }>;
 
 export function drawTrend({ lines, x, y, tail }: Trend, width: number): Plan {
-  const [upperHeight, height] = width < 500 ? [210, 370] : [260, 440];
   const tails = lines.map((line) => ({
     ...line,
     points: line.points.map((point) => ({ ...point, y: point.tail, interval: null })),
   }));
-  const [upper, lower] = [panelOf(lines, y, 5), panelOf(tails, tail, 3)];
-  const axis = xAxisOf(lines, width);
+  return stack(
+    [
+      { y, lines },
+      { y: tail, lines: tails },
+    ],
+    width < 500 ? [210, 370] : [260, 440],
+    { ...xAxisOf(lines, width), label: x },
+  );
+}
+
+export function drawPanels(
+  { panels, x, isReversed }: Extract<Chart, { readonly type: 'panels' }>,
+  width: number,
+): Plan {
+  const axis = xAxisOf(
+    panels.flatMap(({ lines }) => lines),
+    width,
+  );
+  const bottoms = panels.map((_, at) => 150 * (at + 1) + (at === panels.length - 1 ? 16 : 0));
+  return stack(panels, bottoms, { ...axis, label: x, reverse: isReversed });
+}
+
+/** @param bottoms Where each panel ends, in pixels from the top. Only the last one labels the x axis. */
+function stack(panels: readonly Panel[], bottoms: readonly number[], axis: Plot.ScaleOptions): Plan {
+  const height = bottoms.at(-1) ?? 0;
+  const [first, ...otherPanels] = panels.map((panel, at): Pick<Plan, 'options' | 'points'> => {
+    const [top, bottom] = [bottoms[at - 1] ?? 0, bottoms[at] ?? 0];
+    const { points, options } = panelOf(panel, bottom - top > 200 ? 5 : 3);
+    return {
+      points,
+      options: {
+        ...options,
+        height,
+        x: axis,
+        ...(top > 0 && { marginTop: top + 30 }),
+        ...(bottom < height && { marginBottom: height - bottom + 24, x: { ...axis, label: null } }),
+      },
+    };
+  });
   return {
-    legend: lines
+    legend: (panels[0]?.lines ?? [])
       .filter(({ label }) => label !== '')
       .map(({ label, colour }) => ({
         label,
         swatch: `<path d="M0 6H28" style="stroke:${seriesColour(colour)};stroke-width:2.2"/><path d="${shapeOf(colour)[1]}" style="fill:${seriesColour(colour)}"/>`,
       })),
-    points: upper.points,
-    options: {
-      ...upper.options,
-      height,
-      marginBottom: height - upperHeight + 24,
-      x: { ...axis, label: null },
-    },
-    secondPanel: {
-      points: lower.points,
-      options: { ...lower.options, height, marginTop: upperHeight + 30, x: { ...axis, label: x } },
-    },
+    ...(first as Pick<Plan, 'options' | 'points'>),
+    otherPanels,
   };
 }
 
-function xAxisOf(lines: Trend['lines'], width: number): Plot.ScaleOptions {
+function xAxisOf(lines: Panel['lines'], width: number): Plot.ScaleOptions {
   const xs = [...new Set(lines.flatMap(({ points }) => points.map(({ x }) => x)))].toSorted((a, b) => a - b);
   const type = scaleTypeOf(xs);
   const tickWidth = 14 + 8 * Math.max(...xs.map((value) => formatTick(value).length));
-  return { type, inset: 16, ticks: spacedTicks(xs, type, (width - 90) / tickWidth), tickFormat: formatTick };
+  return {
+    type,
+    domain: [xs[0], xs.at(-1)],
+    inset: 16,
+    ticks: spacedTicks(xs, type, (width - 90) / tickWidth),
+    tickFormat: formatTick,
+  };
 }
 
-function panelOf(lines: Trend['lines'], label: string, ticks: number): Pick<Plan, 'options' | 'points'> {
+function panelOf({ lines, y: label, limit }: Panel, ticks: number): Pick<Plan, 'options' | 'points'> {
   const all = lines.flatMap(({ points }) => points);
-  const ys = all.flatMap(({ y, interval }) => [y, ...(interval ?? [])]).filter(Number.isFinite);
+  const limits = limit === undefined ? [] : [limit];
+  const ys = [...limits, ...all.flatMap(({ y, interval }) => [y, ...(interval ?? [])])].filter(
+    Number.isFinite,
+  );
   const type = scaleTypeOf(ys);
   const [bottom, top] = [type === 'log' ? Math.min(...ys) / 1.2 : 0, 1.08 * Math.max(0, ...ys) || 1];
   const marks = lines.flatMap(({ points, colour: series }, at) => {
@@ -85,10 +121,21 @@ function panelOf(lines: Trend['lines'], label: string, ticks: number): Pick<Plan
         type,
         label: null,
         domain: [bottom, top],
-        ticks: ys.length === 0 ? [] : type === 'log' ? logTicks([bottom, top], ticks + 2) : ticks,
+        ticks:
+          ys.length === 0
+            ? []
+            : type === 'log'
+              ? logTicks([bottom, top], ticks + 2)
+              : ys.every(Number.isInteger)
+                ? Math.min(ticks, Math.floor(top))
+                : ticks,
         tickFormat: top < 10_000 ? '~f' : '~s',
       },
-      marks: [...marks, Plot.text([heading], { frameAnchor: 'top-left', dx: -36, dy: -22, fontWeight: 600 })],
+      marks: [
+        ...limits.map((value) => Plot.ruleY([value], { strokeDasharray: '4 3' })),
+        ...marks,
+        Plot.text([heading], { frameAnchor: 'top-left', dx: -36, dy: -22, fontWeight: 600 }),
+      ],
     },
   };
 }

@@ -118,7 +118,7 @@ function pluralOf(event: ClusterEvent): string | null {
     case 'suspected':
       return `time out on ${event.leaderId ?? 'the leader'}`;
     case 'voteRefused':
-      return `refuse ${event.candidateId}: ${refusalClause(event.reason)}`;
+      return `refuse ${event.candidateId}: ${refusalClause(event.reason, event.followerLeaseLeftMs)}`;
     case 'roundOpened':
       return `${event.phase === 'vote' ? 'campaign in' : 'start a pre-vote for'} term ${event.term}`;
     default:

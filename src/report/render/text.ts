@@ -85,6 +85,7 @@ function linesOf(
     case 'course':
     case 'fold':
     case 'trend':
+    case 'panels':
     case 'marks':
     case 'bars':
       return [];

@@ -18,12 +18,9 @@ export function missingQuality(findings: readonly MatchedRule[]): 'stable' | 'so
   return findings.every(({ type }) => type === 'unstable') ? 'stable' : 'sound';
 }
 
-/** Returns a clause such as `; 1 unstable case is not ranked` for the findings of each case, or an empty string. */
-export function describeExcluded(
-  findings: readonly (readonly MatchedRule[])[],
-  verb: 'ranked' | 'compared',
-): string {
+/** Returns a clause such as `; 1 unstable case is not compared` for the findings of each case, or an empty string. */
+export function describeExcluded(findings: readonly (readonly MatchedRule[])[]): string {
   const count = findings.filter(({ length }) => length > 0).length;
   if (count === 0) return '';
-  return `; ${counted(count, `un${missingQuality(findings.flat())} case`)} ${count === 1 ? 'is' : 'are'} not ${verb}`;
+  return `; ${counted(count, `un${missingQuality(findings.flat())} case`)} ${count === 1 ? 'is' : 'are'} not compared`;
 }

@@ -2,13 +2,24 @@
 import { latencySummary } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { exclusionsOf } from './exclusions.js';
-import { describeOthers, sampleOptions, sweptOptions, valuesOf, type SweptOption } from './swept-options.js';
+import {
+  countCombinations,
+  describeOthers,
+  independentOptions,
+  sampleOptions,
+  subjectOptions,
+  sweptOptions,
+  valuesOf,
+  type SweptOption,
+} from './swept-options.js';
 
 /** How the cases of a sweep relate to each other. */
 export interface SweepGrid {
-  /** The swept options, in the order in which they were listed. */
+  /** The independent options, in the order in which they were listed. Cases that form no grid have only their name. */
   readonly options: readonly SweptOption[];
-  /** The first comparison gives the headline. There is none if the cases are ranked instead. */
+  /** The options that follow from those, so that a difference includes their effect. */
+  readonly dependent: readonly SweptOption[];
+  /** One comparison for each option. */
   readonly comparisons: readonly SweepComparison[];
 }
 
@@ -24,37 +35,34 @@ export interface SweepComparison {
   readonly settingOf: (measured: CellResult) => string;
 }
 
-/** A sweep is about these options wherever they stand in its command. */
-const subjects = ['contention', 'system', 'profile'];
+/** Stands for all options of cases that form no grid. */
+const caseName: SweptOption = {
+  name: 'name',
+  words: 'case',
+  label: 'case',
+  valueIn: ({ cell }) => cell.name,
+  describe: ({ cell }) => `"${cell.name}"`,
+};
 
 /** @param planned All cases, including those without data, so that a failed case does not break the grid. */
 export function sweepGridOf(planned: readonly CellResult[]): SweepGrid {
-  const options = inListedOrder(tellingOptions(planned), planned);
-  const named = subjects.flatMap((subject) => options.filter(({ name }) => name === subject));
-  const others = options.filter(({ name }) => !subjects.includes(name) && !sampleOptions.has(name));
-  const comparisons = [...named, ...others]
-    .flatMap((option) => comparisonAlong(option, options, planned) ?? [])
-    // A ranking along the only option compares like with like already, but does not say what a load costs.
-    .filter(({ isLoad }) => isLoad || options.length > 1);
-  return { options, comparisons };
+  const all = inListedOrder(sweptOptions(planned), planned);
+  const options = independentOptions(all, planned);
+  const subjects = subjectOptions.flatMap((subject) => options.filter(({ name }) => name === subject));
+  const others = options.filter((option) => !subjects.includes(option) && !sampleOptions.has(option.name));
+  const comparisons = [...subjects, ...others].flatMap(
+    (option) => comparisonAlong(option, options, planned) ?? [],
+  );
+  const dependent = all.filter((option) => !options.includes(option) && !sampleOptions.has(option.name));
+  if (comparisons.length > 0) return { options, dependent, comparisons };
+  const byName = comparisonAlong(caseName, [caseName], planned);
+  return { options: [caseName], dependent: [], comparisons: byName === null ? [] : [byName] };
 }
 
 /** Whether a case has samples, and no finding excludes it. */
 export function isComparable(measured: CellResult, isAboutLoad: boolean): boolean {
   const hasSamples = measured.throughput.length > 0 || latencySummary(measured) !== null;
   return hasSamples && exclusionsOf(measured, isAboutLoad).length === 0;
-}
-
-/** Leaves out the seed and the size of the sample, unless only they tell two cases apart. */
-function tellingOptions(cells: readonly CellResult[]): SweptOption[] {
-  const all = sweptOptions(cells);
-  const essential = all.filter(({ name }) => !sampleOptions.has(name));
-  return areDistinct(cells, essential) ? essential : all;
-}
-
-function areDistinct(cells: readonly CellResult[], options: readonly SweptOption[]): boolean {
-  const keys = cells.map((each) => JSON.stringify(options.map(({ valueIn }) => valueIn(each))));
-  return new Set(keys).size === cells.length;
 }
 
 /** The option that was listed first changes least often from one case to the next. */
@@ -73,8 +81,9 @@ function comparisonAlong(
   const settingOf = (measured: CellResult): string => describeOthers(measured, options, option.name);
   const values = valuesOf(option, cells);
   const isGrid =
-    areDistinct(cells, options) && new Set(cells.map(settingOf)).size * values.length === cells.length;
-  if (!isGrid) return null;
+    countCombinations(options, cells) === cells.length &&
+    new Set(cells.map(settingOf)).size * values.length === cells.length;
+  if (!isGrid || cells.length === 0) return null;
   const isLoad = option.name === 'contention';
   const usable = valuesOf(
     option,
@@ -83,17 +92,23 @@ function comparisonAlong(
   const value = [...(isLoad ? ['none'] : []), ...values].find((each) => usable.includes(each)) ?? values[0];
   const references = cells.filter((each) => option.valueIn(each) === value);
   const bySetting = new Map(references.map((each) => [settingOf(each), each]));
+  const describe = isLoad ? describeLoad : option.describe;
   return {
-    option,
+    option: { ...option, describe },
     isLoad,
-    reference: option.describe(references[0] as CellResult),
+    reference: describe(references[0] as CellResult),
     referenceOf: (measured) => {
       const reference = bySetting.get(settingOf(measured));
       // A load on single nodes moves them into processes, which has a cost of its own.
-      return isLoad && reference?.cell.cluster.placement !== measured.cell.cluster.placement
+      const hasOtherLoad = reference?.cell.contention !== measured.cell.contention;
+      return hasOtherLoad && reference?.cell.cluster.placement !== measured.cell.cluster.placement
         ? undefined
         : reference;
     },
     settingOf,
   };
+}
+
+function describeLoad({ cell: { contention } }: CellResult): string {
+  return contention === null || contention === 'none' ? 'no load' : contention;
 }

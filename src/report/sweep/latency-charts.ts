@@ -6,7 +6,7 @@ import { onPage, type Block } from '../blocks.js';
 import { noteOmittedFaults } from '../omitted-faults.js';
 import { cellCurves, formatLatency, rangesChart } from '../shared.js';
 import { counted, digits } from '../words.js';
-import { latencyPhases } from './pairs.js';
+import { latencyPhases } from './phase-growth.js';
 import { caseColours, trendCharts } from './trends.js';
 
 /** Returns the line charts, the phases, the ranges and the distributions. A terminal shows only the ranges. */
@@ -74,10 +74,10 @@ function meanPhases(cells: readonly CellResult[]): Block[] {
     {
       type: 'bars',
       title: 'Mean election latency by phase',
-      note: 'The left panel has the whole election of each case. The right panel enlarges the time after failure detection.',
+      note: 'The left panel has the whole election of each case. The right panel enlarges the campaign.',
       x: 'ms',
       parts: latencyPhases,
-      enlarged: 'after detection',
+      enlarged: 'campaign',
       bars,
     },
   ];

@@ -7,7 +7,8 @@ import type { Interval } from '../../lab/result/statistics.js';
 export interface SweepFigure {
   readonly name: string;
   readonly unit: string;
-  readonly better: 'lower' | 'higher';
+  /** The words around the amount by which one case exceeds another, as in `takes 5 ms longer`. */
+  readonly excess: readonly [verb: string, comparative: string];
   /** Formats a median with its unit. */
   readonly format: (median: number) => string;
   /** Formats a figure for a table, without the unit. */
@@ -25,7 +26,7 @@ export interface MedianDifference extends Difference {
 }
 
 /** The fewest samples per case that can show a difference. */
-export const minSamples = 3;
+const minSamples = 3;
 
 /** Two medians are tied if the interval of their difference stays within this share of the first. */
 export const tieShare = 0.1;

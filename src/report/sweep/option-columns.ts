@@ -10,9 +10,9 @@ import type { SweepGrid } from './grid.js';
 export function withOptionColumns(
   blocks: readonly Block[],
   cells: readonly CellResult[],
-  { options, comparisons }: SweepGrid,
+  { options }: SweepGrid,
 ): Block[] {
-  if (options.length < 2 || comparisons.length === 0) return [...blocks];
+  if (options.length < 2) return [...blocks];
   // A name that does not just list the options is a script's own, and warnings refer to it.
   const keepsNames = cells.some(({ cell }) => cell.name.split(', ').length < options.length);
   const heads = [...(keepsNames ? ['case'] : []), ...options.map(({ label }) => label)];

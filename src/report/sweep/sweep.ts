@@ -21,7 +21,8 @@ import { counted } from '../words.js';
 import { sweepGridOf } from './grid.js';
 import { withOptionColumns } from './option-columns.js';
 import { latencyCharts } from './latency-charts.js';
-import { latencyHeadline, latencyTables } from './latency-summary.js';
+import { electionLatency, latencyHeadline, latencyTables } from './latency-summary.js';
+import { compareSweep } from './pairs.js';
 import { caseColours } from './trends.js';
 
 /** With more cases, each gets only its tables and timelines, because drawing their charts would take minutes. */
@@ -32,7 +33,7 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
   const { cells } = result;
   const faults = new Set(cells.map(({ cell }) => cell.fault));
   const [fault = null] = faults.size === 1 ? faults : [];
-  const grid = sweepGridOf(planned);
+  const sweep = compareSweep(cells, sweepGridOf(planned), electionLatency);
   const colours = caseColours(cells);
   const outages = timesTable(
     'Client write outage, ms',
@@ -44,7 +45,7 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
     cells,
     blocks: [
       ...unelectedAlert(result),
-      ...latencyHeadline(cells, grid),
+      ...latencyHeadline(sweep),
       ...loadWarnings(result),
       ...unstableCases(cells),
       ...casesWithoutLeader(cells),
@@ -54,11 +55,11 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
           ? `${faults.size} kinds of fault are injected. ${describeExitNotice(cells)}`.trim()
           : describeFault(cells),
       ),
-      ...latencyTables(cells, grid),
+      ...latencyTables(sweep),
       ...withOptionColumns(
         [...noteOmittedFaults(outages, cells, 'outageMs'), ...incidentsTable(cells)],
         cells,
-        grid,
+        sweep,
       ),
       ...latencyCharts(cells),
       ...onPage({ type: 'heading', text: 'Each case' }),

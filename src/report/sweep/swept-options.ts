@@ -34,6 +34,36 @@ export function sweptOptions(cells: readonly CellResult[]): SweptOption[] {
     .filter((option) => valuesOf(option, cells).length > 1);
 }
 
+/** A sweep is about these options wherever they stand in its command. */
+export const subjectOptions: readonly string[] = ['contention', 'system', 'profile'];
+
+/**
+ * Leaves out each option that follows from the others, such as a heartbeat of a tenth of the timeout. Of two that follow
+ * from each other, the size, the timeout or else the earlier one stays.
+ * @param kept An option that stays in any case, as the subjects do.
+ */
+export function independentOptions(
+  options: readonly SweptOption[],
+  cells: readonly CellResult[],
+  kept?: string,
+): SweptOption[] {
+  const weightOf = ({ name }: SweptOption): number =>
+    sampleOptions.has(name) ? -2 : ['electionTimeoutMs', 'nodes'].indexOf(name);
+  const combinations = countCombinations(options, cells);
+  let independent = [...options];
+  for (const option of options.toReversed().toSorted((a, b) => weightOf(a) - weightOf(b))) {
+    if (option.name === kept || subjectOptions.includes(option.name)) continue;
+    const others = independent.filter((each) => each !== option);
+    if (countCombinations(others, cells) === combinations) independent = others;
+  }
+  return independent;
+}
+
+/** Counts the combinations of these options that the cases have. */
+export function countCombinations(options: readonly SweptOption[], cells: readonly CellResult[]): number {
+  return new Set(cells.map((each) => JSON.stringify(options.map(({ valueIn }) => valueIn(each))))).size;
+}
+
 /** Returns the distinct values of an option, in the order of the cases. */
 export function valuesOf({ valueIn }: SweptOption, cells: readonly CellResult[]): (string | number)[] {
   return [...new Set(cells.map(valueIn))];

@@ -2,7 +2,13 @@
 import { intensityScales } from '../../lab/contention/intensity.js';
 import type { CellResult } from '../../lab/result/result.js';
 import type { Block, TrendPoint } from '../blocks.js';
-import { describeOthers, sampleOptions, sweptOptions, type SweptOption } from './swept-options.js';
+import {
+  describeOthers,
+  independentOptions,
+  sampleOptions,
+  sweptOptions,
+  type SweptOption,
+} from './swept-options.js';
 
 /** What a chart shows of each case. */
 interface Trend {
@@ -92,7 +98,10 @@ function linesByAxis(cells: readonly CellResult[]): { axis: Axis; variants: Vari
     .toSorted((a, b) => b.values.size - a.values.size)
     // Two values make a poor axis, so they get a chart only if there is no better one.
     .filter(({ values }, at) => at === 0 || values.size > 2)
-    .map((axis) => ({ axis, labels: cells.map((each) => describeOthers(each, options, axis.option)) }));
+    .map((axis) => {
+      const others = independentOptions(options, cells, axis.option);
+      return { axis, labels: cells.map((each) => describeOthers(each, others, axis.option)) };
+    });
   const allLabels = [...new Set(axes.flatMap(({ labels }) => labels))];
   return axes.map(({ axis, labels }) => ({
     axis,

@@ -146,7 +146,7 @@ test('the explanation names a leadership transfer, whatever requested it', (t) =
 test('the heartbeat gap is reported in wall clock time, including the stall of the waiting node', (t) => {
   const suspicion = { node: n3, atMs: 160, silentMs: 109, sharedSilentMs: 158, timeoutMs: 150 };
   const { sentence, steps } = explained({ suspicions: [suspicion] });
-  const silence = 'after 158 ms without a heartbeat (itself stalled for 49.0 ms)';
+  const silence = 'after 158 ms without a heartbeat (own stalls total 49.0 ms)';
   t.true(sentence.endsWith(`n3 timed out on leader n1 ${silence}.`), sentence);
   t.true(steps.some(({ text }) => text === `times out on leader n1 ${silence}; its timeout was 150 ms`));
 });
@@ -165,7 +165,7 @@ test('the explanation of a cluster start names the first candidate', (t) => {
   const start = explained({ suspicions: [], heard: [] }, { leader: null, fault: 'start' });
   t.is(
     start.sentence,
-    'n3 was elected 161 ms after the start; the wait for the first campaign took 160 ms of that: n3 campaigned 160 ms after the start.',
+    'n3 was elected 161 ms after the start; the initial wait took 160 ms of that: n3 campaigned 160 ms after the start.',
   );
 });
 
@@ -256,12 +256,12 @@ const vote = (more: Partial<Request>): TimelineRound => ({
 /** Delays in an election in which no vote was rejected. */
 const holdUps: Readonly<Record<string, readonly [Partial<Timeline>, Partial<Election>?]>> = {
   "n3's timer fired 3.2 ms late": [{ rounds: [round(n3, 160, 5, {}, { timer: { ...timer, lateMs: 3.2 } })] }],
-  "n3's thread stalled for 12.0 ms while its timer was pending": [
+  "n3's thread stalled for 12.0 ms in total while its timer was pending": [
     { rounds: [round(n3, 160, 5, {}, { timer: { ...timer, lostMs: 12 } })] },
   ],
-  "a surviving node's thread stalled for 7.0 ms": [{}, { lateMs: { survivor: 7 } }],
-  'the router was up to 6.0 ms behind': [{}, { lateMs: { router: 6 } }],
-  'the host stalled an idle probe thread for 9.0 ms': [{}, { lateMs: { host: 9 } }],
+  'n4 stalled for 7.0 ms during the election': [{ stalls: [{ node: n4, count: 1, totalMs: 7 }] }],
+  'the router was up to 6.0 ms behind in this trial': [{}, { lateMs: { router: 6 } }],
+  'the host stalled an idle probe thread for 9.0 ms in this trial': [{}, { lateMs: { host: 9 } }],
   'n4 took 8.0 ms to write its vote': [{ writes: [write] }, { electedMs: 169 }],
   'n3 took 4.0 ms to write its first entry': [
     { writes: [{ node: n3, atMs: 161, tookMs: 4, hardState: false, entries: 1 }] },
@@ -295,7 +295,11 @@ test('the explanation lists only the delays that held up the election', (t) => {
 test('of many delays, the sentence names the largest, and the report lists all others', (t) => {
   const late = { survivor: 7, router: 6, host: 9 };
   const phases = { detect: 4, lostRounds: 0, preVote: 0, vote: 9, establish: 2, ready: 0 };
-  const timeline = { rounds: [round(n3, 160, 5, {}, { timer: { ...timer, lateMs: 3.2 } })], writes: [write] };
+  const timeline = {
+    rounds: [round(n3, 160, 5, {}, { timer: { ...timer, lateMs: 3.2 } })],
+    writes: [write],
+    stalls: [{ node: n5, count: 1, totalMs: 7 }],
+  };
   const election = { lateMs: late, electedMs: 169, phases };
   const { sentence, findings } = explained(timeline, election);
   t.is(

@@ -182,6 +182,7 @@ test('two stress results are compared run by run, on false elections and time wi
     [
       ['needless', 3, true],
       ['nearMisses', 3, false],
+      ['heartbeatGap', 70, false],
       ['leaderless', 302.5, true],
     ],
   );

@@ -14,6 +14,7 @@ testFinding('loadedBench', 'threads', [['accept', 'other'], 'rejectedWrites', tr
 testFinding('loadedBench', 'processes', [['diverge'], 'diverged', false, /have diverged/u]);
 testFinding('stress', 'threads', [['accept', 'die'], 'nodeFailed', false, /the timer tripped/u]);
 testFinding('stress', 'processes', [['accept', 'halt'], 'halted', false, /has halted/u]);
+testFinding('bench', 'threads', [['halt'], 'halted', false, /has halted/u]);
 
 /** Each kind of load, at a level that takes effect within a second. */
 const loads: Readonly<Record<string, string>> = {

@@ -77,12 +77,9 @@ test('regression: the fastest system is not ranked if it loses its leader or fai
   for (const slow of [kinds.systemBench, kinds.systemLoadedBench]) {
     const fast = called('fast', withElections(slow, { electedMs: 10 }));
     for (const [defect, headline] of [
-      [{}, /best p50 10.0 ms \(fast\)/u],
-      [{ lostLeaders: 3 }, /only stable case \(slow\); 1 unstable case.*at least 3 lost leaders/su],
-      [
-        { failure: { code: 'trialTimedOut', message: 'Stuck.' } },
-        /only sound case \(slow\); 1 unsound case/u,
-      ],
+      [{}, /longer than "?fast/u],
+      [{ lostLeaders: 3 }, /with slow; 1 unstable case.*at least 3 lost leaders/su],
+      [{ failure: { code: 'trialTimedOut', message: 'Stuck.' } }, /with slow; 1 unsound case/u],
     ] as const)
       t.regex(
         renderText(reportOf(resultWith(called('slow', slow), { ...fast, ...defect })), { columns: 1000 }),

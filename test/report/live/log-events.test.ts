@@ -26,7 +26,7 @@ test('an event is printed as one line with its time and node, or omitted if unim
   t.deepEqual(lines, [
     '    0.000  n1 crashed',
     '    0.002  all links and disks healed',
-    '    0.161  n2 times out on n1 after 161 ms without a heartbeat (itself stalled for 52.2 ms)',
+    '    0.161  n2 times out on n1 after 161 ms without a heartbeat (own stalls total 52.2 ms)',
     '    1.000  n2 loses its vote of term 2: too many voters refused',
   ]);
 });

@@ -1,0 +1,125 @@
+import test from 'ava';
+import { compareCases, hasPassed } from '../../src/lab/comparison/compare.js';
+import type { Result } from '../../src/lab/result/result.js';
+import { renderPictures } from '../../src/report/render/pictures.js';
+import { reportOf } from '../../src/report/report.js';
+import { resultOf } from './fixture.js';
+import { broke, caseOf, gap, idle, skipped, sweep, writes, type Sketch } from './stress-cases.js';
+import { textOf } from './sweep-cases.js';
+
+function ladder(loads: Readonly<Record<string, Sketch>>): Result {
+  return resultOf(
+    'stress',
+    Object.entries({ none: {}, ...loads }).map(([load, sketch]) => caseOf(load, sketch)),
+  );
+}
+
+for (const [what, loads, headline] of [
+  [
+    'loads in any order',
+    { 'disk:90': broke, 'disk:5': {}, 'disk:40': broke, 'disk:20': {} },
+    /^The 150 ms timeout held up to disk:20, and failed under disk:40 \(1 false election\)\./u,
+  ],
+  [
+    'quotas',
+    { 'quota:5@all': broke, 'quota:10@all': {}, 'quota:50@all': {} },
+    /held up to quota:10@all, and failed under quota:5@all/u,
+  ],
+  [
+    'periods',
+    { 'main:90/100': broke, 'main:90/500': {} },
+    /held up to main:90\/500, and failed under main:90\/100/u,
+  ],
+  [
+    'failed writes',
+    { 'disk:5': writes(9), 'disk:20': writes(9, 998) },
+    /failed under disk:20 \(2 failed writes\)/u,
+  ],
+  [
+    'untested loads',
+    { 'disk:5': {}, 'disk:20': idle, 'disk:30': skipped, 'disk:40': broke },
+    /up to disk:5, and failed under disk:40 .*\n\nNot fully tested: disk:20 and disk:30/u,
+  ],
+  [
+    'no failure',
+    { 'disk:5': {}, 'disk:20': {} },
+    /^No false elections up to disk:20, the heaviest load tested\.\n\n.*below 9 per minute/u,
+  ],
+  ['only failures', { 'disk:5': broke, 'disk:20': broke }, /failed even under disk:5, the lightest/u],
+  [
+    'outcomes out of order',
+    { 'disk:5': broke, 'disk:20': {} },
+    /^No threshold.* Held: disk:20\. Did not hold: disk:5\./u,
+  ],
+  [
+    'a control that failed',
+    { none: broke, 'disk:5': {}, 'disk:20': broke },
+    /^No threshold.* Did not hold: none and disk:20/u,
+  ],
+  [
+    'shared pauses',
+    { 'stop:5/500': {}, 'stop:400/500': {} },
+    /heaviest load tested, but all nodes paused together/u,
+  ],
+  ['two kinds', { 'disk:5': {}, 'pool:20': broke }, /^1 false election, under pool:20/u],
+] as const)
+  test(`regression: the threshold of a stress test with ${what}`, (t) => {
+    t.regex(textOf(ladder(loads)), headline);
+  });
+
+test('each timeout of a sweep gets its own threshold', (t) => {
+  const text = textOf(resultOf('stress', sweep({ 'disk:5': [{}, {}], 'disk:20': [broke, {}] })));
+  t.regex(
+    text,
+    /^The shortest stable timeout.*100 ms: .*failed under disk:20.*200 ms: No false elections up to disk:20/su,
+  );
+});
+
+test('regression: one chart shows the gap, the false elections and the write p99 across the loads', async (t) => {
+  const report = reportOf(
+    ladder({ 'disk:20': { ...broke, ...gap(1.5), ...writes(300) }, 'disk:5': { ...gap(0.5), ...writes(9) } }),
+  );
+  const panels = report.blocks.flatMap((block) => (block.type === 'panels' ? block.panels : []));
+  t.deepEqual(
+    panels.map(({ lines }) => lines[0]?.points.map(({ y }) => y)),
+    [
+      [70, 50, 150],
+      [0, 0, 1],
+      [9, 300],
+    ],
+  );
+  t.notRegex((await renderPictures(report)).get('stability-by-load') ?? 'NaN', /NaN/u);
+});
+
+test('regression: a comparison gives two counts of zero a Poisson interval, and shows the gap without judging it', (t) => {
+  const [a, b] = [0.2, 0.7].map((share) => ladder({ none: { runs: [{}, {}, {}], ...gap(share) } })) as [
+    Result,
+    Result,
+  ];
+  const comparison = compareCases([a], [b], 0);
+  const { figures = [], level = 0 } = comparison.cells[0] ?? {};
+  const [from = 0, to = 0] = figures.find(({ figure }) => figure === 'needless')?.interval ?? [];
+  // Each side ran for a minute, in which this rate would leave no event with half the risk.
+  t.true(from === -to && Math.abs(Math.exp(-to) - (1 - level) / 2) < 1e-9);
+  t.like(
+    figures.find(({ figure }) => figure === 'heartbeatGap'),
+    { a: 20, b: 70, shown: 'worse', decides: false },
+  );
+  t.true(hasPassed(comparison));
+});
+
+test('regression: diverging state machines get neither a threshold nor "No false elections"', (t) => {
+  const trouble = [
+    { type: 'outcomesDiffer', class: 'divergence', node: 'n1', count: 1, message: 'Diverged' },
+  ] as const;
+  for (const { cells } of [ladder({}), ladder({ 'disk:5': {}, 'disk:20': {} })])
+    t.regex(
+      textOf(
+        resultOf(
+          'stress',
+          cells.map((each) => ({ ...each, trouble })),
+        ),
+      ),
+      /^\d of \d cases? had diverging state machines\.$/mu,
+    );
+});
