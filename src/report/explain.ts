@@ -2,12 +2,13 @@
  * Explains one election: one sentence, the other findings, then each step. `explain` prints this, and the HTML report shows it in a
  * dialog.
  */
+import { describeRefusals } from '../lab/analysis/main-cause.js';
 import { electionFigures, valueInElection } from '../lab/result/election-figures.js';
 import type { Election, Phases } from '../lab/result/election.js';
 import { explain } from '../lab/analysis/explain.js';
 import type { CellResult } from '../lab/result/result.js';
 import type { Step } from '../lab/analysis/steps.js';
-import { inMs, refusalClause } from '../base/text/format.js';
+import { inMs } from '../base/text/format.js';
 import type { RefusalReason } from '../raft/messages.js';
 import { say, type Block, type Report } from './blocks.js';
 import { causeWords, counted, latenessWords, markWords, phaseName } from './words.js';
@@ -64,7 +65,8 @@ function factsOf(election: Election): [name: string, value: string][] {
       }),
     ['cause', blame === null ? null : causeWords[blame.cause][1]],
     ...(Object.entries(refusals) as [RefusalReason, number][]).map(
-      ([reason, times]) => [`vote refused: ${refusalClause(reason)}`, counted(times, 'time')] as const,
+      ([reason, times]) =>
+        [`vote refused: ${describeRefusals(election, reason)}`, counted(times, 'time')] as const,
     ),
     ...(Object.entries(lateMs) as [keyof typeof latenessWords, number][]).map(
       ([who, ms]) => [latenessWords[who], inMs(ms)] as const,

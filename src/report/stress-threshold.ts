@@ -35,12 +35,12 @@ export function thresholdOf({ cases }: Ladder): Threshold | null {
   const broken = cases.filter((each) => isTested(each) && whyNotHeld(each) !== null);
   const untested = cases.filter((each) => !isTested(each));
   const [heaviest, lightest] = [held.at(-1), broken[0]];
-  const notes = untested.length === 0 ? [] : [`Not fully tested: ${listed(contentionsOf(untested))}.`];
+  const notes = untested.length === 0 ? [] : [`Not fully tested: ${namesOf(untested)}.`];
   const caveat =
     held.length === 0
       ? ''
       : loadCaveat(held) || (isExact(held) ? '' : ', but polling can miss interruptions');
-  const list = `Held: ${listed(contentionsOf(held)) || 'no load'}. Did not hold: ${listed(contentionsOf(broken)) || 'no load'}.`;
+  const list = `Held: ${namesOf(held)}. Did not hold: ${namesOf(broken)}.`;
   const word = (full: readonly string[], brief: string): Threshold => {
     const isTooLong = inTwoLines(...full, brief) === brief;
     return { wordings: [...full, brief], held, notes: isTooLong ? [list, ...notes] : notes };
@@ -76,4 +76,8 @@ function whyNotHeld(each: Contended): string | null {
   if (finding !== undefined)
     return finding.type === 'unstable' ? describeCount([each]) : `that case ${finding.what}`;
   return failedWrites > 0 ? counted(failedWrites, 'failed write') : null;
+}
+
+function namesOf(cases: readonly Contended[]): string {
+  return listed(contentionsOf(cases).map((load) => (load === 'none' ? 'the control' : load))) || 'no case';
 }

@@ -119,8 +119,9 @@ export function formatDifference(
   { difference, interval }: Difference,
   format: (size: number) => string = digits,
 ): string {
+  // Equal durations of a simulation differ by rounding errors, because they are differences of large times.
   const signed = (value: number): string =>
-    value === 0 ? '0' : `${value < 0 ? '−' : '+'}${format(Math.abs(value))}`;
+    Math.abs(value) < 1e-6 ? '0' : `${value < 0 ? '−' : '+'}${format(Math.abs(value))}`;
   return interval === null
     ? 'too few samples'
     : `${signed(difference)} (${interval.map(signed).join(' to ')})`;

@@ -20,7 +20,7 @@ const sizes = (ms: number, count?: number): Result =>
 test('regression: a sweep names a difference that only the campaign shows, and calls it no tie', (t) => {
   t.regex(
     textOf(sizes(10)),
-    /^Election latency: nodes 9 takes 7\.0 ms \(CI 7 to 7\) longer than nodes 3 in the campaign, after failure detection; the vote phase grows most\.\n\n.*no difference in the whole latency.*failure detection is 135 ms/u,
+    /^Election latency: nodes 9 takes 7\.0 ms \(CI 7 to 7\) longer than nodes 3 in the campaign, after failure detection; the vote phase grows most\.\n\n.*whole latency varies too much.*failure detection is 135 ms/u,
   );
   t.regex(textOf(sizes(3.4, 200)), /^Election latency: nodes 9 takes 0\.40 ms/u);
   t.regex(textOf(sizes(3.2, 200)), /^Election latency: p50 139 ms, a tie/u);

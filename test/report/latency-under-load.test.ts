@@ -106,7 +106,10 @@ test('regression: `stress --fault` answers with the election latency, and claims
   const loads = [caseOf('burners:1', faulted(150)), caseOf('burners:2', faulted(200))];
   for (const cells of [loads, loads.slice(1), sweep({ [pause]: [faulted(100), faulted(200)] })]) {
     const report = reportOf(resultOf('stress', cells));
-    t.regex(renderText(report), /^Election latency[^\n]* longer .*faults can hide false elections/su);
+    t.regex(
+      renderText(report),
+      /^Election latency[^\n]* (?:longer|p50)\s.*faults can hide false elections/su,
+    );
     t.notRegex(JSON.stringify(report.blocks), /stable|No false|rate is below|per minute/u);
     t.true((await renderPictures(report)).has('election-latency-range'));
     const { passed, text } = gate('false-elections=1/min', ...cells);

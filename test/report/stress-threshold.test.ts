@@ -54,7 +54,7 @@ for (const [what, loads, headline] of [
   [
     'a control that failed',
     { none: broke, 'disk:5': {}, 'disk:20': broke },
-    /^No threshold.* Did not hold: none and disk:20/u,
+    /^No threshold.* Did not hold: the control and disk:20/u,
   ],
   [
     'shared pauses',

@@ -3,6 +3,7 @@ import test from 'ava';
 import type { Result } from '../../src/lab/result/result.js';
 import { renderPage } from '../../src/report/render/page.js';
 import { reportOf } from '../../src/report/report.js';
+import { formatDifference } from '../../src/report/words.js';
 import { cellOf, electionOf, needlessOf, resultOf, throughputOf, unwon } from './fixture.js';
 import { electionsWith, sweepOver, textOf, typicalElections } from './sweep-cases.js';
 
@@ -201,7 +202,25 @@ const misleading: Record<string, [...Parameters<typeof sweepOver>, RegExp]> = {
   'the reference lies between two systems': [
     { system: [...system, 'slow'], nodes: [3, 5] },
     (values) => electionsWith({ detect: { etcd: 66, slow: 196 }[values.system ?? ''] ?? 96 }),
-    /^slow takes 100 ms longer than ours.*; ours takes 30\.0 ms longer than etcd$/u,
+    /^slow takes 130 ms longer than etcd/u,
+  ],
+  'only the reference is noisy': [
+    { nodes: [3, 5, 9] },
+    ({ nodes }) =>
+      nodes === 3
+        ? electionsWith({ detect: 150 }, 21, 140)
+        : electionsWith({ detect: nodes === 5 ? 120 : 180 }),
+    /^nodes 9 takes 60\.0 ms .* than nodes 5/u,
+  ],
+  'the order depends on the setting': [
+    { system, nodes: [3, 5] },
+    (values) => electionsWith({ detect: values.system === 'ours' ? 100 : values.nodes === 3 ? 150 : 80 }),
+    /^etcd takes 50\.0 ms .* with nodes 3.*reversed with nodes 5$/u,
+  ],
+  'one cluster of each case cannot show a slower campaign': [
+    { nodes: [3, 9] },
+    ({ nodes }) => electionsWith({ vote: nodes === 9 ? 22 : 19 }, 100, 15),
+    /too few samples/u,
   ],
   'the phase depends on the setting': [
     { contention, nodes: [3, 5] },
@@ -225,4 +244,8 @@ for (const [what, [lists, electionsOf, headline]] of Object.entries(misleading))
 test('regression: a sweep states the effect of each option but the seed', (t) => {
   const text = textOf(sweepOver({ seed: [1, 2], nodes: [3, 5], electionTimeoutMs }, typicalElections));
   t.regex(text, /^Election latency: election timeout .*\n\nBy nodes: .* a tie .*\n\nFault/u);
+});
+
+test('regression: the rounding errors of virtual time are no difference', (t) => {
+  t.is(formatDifference({ a: 1, b: 1, difference: 1e-13, interval: [-2e-12, 0.004] }), '0 (0 to +<0.01)');
 });

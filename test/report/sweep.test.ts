@@ -37,7 +37,7 @@ test('cases that the data show to be about equal are called a tie', (t) => {
         (ms, at) => [{ name: 'abcd'.charAt(at) }, electionsWith({ detect: ms - 4 }, 41, 7)] as const,
       ),
     );
-  t.regex(textOf(faults(137, 138, 136, 256)), /"d" takes 119 ms .* longer than "a"/u);
+  t.regex(textOf(faults(137, 138, 136, 256)), /"d" takes 120 ms .* longer than "c"/u);
   t.regex(textOf(faults(137, 138, 136)), /p50 136 ms to 138 ms, a tie within 10 %/u);
   const noisy = [
     [100, 400, 900],

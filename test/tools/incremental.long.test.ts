@@ -18,7 +18,7 @@ test.serial("the browser's compiler decides on the modules that both compilers b
   const configure = (options: object): void =>
     write(
       'src/report/live/browser/tsconfig.json',
-      JSON.stringify({ compilerOptions: { rootDir: '../..', types: [], ...options } }),
+      JSON.stringify({ compilerOptions: { rootDir: '../../..', types: [], ...options } }),
     );
   const state = () => ({
     names: readdirSync(at('.')),

@@ -111,7 +111,7 @@ function timerOf(campaign: Campaign | undefined): Finding[] {
       ? []
       : [
           {
-            text: `${campaign.node}'s thread stalled for ${inMs(lostMs)} in total while its timer was pending`,
+            text: `stalls of ${campaign.node}'s thread delayed its timer by ${inMs(lostMs)}`,
             lostMs,
           },
         ]),

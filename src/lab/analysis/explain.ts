@@ -5,9 +5,9 @@ import { losses } from '../faults/losses.js';
 import { electionDelays, slowFirstEntry, unfitFindings } from './election-delays.js';
 import { lostCampaigns, victoryOf, type Finding } from './lost-campaigns.js';
 import type { CellResult } from '../result/result.js';
-import { mainCauses, splitVotesOf } from './main-cause.js';
+import { describeRefusals, mainCauses, splitVotesOf } from './main-cause.js';
 import { stepsOf, type Step } from './steps.js';
-import { inMs, named, refusalClause, describeSilence, wallSilenceMs } from '../../base/text/format.js';
+import { describeSilence, inMs, named, wallSilenceMs } from '../../base/text/format.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
 
 /** A readable explanation of one election. */
@@ -149,7 +149,7 @@ function figuresOf(election: Election): string[] {
     ...(countOrNull(rounds) === null ? ['the cause is not visible from outside the processes'] : []),
     ...reasons.map(
       ([reason, times]) =>
-        `${times} ${times === 1 ? 'vote was' : 'votes were'} refused: ${refusalClause(reason)}`,
+        `${times} ${times === 1 ? 'vote was' : 'votes were'} refused: ${describeRefusals(election, reason)}`,
     ),
   ];
 }

@@ -76,14 +76,22 @@ function whyNobodyWon(election: Election): string {
 }
 
 /** Names the most frequent reason for a refused vote, if there is one. */
-function refusalsOf({ refusals }: Election): string[] {
-  return (Object.entries(refusals) as [RefusalReason, number][])
+function refusalsOf(election: Election): string[] {
+  return (Object.entries(election.refusals) as [RefusalReason, number][])
     .toSorted(([, a], [, b]) => b - a)
     .slice(0, 1)
     .map(
       ([reason, times]) =>
-        `${times} ${times === 1 ? 'vote was' : 'votes were'} refused: ${refusalClause(reason)}`,
+        `${times} ${times === 1 ? 'vote was' : 'votes were'} refused: ${describeRefusals(election, reason)}`,
     );
+}
+
+/** Words the refusals of an election that had this reason. Only a timeline tells a stalled voter from a running lease. */
+export function describeRefusals({ timeline }: Election, reason: RefusalReason): string {
+  const leasesMs =
+    timeline?.rounds.flatMap(({ requests }) => requests.flatMap(({ leaseMs }) => leaseMs ?? [])) ?? [];
+  const areAlike = new Set(leasesMs.map((ms) => ms > 0)).size === 1;
+  return refusalClause(reason, areAlike ? leasesMs[0] : null);
 }
 
 /** Names the unusual part of the election, or else the longest, and what happened in it. */

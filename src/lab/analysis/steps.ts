@@ -67,7 +67,7 @@ function stepsOfRound({
 }: TimelineRound): Step[] {
   const what = phase === 'preVote' ? 'pre-vote' : 'vote';
   const stall =
-    timer !== null && timer.lostMs >= 0.005 ? `; its thread stalled for ${inMs(timer.lostMs)} in total` : '';
+    timer !== null && timer.lostMs >= 0.005 ? `; stalls delayed its timer by ${inMs(timer.lostMs)}` : '';
   const late = timer === null || timer.lateMs < 0.005 ? '' : `; its timer fired ${inMs(timer.lateMs)} late`;
   const end = outcome === 'won' ? `wins the ${what} for term ${term}` : `loses the ${what} for term ${term}`;
   return [

@@ -10,29 +10,38 @@ import { say, type Block } from '../blocks.js';
 import { describeExcluded, exclusionsOf } from './exclusions.js';
 import { isComparable } from './grid.js';
 import { formatRange, formatRatio, tieShare, type SweepFigure } from './medians.js';
-import { effectOf, type ComparedSweep, type Effect, type Pair, type PairedComparison } from './pairs.js';
+import {
+  effectsOf,
+  minCampaignShare,
+  type ComparedSweep,
+  type Effect,
+  type Pair,
+  type PairedComparison,
+} from './pairs.js';
 import { largestGrowth } from './phase-growth.js';
 import { valuesOf } from './swept-options.js';
 
 /** Returns the headline for the first comparison of a sweep, and a sentence for each other one. */
 export function sweepHeadline(sweep: ComparedSweep): Block[] {
   return sweep.comparisons.flatMap((comparison, at) => {
-    const effects = comparison.pairs
-      .flatMap((pair) => effectOf(pair) ?? [])
-      .toSorted((a, b) => sizeOf(b.shown) - sizeOf(a.shown));
+    const effects = effectsOf(comparison);
     const [largest] = effects;
-    const { wordings, unnamed } =
-      largest === undefined
-        ? describeNoEffect(sweep, comparison)
-        : describeEffect(sweep, comparison, largest, effects);
+    const {
+      wordings,
+      unnamed,
+      phase = '',
+    } = largest === undefined
+      ? describeNoEffect(sweep, comparison)
+      : describeEffect(sweep, comparison, largest, effects);
     const excluded = describeExcluded(sweep.cells.map((each) => exclusionsOf(each, comparison.isLoad)));
     const sentence = say(`By ${comparison.option.words}: ${wordings[0]}${excluded}.`);
     if (at > 0) return sentence;
     const headlines = [...wordings, unnamed].map((text) => `${sweep.figure.name}: ${text}${excluded}.`);
     const headline = inTwoLines(...headlines);
+    const omitted = headline.includes(phase) ? [] : [say(`The ${phase}.`)];
     return [
       say(headline, 'answer'),
-      ...(headlines.indexOf(headline) === wordings.length ? [sentence] : []),
+      ...(headlines.indexOf(headline) === wordings.length ? [sentence] : omitted),
       ...(largest !== undefined && isOfCampaign(largest)
         ? [say(describeWholeLatency(largest, comparison))]
         : []),
@@ -45,6 +54,8 @@ interface Claim {
   readonly wordings: readonly string[];
   /** The headline if the names of the cases are too long for one. The first wording then follows it. */
   readonly unnamed: string;
+  /** The clause about the phase, without its article. It follows the headline if it does not fit. */
+  readonly phase?: string;
 }
 
 /** Describes the value with the largest effect, over the settings at which it shows. The larger case comes first. */
@@ -62,11 +73,8 @@ function describeEffect(
       wordings: [`most faults get no leader with ${high.cell.name}`],
       unnamed: 'most faults of at least one case get no leader',
     };
-  const alike = effects.filter(
-    (each) =>
-      option.valueIn(each.measured) === option.valueIn(largest.measured) &&
-      isOfCampaign(each) === isOfCampaign(largest) &&
-      !areOpposite(each, largest),
+  const alike = effectsBetween(high, low, effects, comparison).filter(
+    (each) => isOfCampaign(each) === isOfCampaign(largest),
   );
   const sizes = formatRange(
     alike.map(({ shown }) => sizeOf(shown)),
@@ -93,19 +101,22 @@ function describeEffect(
           (ratio) => formatRatio(ratio, 1) || '∞',
         )}`;
   const [phase, caveats] = [describePhase(alike), describeCaveats(sweep, comparison, largest, effects)];
+  const growth = phase && `; the ${phase}`;
   return {
-    wordings: [detail + phase, phase, ''].map((end) => `${claim}${scope}${part}${end}${caveats}`),
-    unnamed: `the cases differ by ${amount}${part}`,
+    phase,
+    wordings: [detail + growth, growth, ''].map((end) => `${claim}${scope}${part}${end}${caveats}`),
+    unnamed: `two cases differ by ${amount}${part}`,
   };
 }
 
 /** Returns the clauses without which a reader would draw a wrong conclusion from the largest effect. */
 function describeCaveats(
-  { dependent, figure }: ComparedSweep,
-  { option, pairs, settingOf }: PairedComparison,
+  { dependent }: ComparedSweep,
+  comparison: PairedComparison,
   largest: Effect,
   effects: readonly Effect[],
 ): string {
+  const { option, pairs, settingOf } = comparison;
   const hasOtherValue = ({ measured }: Pair): boolean =>
     option.valueIn(measured) !== option.valueIn(largest.measured);
   const clauses: string[] = [];
@@ -118,19 +129,13 @@ function describeCaveats(
     const same = isOfCampaign(largest) ? pair.campaign : pair.whole;
     return hasOtherValue(pair) && same?.verdict === 'unknown' && sizeOf(same) > sizeOf(largest.shown);
   });
-  const opposite = effects.find(
-    (each) => areOpposite(each, largest) && isOfCampaign(each) === isOfCampaign(largest),
-  );
   if (uncertain !== undefined)
     clauses.push(`${option.describe(uncertain.measured)} may differ more, but has too few samples`);
-  else if (opposite !== undefined) {
-    const [high, low] = largerFirst(opposite).map(option.describe);
-    clauses.push(
-      hasOtherValue(opposite)
-        ? `${high} ${figure.excess[0]} ${figure.format(sizeOf(opposite.shown))} ${figure.excess[1]} than ${low}`
-        : `the order is reversed with ${settingOf(opposite.measured)}`,
-    );
-  }
+  const [high, low] = largerFirst(largest);
+  const reversed = effectsBetween(low, high, effects, comparison).find(
+    (each) => isOfCampaign(each) === isOfCampaign(largest),
+  );
+  if (reversed !== undefined) clauses.push(`the order is reversed with ${settingOf(reversed.measured)}`);
   return clauses.map((clause) => `; ${clause}`).join('');
 }
 
@@ -138,7 +143,7 @@ function describePhase(effects: readonly Effect[]): string {
   const growths = effects.flatMap((effect) => largestGrowth(effect) ?? []);
   if (growths.length === 0) return '';
   const names = [...new Set(growths.flatMap((growth) => growth.names))];
-  return `; the ${names.join(' or ')} phase grows most${growths.length < effects.length ? ` in ${growths.length} of these cases` : ''}`;
+  return `${names.join(' or ')} phase grows most${growths.length < effects.length ? ` in ${growths.length} of these cases` : ''}`;
 }
 
 /** Puts a difference in the campaign into proportion. The time before it stays visible, because a load can delay that too. */
@@ -148,12 +153,12 @@ function describeWholeLatency(effect: Effect, { settingOf }: PairedComparison): 
     cases.map((each) => latencyInMs(msOf(each) ?? Infinity)).join(' against ');
   const setting = settingOf(effect.measured);
   const first = detectsFailure(effect) ? 'failure detection' : 'the time before the campaign';
-  return `The samples show no difference in the whole latency${setting && ` with ${setting}`}: p50 ${both((each) => latencySummary(each)?.p50)}, of which ${first} is ${both(({ summary }) => summary.phases?.detect.p50)}.`;
+  return `The whole latency${setting && ` with ${setting}`} varies too much to show that: p50 ${both((each) => latencySummary(each)?.p50)}, of which ${first} is ${both(({ summary }) => summary.phases?.detect.p50)}.`;
 }
 
 function describeNoEffect(
   { cells, figure, options }: ComparedSweep,
-  { option, isLoad, pairs, settingOf }: PairedComparison,
+  { option, isLoad, pairs, extremes, settingOf }: PairedComparison,
 ): Claim {
   const comparable = cells.filter((each) => isComparable(each, isLoad));
   const [first] = comparable;
@@ -170,7 +175,7 @@ function describeNoEffect(
   if (comparable.length === 1) return claim(` with ${first.cell.name}`);
   if (pairs.length === 0)
     return claim(`, but no two of these cases differ only in ${option.name === 'name' ? 'load' : subject}`);
-  if (pairs.some(({ whole }) => whole.verdict === 'unknown'))
+  if ([...pairs, ...extremes].some(isOpen))
     return claim(
       `, from too few samples to show ${options.length > 1 ? `an effect of the ${subject}` : 'a difference'}`,
     );
@@ -194,8 +199,24 @@ function sizeOf({ difference }: Difference): number {
   return Math.abs(difference);
 }
 
-function areOpposite(a: Effect, b: Effect): boolean {
-  return a.shown.difference * b.shown.difference < 0;
+/** Returns the effects in which the value of `high` exceeds that of `low`, at any setting. */
+function effectsBetween(
+  high: CellResult,
+  low: CellResult,
+  effects: readonly Effect[],
+  { option }: PairedComparison,
+): Effect[] {
+  return effects.filter((effect) => {
+    const [larger, smaller] = largerFirst(effect).map(option.valueIn);
+    return larger === option.valueIn(high) && smaller === option.valueIn(low);
+  });
+}
+
+/** Whether a pair without an effect may still differ, so that it is no tie. */
+function isOpen({ whole, campaign }: Pair): boolean {
+  return (
+    whole.verdict === 'unknown' || (campaign !== null && sizeOf(campaign) > minCampaignShare * campaign.a)
+  );
 }
 
 function isOfCampaign({ shown, campaign }: Effect): boolean {

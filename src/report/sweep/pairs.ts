@@ -4,6 +4,7 @@ import type { CellResult } from '../../lab/result/result.js';
 import { studentQuantile } from '../../lab/result/statistics.js';
 import { isComparable, type SweepComparison, type SweepGrid } from './grid.js';
 import { compareMedians, type MedianDifference, type SweepFigure } from './medians.js';
+import { subjectOptions } from './swept-options.js';
 
 /** The cases of a sweep, compared along each of its options. */
 export interface ComparedSweep extends SweepGrid {
@@ -18,6 +19,8 @@ export interface ComparedSweep extends SweepGrid {
 /** A comparison with the pairs in which both cases have samples, and no finding excludes either. */
 export interface PairedComparison extends SweepComparison {
   readonly pairs: readonly Pair[];
+  /** The lowest and the highest case of each setting, where the reference lies between them. */
+  readonly extremes: readonly Pair[];
 }
 
 /** Two cases that differ in one option. */
@@ -39,32 +42,45 @@ export interface Effect extends Pair {
 /** The confidence with which all intervals of a sweep hold together. */
 export const pairsLevel = 0.95;
 
-/** Compares each case with its reference, along each option. */
+/** Compares the cases along each option. */
 export function compareSweep(
   cells: readonly CellResult[],
   grid: SweepGrid,
   figure: SweepFigure,
 ): ComparedSweep {
-  const matches = grid.comparisons.map((comparison) => matchesOf(cells, comparison));
   const hasCampaign = cells.some(({ summary }) => summary.phases !== null);
-  const intervals = matches.flat().length * (hasCampaign ? 2 : 1);
+  // A load is compared only with its reference. Any two values of another option can turn out to be its extremes.
+  const counts = grid.comparisons.flatMap((comparison) =>
+    groupsOf(cells, comparison).map(([, { length }]) =>
+      comparison.isLoad ? length : (length * (length + 1)) / 2,
+    ),
+  );
+  const intervals = counts.reduce((sum, count) => sum + count, 0) * (hasCampaign ? 2 : 1);
   // The headline may pick any of them, and one of many equal pairs would otherwise often differ by chance.
   const level = 1 - (1 - pairsLevel) / intervals;
-  const comparisons = grid.comparisons.map((comparison, at) => ({
-    ...comparison,
-    pairs: (matches[at] ?? []).map(([reference, measured]) => ({
-      reference,
-      measured,
-      whole: compareMedians(figure.samplesOf(reference), figure.samplesOf(measured), level, figure),
-      campaign: hasCampaign ? compareCampaigns(reference, measured, level, figure) : null,
-    })),
-  }));
+  const pairOf = (reference: CellResult, measured: CellResult): Pair => ({
+    reference,
+    measured,
+    whole: compareMedians(figure.samplesOf(reference), figure.samplesOf(measured), level, figure),
+    campaign: hasCampaign ? compareCampaigns(reference, measured, level, figure) : null,
+  });
+  const comparisons = grid.comparisons.map((comparison) => {
+    const groups = groupsOf(cells, comparison).map(([reference, others]) =>
+      others.map((each) => pairOf(reference, each)),
+    );
+    const extremes = (comparison.isLoad ? [] : groups).flatMap((group) => {
+      const sorted = group.toSorted((a, b) => a.whole.b - b.whole.b);
+      const [low, high] = [sorted[0], sorted.at(-1)] as [Pair, Pair];
+      return low.whole.difference < 0 && high.whole.difference > 0 ? pairOf(low.measured, high.measured) : [];
+    });
+    return { ...comparison, pairs: groups.flat(), extremes };
+  });
   return {
     ...grid,
     cells,
     figure,
     intervals,
-    comparisons: comparisons.toSorted((a, b) => Number(hasEffect(b)) - Number(hasEffect(a))),
+    comparisons: comparisons.toSorted((a, b) => prominenceOf(b) - prominenceOf(a)),
   };
 }
 
@@ -74,25 +90,39 @@ export function effectOf(pair: Pair): Effect | null {
   return shown ? { ...pair, shown } : null;
 }
 
-function hasEffect({ pairs }: PairedComparison): boolean {
-  return pairs.some((pair) => effectOf(pair) !== null);
+/** Returns what the pairs of a comparison show, from the largest difference to the smallest. */
+export function effectsOf({ pairs, extremes }: PairedComparison): Effect[] {
+  return [...pairs, ...extremes]
+    .flatMap((pair) => effectOf(pair) ?? [])
+    .toSorted((a, b) => Math.abs(b.shown.difference) - Math.abs(a.shown.difference));
 }
 
-function matchesOf(
+/** An effect on the campaign alone yields to one on the whole figure, unless the sweep is about its option. */
+function prominenceOf(comparison: PairedComparison): number {
+  const effects = effectsOf(comparison);
+  if (effects.length === 0) return 0;
+  return subjectOptions.includes(comparison.option.name) ||
+    effects.some(({ shown, whole }) => shown === whole)
+    ? 2
+    : 1;
+}
+
+/** Returns each reference with the cases that can be compared with it. */
+function groupsOf(
   cells: readonly CellResult[],
   { option, isLoad, referenceOf }: SweepComparison,
-): (readonly [reference: CellResult, measured: CellResult])[] {
-  return cells.flatMap((measured) => {
+): [reference: CellResult, others: CellResult[]][] {
+  const groups = new Map<CellResult, CellResult[]>();
+  for (const measured of cells) {
     const reference = referenceOf(measured);
-    if (reference === undefined || option.valueIn(reference) === option.valueIn(measured)) return [];
-    return isComparable(reference, isLoad) && isComparable(measured, isLoad)
-      ? [[reference, measured] as const]
-      : [];
-  });
+    if (reference === undefined || option.valueIn(reference) === option.valueIn(measured)) continue;
+    if (isComparable(measured, isLoad)) groups.set(reference, [...(groups.get(reference) ?? []), measured]);
+  }
+  return [...groups].filter(([reference]) => isComparable(reference, isLoad));
 }
 
 /** A smaller difference of the campaigns, as a share of the reference's, is too small for a headline. */
-const minCampaignShare = 0.1;
+export const minCampaignShare = 0.1;
 
 /**
  * All campaigns of one cluster share an offset, which the interval cannot see. This allows for a standard deviation of

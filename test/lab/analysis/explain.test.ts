@@ -256,7 +256,7 @@ const vote = (more: Partial<Request>): TimelineRound => ({
 /** Delays in an election in which no vote was rejected. */
 const holdUps: Readonly<Record<string, readonly [Partial<Timeline>, Partial<Election>?]>> = {
   "n3's timer fired 3.2 ms late": [{ rounds: [round(n3, 160, 5, {}, { timer: { ...timer, lateMs: 3.2 } })] }],
-  "n3's thread stalled for 12.0 ms in total while its timer was pending": [
+  "stalls of n3's thread delayed its timer by 12.0 ms": [
     { rounds: [round(n3, 160, 5, {}, { timer: { ...timer, lostMs: 12 } })] },
   ],
   'n4 stalled for 7.0 ms during the election': [{ stalls: [{ node: n4, count: 1, totalMs: 7 }] }],
@@ -332,8 +332,8 @@ test('steps are in time order, with the last heartbeats, every request and its r
     explained({ suspicions: [{ node: n3, atMs: 160, silentMs, timeoutMs: 171 }] })
       .steps.map(({ text }) => text)
       .find((text) => text.startsWith('times out on leader n1')) ?? '';
-  t.false(after(171).includes('itself stalled'));
-  t.true(after(75).includes('itself stalled'), 'the rest of the timeout');
+  t.false(after(171).includes('own stalls total'));
+  t.true(after(75).includes('own stalls total'), 'the rest of the timeout');
 });
 
 test('without a timeline, the explanation uses the figures of the election', (t) => {
