@@ -2,6 +2,7 @@
 import test from 'ava';
 import type { Result } from '../../src/lab/result/result.js';
 import { renderPage } from '../../src/report/render/page.js';
+import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';
 import { formatDifference } from '../../src/report/words.js';
 import { cellOf, electionOf, needlessOf, resultOf, throughputOf, unwon } from './fixture.js';
@@ -248,4 +249,15 @@ test('regression: a sweep states the effect of each option but the seed', (t) =>
 
 test('regression: the rounding errors of virtual time are no difference', (t) => {
   t.is(formatDifference({ a: 1, b: 1, difference: 1e-13, interval: [-2e-12, 0.004] }), '0 (0 to +<0.01)');
+});
+
+test('regression: a narrow table wraps its text before it splits an interval', (t) => {
+  const interval = '+57.4 (+47.9 to +76.4)';
+  const table = {
+    type: 'table',
+    head: ['contention', 'p50 (CI)', 'campaign p50 (CI)', 'phase'],
+    rows: [['burners:16x', interval, interval, 'vote or failure detection']],
+  } as const;
+  const text = renderText({ ...reportOf(resultOf('bench', [cellOf({}, [])])), blocks: [table] });
+  t.true(text.includes(`${interval}  ${interval}`), text);
 });

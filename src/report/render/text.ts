@@ -124,12 +124,16 @@ function layTable(rows: readonly (readonly string[])[], columns: number): string
   const cellsOf = (column: number): string[] => body.map((row) => row[column] ?? '');
   const widths = head.map((name, column) => longest([name, ...cellsOf(column)]));
   const availableWidth = columns - 2 * (widths.length - 1);
-  // Shrink in passes: wrap the headers, then the cells at spaces, then at punctuation, and finally anywhere.
+  const toRight = widths.map((_, column) => holdsFigures(body, column));
+  const wholeCells = (name: string, column: number): number =>
+    longest([...withUnits(name).split(' '), ...cellsOf(column)]);
+  const wholeWords = (name: string, column: number): number =>
+    longest([name, ...cellsOf(column)].flatMap((cell) => withUnits(cell).split(' ')));
+  // Shrink in passes: wrap the headers, then text at spaces, then figures too, then at punctuation, and finally anywhere.
   const limits = [
-    head.map((name, column) => longest([...withUnits(name).split(' '), ...cellsOf(column)])),
-    head.map((name, column) =>
-      longest([name, ...cellsOf(column)].flatMap((cell) => withUnits(cell).split(' '))),
-    ),
+    head.map(wholeCells),
+    head.map((name, column) => (toRight[column] === true ? wholeCells : wholeWords)(name, column)),
+    head.map(wholeWords),
     head.map((name, column) => longest([name, ...cellsOf(column)].flatMap(wordsOf))),
     head.map(() => 1),
   ];
@@ -141,7 +145,6 @@ function layTable(rows: readonly (readonly string[])[], columns: number): string
       widths[column] = widest - 1;
     }
   }
-  const toRight = widths.map((_, column) => holdsFigures(body, column));
   return rows.map((row) => {
     const cells = widths.map((width, column) => wrap(row[column] ?? '', width));
     return Array.from({ length: Math.max(...cells.map((lines) => lines.length)) }, (_, at) =>
