@@ -8,14 +8,6 @@ import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { testRequiring } from '../../support/requirements.js';
 import { testFinding, troubled } from './trouble.js';
 
-testFinding('bench', 'processes', [['other'], 'allRejected', false, /cannot apply "other"/u]);
-testFinding('bench', 'threads', [undefined, 'rejectedWrites', true, /cannot apply null.*`clientCommands`/u]);
-testFinding('loadedBench', 'threads', [['accept', 'other'], 'rejectedWrites', true, /cannot apply "other"/u]);
-testFinding('loadedBench', 'processes', [['diverge'], 'diverged', false, /have diverged/u]);
-testFinding('stress', 'threads', [['accept', 'die'], 'nodeFailed', false, /the timer tripped/u]);
-testFinding('stress', 'processes', [['accept', 'halt'], 'halted', false, /has halted/u]);
-testFinding('bench', 'threads', [['halt'], 'halted', false, /has halted/u]);
-
 /** Each kind of load, at a level that takes effect within a second. */
 const loads: Readonly<Record<string, string>> = {
   burners: '4x',
@@ -35,28 +27,43 @@ const loads: Readonly<Record<string, string>> = {
   flushes: '2',
 };
 
+const sharedLoads = Object.entries(loads).map((load) => load.join(':'));
+const loadsOfProcesses = ['stop:250/400@current-leader', 'quota:10@leader'];
+
+// AVA accepts no further test once an `await` has followed the first.
+const unavailable = new Set<unknown>();
+for (const load of [...sharedLoads, ...loadsOfProcesses])
+  if ((await whyUnavailable(load)) !== null) unavailable.add(load);
+
+testFinding('bench', 'processes', [['other'], 'allRejected', false, /cannot apply "other"/u]);
+testFinding('bench', 'threads', [undefined, 'rejectedWrites', true, /cannot apply null.*`clientCommands`/u]);
+testFinding('loadedBench', 'threads', [['accept', 'other'], 'rejectedWrites', true, /cannot apply "other"/u]);
+testFinding('loadedBench', 'processes', [['diverge'], 'diverged', false, /have diverged/u]);
+testFinding('stress', 'threads', [['accept', 'die'], 'nodeFailed', false, /the timer tripped/u]);
+testFinding('stress', 'processes', [['accept', 'halt'], 'halted', false, /has halted/u]);
+testFinding('bench', 'threads', [['halt'], 'halted', false, /has halted/u]);
+
 test('every kind of load is tested for false alarms', (t) => {
   t.deepEqual(Object.keys(loads), Object.keys(contentions));
 });
 
 for (const placement of ['threads', 'processes'] as const) {
-  const ownLoads = placement === 'processes' ? ['stop:250/400@current-leader', 'quota:10@leader'] : [];
+  const ownLoads = placement === 'processes' ? loadsOfProcesses : [];
   const cases: CellOptions[] = [
     ...faultNames
       .filter((fault) => fault !== 'kill' || placement === 'processes')
       .map((fault) => ({ fault, elections: 2 })),
     { logs: 'different', elections: 2 },
-    ...[...Object.entries(loads).map((load) => load.join(':')), ...ownLoads].map((contention) => ({
+    ...[...sharedLoads, ...ownLoads].map((contention) => ({
       contention,
       fault: 'crash' as const,
       durationMs: 1000,
     })),
   ];
   for (const options of cases) {
-    const unavailable = await whyUnavailable(options.contention ?? 'none');
     const declare = testRequiring({
       trait: `the load ${options.contention}`,
-      isPresent: unavailable === null,
+      isPresent: !unavailable.has(options.contention),
     });
     declare.serial(
       `${JSON.stringify(options)} on ${placement} causes no trouble, and sends only the user's commands`,
