@@ -92,13 +92,21 @@ function quietBounds(election: Election, led: Entry<'led'>, truth: Truth): Bound
   const confirmedMs = polls.findLast(({ id, leads }) => id === leader && leads)?.atMs ?? Infinity;
   const denials = polls.filter(({ id, leads }) => id === led.id && leads === false);
   return [
-    { figure: 'atMs', ms: atMs, span: [confirmedMs, firstCallAfter(confirmedMs, truth)] },
+    { figure: 'atMs', ms: atMs, span: [confirmedMs, firstCallOfFailover(confirmedMs, truth)] },
     {
       figure: 'resolutionMs',
       ms: atMs + Number(electedMs) - Number(resolutionMs),
       span: [denials.at(-2)?.fromMs ?? -Infinity, Infinity],
     },
   ];
+}
+
+/** After a slow round of polls, the observer asks each follower once more before the fault, so that poll proves nothing. */
+function firstCallOfFailover(confirmedMs: number, truth: Truth): number {
+  const isLater = ({ fromMs }: { readonly fromMs: number }): boolean => fromMs > confirmedMs;
+  const polls = truth.all('polled').filter(isLater);
+  const repeated = polls.filter((poll) => poll !== polls.find(({ id }) => id === poll.id));
+  return Math.min(...[...repeated, ...truth.all('attempted').filter(isLater)].map(({ fromMs }) => fromMs));
 }
 
 function firstCallAfter(afterMs: number, truth: Truth): number {
