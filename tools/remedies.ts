@@ -36,7 +36,7 @@ const waited: Record<keyof typeof waits, Row> = {
   others: [waits.others(), 'None: the check takes at most one election timeout, plus any stalls'],
   laterMembers: [
     firstSentence(waits.laterMembers('b', 'a')),
-    `${newestFolder}. If a peer runs an earlier release, it [may be intact](early-releases.md#version-010)`,
+    `${newestFolder}. If a peer runs an earlier release, it [may be intact](../CHANGELOG.md#version-010)`,
   ],
 
   newestFolder: [waits.newestFolder('b', 'The `dataDir` of a is an old copy …'), newestFolder],
@@ -252,7 +252,7 @@ const errors: Partial<Record<ErrorCode, Row>> = {
   ],
   storeForeign: [
     'The folder belongs to another replica or program, or to [a second group](members.md#two-groups-have-one-name)',
-    'Correct `dataDir`, `id` or `group`. If it names `wal`, **keep that folder** and [convert the store](early-releases.md#roll-back)',
+    'Correct `dataDir`, `id` or `group`. If it names `wal`, **keep that folder** and [convert the store](../CHANGELOG.md#roll-back-to-010-or-020)',
   ],
   storeLocked: [
     'Another process has the folder open',
