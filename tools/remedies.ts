@@ -1,5 +1,5 @@
 /**
- * The tables of docs/troubleshooting.md. They are keyed by the program's own types, so a new refusal, wait
+ * The tables of docs/replicas/troubleshooting.md. They are keyed by the program's own types, so a new refusal, wait
  * or event does not compile until it has a remedy here. The doc comments of `ErrorCode` hold the remedies for errors.
  */
 import type { ClusterEvent } from '../src/runtime/supervision/events.js';
@@ -16,7 +16,7 @@ const moveAside =
   'Check that the group holds the data. Then move the folder aside, start the replica, and [add it](members.md#recovery-steps)';
 const newerClass = 'Start the replica with the [newer class](upgrades.md)';
 const fixStuck =
-  'Restart the process and [fix the method](state-machines.md#a-stuck-state-machine). If it is only slow, raise `stateMachineTimeoutMs`';
+  'Restart the process and [fix the method](../state-machines.md#a-stuck-state-machine). If it is only slow, raise `stateMachineTimeoutMs`';
 const relieve = 'If frequent, check CPU, disk and network load, or raise `electionTimeoutMs`';
 const report = 'Report a bug, and include the message';
 
@@ -36,7 +36,7 @@ const waited: Record<keyof typeof waits, Row> = {
   others: [waits.others(), 'None: the check takes at most one election timeout, plus any stalls'],
   laterMembers: [
     firstSentence(waits.laterMembers('b', 'a')),
-    `${newestFolder}. If a peer runs an earlier release, it [may be intact](../CHANGELOG.md#version-010)`,
+    `${newestFolder}. If a peer runs an earlier release, it [may be intact](../../CHANGELOG.md#version-010)`,
   ],
 
   newestFolder: [waits.newestFolder('b', 'The `dataDir` of a is an old copy …'), newestFolder],
@@ -185,7 +185,7 @@ const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[numbe
     'If this persists, compare the versions with `electorate status`',
   ],
   outcomesDiffer: [
-    'The state machines of two members have [diverged](state-machines.md#diverging-results)',
+    'The state machines of two members have [diverged](../state-machines.md#diverging-results)',
     `Make \`apply\` deterministic, and ${replaceDisk} of the member that is wrong`,
   ],
   refused: ['A connection was refused', 'Look up its `reason` [above](#a-connection-is-refused)'],
@@ -204,7 +204,7 @@ const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[numbe
   ],
   snapshotFailed: [
     'A snapshot could not be taken or saved, so the log keeps growing',
-    'Fix the cause in `reason`: free disk space, or let `snapshot` return [JSON data or bytes](state-machines.md#values)',
+    'Fix the cause in `reason`: free disk space, or let `snapshot` return [JSON data or bytes](../state-machines.md#values)',
   ],
   snapshotReplaced: [
     'A member catches up more slowly than the state changes',
@@ -220,7 +220,7 @@ const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[numbe
   suspected: ['No heartbeat arrived within the election timeout', relieve],
   tailDropped: [
     'A start dropped an incomplete write from the end of the log',
-    'None after a crash or power loss. Otherwise see [torn end or damage](storage.md#torn-end-or-damage)',
+    'None after a crash or power loss. Otherwise see [torn end or damage](../internals/storage.md#torn-end-or-damage)',
   ],
   transferFailed: [
     'The transfer target did not catch up in time',
@@ -240,7 +240,7 @@ const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[numbe
 const errors: Partial<Record<ErrorCode, Row>> = {
   mailboxFull: [
     "Too many calls are pending, the leader's mailbox is full, or its state machine is far behind or stuck. The call had no effect",
-    'Retry later; see [overload limits](reference/clusters.md#overload-limits)',
+    'Retry later; see [overload limits](../reference/clusters.md#overload-limits)',
   ],
   nodeDown: [
     'The replica is unreachable, or too many nodes exceeded the restart limit',
@@ -252,7 +252,7 @@ const errors: Partial<Record<ErrorCode, Row>> = {
   ],
   storeForeign: [
     'The folder belongs to another replica or program, or to [a second group](members.md#two-groups-have-one-name)',
-    'Correct `dataDir`, `id` or `group`. If it names `wal`, **keep that folder** and [convert the store](../CHANGELOG.md#roll-back-to-010-or-020)',
+    'Correct `dataDir`, `id` or `group`. If it names `wal`, **keep that folder** and [convert the store](../../CHANGELOG.md#roll-back-to-010-or-020)',
   ],
   storeLocked: [
     'Another process has the folder open',

@@ -1,4 +1,7 @@
-/** Checks that a healed cluster fails over as fast as a new one. `docs/correctness.md` describes the method. */
+/**
+ * Checks that a healed cluster fails over as fast as a new one. `docs/internals/correctness.md` describes the
+ * method.
+ */
 import type { World } from '../../src/lab/core-simulator/world.js';
 import { checkTarget, figure, printHeader } from './harness.js';
 import { describeHistory, drawHistory, type History } from './history-cases.js';

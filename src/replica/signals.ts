@@ -63,7 +63,7 @@ async function onSignal(signal: NodeJS.Signals): Promise<void> {
 function reportUnfinished(cause: string): void {
   const ids = [...signalled].flatMap((unfinished) => unfinished());
   if (ids.length === 0) return;
-  const line = `electorate: ${cause} ends the process with the job of replica ${ids.join(', ')} unfinished. See "Shut down" in docs/replicas.md\n`;
+  const line = `electorate: ${cause} ends the process with the job of replica ${ids.join(', ')} unfinished. See "Shut down" in docs/replicas/replicas.md\n`;
   try {
     // A stream might not write the line before the process ends.
     writeSync(2, line);

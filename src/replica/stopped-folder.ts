@@ -70,7 +70,7 @@ export function outlineOf({ hardState, base, entries, snapshot }: StoredState): 
 const remedies: Partial<Record<ErrorCode, string>> = {
   storeLocked: 'Stop its replica first',
   storeLost:
-    'A recovery cannot use this folder. Use another folder or backup, or see "Damaged files" in docs/storage.md',
+    'A recovery cannot use this folder. Use another folder or backup, or see "Damaged files" in docs/internals/storage.md',
 };
 
 function withRemedy(error: unknown): never {

@@ -1,5 +1,6 @@
 /**
- * The section "Backups" of docs/members.md. It makes only those old copies that the page says are detected.
+ * The section "Backups" of docs/replicas/members.md. It makes only those old copies that the page says are
+ * detected.
  */
 import { cp } from 'node:fs/promises';
 import { findIdentity } from '../../src/runtime/data-dir/identity.js';

@@ -1,5 +1,5 @@
 /**
- * The procedures that restart one replica after the other: docs/upgrades.md, deploying.md and
+ * The procedures that restart one replica after the other: docs/replicas/upgrades.md, deploying.md and
  * security.md.
  */
 import { makeAuthority } from '../../src/runtime/network/tls/certificates.js';

@@ -128,12 +128,12 @@ test('an unknown part is refused before anything starts', (t) => {
   }
 });
 
-test('the workflow takes its parts from the script, and docs/testing.md describes each', (t) => {
+test('the workflow takes its parts from the script, and docs/internals/testing.md describes each', (t) => {
   t.regex(
     textOf('.github/workflows/ci.yml'),
     /'--list' \|\| '--list-default'[^]*\.ci\/run "\$LIST"[^]*part: \$\{\{ fromJSON\(needs\.list\.outputs\.parts\)/u,
   );
-  const page = textOf('docs/testing.md');
+  const page = textOf('docs/internals/testing.md');
   t.deepEqual(
     run(['--list']).lines.filter(
       (part) => !page.includes(`\n| \`${part.replace(/^mutants-\d+$/u, 'mutants-1')}\``),

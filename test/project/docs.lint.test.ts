@@ -50,7 +50,7 @@ test('every heading that an error message or a comment in src cites is on its pa
   const files = readdirSync(new URL('src', root), { recursive: true, encoding: 'utf8' });
   for (const file of files.filter((name) => name.endsWith('.ts'))) {
     const source = readFileSync(new URL(`src/${file}`, root), 'utf8');
-    for (const [citation, heading, page = ''] of source.matchAll(/"([^"\n]+)" in (docs\/[\w-]+\.md)/gu))
+    for (const [citation, heading, page = ''] of source.matchAll(/"([^"\n]+)" in (docs\/[\w/-]+\.md)/gu))
       t.true(texts.get(new URL(page, root).href)?.includes(`# ${heading}\n`), `${file}: ${citation}`);
   }
 });

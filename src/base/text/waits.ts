@@ -1,7 +1,7 @@
 import { oldCopyRemedy } from './folder-advice.js';
 
 /**
- * The messages of `waitsFor`. Each completes the sentence "it waits for …". docs/troubleshooting.md lists
+ * The messages of `waitsFor`. Each completes the sentence "it waits for …". docs/replicas/troubleshooting.md lists
  * them.
  */
 export const waits = {

@@ -226,7 +226,9 @@ function problemsOf(
   const own = sanitize(problem ?? '');
   const lacksRemedy = health.isFailing === true && !own.includes(' in docs/');
   const problems =
-    problem === null ? [] : [lacksRemedy ? `${own}. See "A node fails" in docs/troubleshooting.md` : own];
+    problem === null
+      ? []
+      : [lacksRemedy ? `${own}. See "A node fails" in docs/replicas/troubleshooting.md` : own];
   const otherGroup = sanitize(health.otherGroup ?? '');
   if (!own.includes(otherGroup)) problems.push(otherGroup);
   for (const link of members.filter(({ connected }) => !connected)) {

@@ -230,7 +230,10 @@ function textOf(identity: Identity): string {
   return `${JSON.stringify(identity).slice(0, -1)},${checksumLine}${checksumOf(identity)}}\n`;
 }
 
-/** Leaves out the two lists that docs/storage.md lets users edit. A start compares them with the stores. */
+/**
+ * Leaves out the two lists that docs/internals/storage.md lets users edit. A start compares them with the
+ * stores.
+ */
 function checksumOf(identity: object): number {
   return crc32(JSON.stringify({ ...identity, nodes: undefined, removed: undefined }));
 }
@@ -247,7 +250,7 @@ function readIdentity(folder: string, onChange?: (path: string) => void): Identi
       error instanceof SyntaxError
         ? `Cannot parse ${path}: ${why}. If you have edited the file, correct it. Otherwise see`
         : `${path} is damaged or was written by an incompatible version: ${why}. Only \`nodes\` and \`removed\` may be edited. See`;
-    throw new ElectorateError('storeForeign', `${message} "Damaged files" in docs/storage.md`, {
+    throw new ElectorateError('storeForeign', `${message} "Damaged files" in docs/internals/storage.md`, {
       details: { path: folder },
       cause: error,
     });

@@ -1,6 +1,6 @@
 /**
  * A node's on-disk store: a write-ahead log and a snapshot file, both written by a thread of their own.
- * docs/storage.md describes the files.
+ * docs/internals/storage.md describes the files.
  *
  * A store in format 1 is migrated when it is opened. The folder `wal` appears atomically and complete. From then on
  * it alone counts, and earlier releases refuse the store, so the migration may be killed at any step.
@@ -150,7 +150,7 @@ function oldCopyError(path: string, node: string): ElectorateError {
     `The store at ${path} is an older copy: ${node} has run since the copy was made, so the copy may lack ` +
     `votes and acknowledged writes. Put back the folder that ${node} last ran with, or restore the whole ` +
     `\`dataDir\` from one backup. Otherwise replace ${node} with a node that has a new id: see ` +
-    '"Restore a cluster" in docs/storage.md';
+    '"Restore a cluster" in docs/internals/storage.md';
   return new ElectorateError('storeLost', message, { details: { path, node } });
 }
 

@@ -17,7 +17,7 @@ function refuse(cause: unknown): never {
     'dataDirUnusable',
     `Cannot load the native addon of classic-level, which locks the stores of a lasting data folder (${messageOf(cause).split('\n', 1)[0]}). ` +
       'Install the dependencies again on this machine, or run "npm rebuild classic-level", which may need a C++ compiler. ' +
-      'See "Native addon" in docs/troubleshooting.md',
+      'See "Native addon" in docs/replicas/troubleshooting.md',
     { cause },
   );
 }

@@ -61,11 +61,11 @@ export interface StartMarks {
  */
 export const noOlderCopy: string =
   'Do not restore an older copy: it lacks votes and log entries that the other nodes rely on. Instead, replace the ' +
-  'disk of a replica, or the node of a `Cluster`: see "Damaged files" in docs/storage.md';
+  'disk of a replica, or the node of a `Cluster`: see "Damaged files" in docs/internals/storage.md';
 
 /** Appended to errors about a folder that seems to be another node's, which damage to its identity file also causes. */
 export const checkIdentity =
-  'Check `dataDir` and the other options. If they are right, see "Damaged files" in docs/storage.md';
+  'Check `dataDir` and the other options. If they are right, see "Damaged files" in docs/internals/storage.md';
 
 /** The data of one `persist` effect. */
 export type StoreBatch = Omit<PersistEffect, 'type'>;

@@ -1,4 +1,4 @@
-/** `npm run judge:tla`: see `docs/correctness.md`. */
+/** `npm run judge:tla`: see `docs/internals/correctness.md`. */
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

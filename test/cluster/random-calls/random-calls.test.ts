@@ -1,6 +1,6 @@
 /**
- * Random public calls on a simulated cluster, in any order and concurrently. `docs/correctness.md` lists the checks.
- * `SCENARIO='…' npx ava FILE` replays the scenario that a failure prints.
+ * Random public calls on a simulated cluster, in any order and concurrently. `docs/internals/correctness.md`
+ * lists the checks. `SCENARIO='…' npx ava FILE` replays the scenario that a failure prints.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

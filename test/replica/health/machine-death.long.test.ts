@@ -112,7 +112,7 @@ test.serial(
     const problems = members.find(({ id }) => id === leader?.id)?.problems ?? [];
     t.regex(
       problems.join('\n'),
-      /^[^\n]*the audit log is down\. See "A node fails" in docs.troubleshooting\.md$/u,
+      /^[^\n]*the audit log is down\. See "A node fails" in docs.replicas.troubleshooting\.md$/u,
     );
   },
 );

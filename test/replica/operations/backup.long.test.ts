@@ -1,4 +1,4 @@
-/** The ways of taking a backup that docs/storage.md describes, and the one that it warns against. */
+/** The ways of taking a backup that docs/internals/storage.md describes, and the one that it warns against. */
 import { join } from 'node:path';
 import test from 'ava';
 import { Replica } from '../../../src/index.js';

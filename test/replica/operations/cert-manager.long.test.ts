@@ -21,7 +21,7 @@ import { Group } from '../group.js';
 
 const test = testRequiring('posix', { program: 'openssl' }).serial;
 const authority = await makeAuthority('g', 100);
-const page = readFileSync(new URL('../../../../docs/deploying.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../../docs/replicas/deploying.md', import.meta.url), 'utf8');
 const run = promisify(execFile);
 
 function electorate(...args: string[]): Promise<{ stdout: string }> {

@@ -1,6 +1,6 @@
 /**
- * Runs the job from docs/jobs.md, deployed as in docs/deploying.md: each pod is PID 1 with its own network and
- * hostname.
+ * Runs the job from docs/replicas/jobs.md, deployed as in docs/replicas/deploying.md: each pod is PID 1 with
+ * its own network and hostname.
  */
 import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,9 @@ import { asProcessOne, ProcessOne } from '../shutdown/process-one.js';
 import { testRequiring } from '../../support/requirements.js';
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
-const pages = ['jobs', 'deploying'].map((page) => readFileSync(`${root}docs/${page}.md`, 'utf8')).join('');
+const pages = ['jobs', 'deploying']
+  .map((page) => readFileSync(`${root}docs/replicas/${page}.md`, 'utf8'))
+  .join('');
 
 /** Returns the capture groups of a pattern in the documentation. */
 function shown(pattern: string): string[] {

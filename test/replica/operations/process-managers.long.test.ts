@@ -1,4 +1,7 @@
-/** Runs the job from docs/jobs.md under the real PM2 and nodemon, as docs/deploying.md describes. */
+/**
+ * Runs the job from docs/replicas/jobs.md under the real PM2 and nodemon, as docs/replicas/deploying.md
+ * describes.
+ */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -13,7 +16,9 @@ import { testRequiring } from '../../support/requirements.js';
 
 const test = testRequiring('posix').serial;
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
-const pages = ['jobs', 'deploying'].map((page) => readFileSync(`${root}docs/${page}.md`, 'utf8')).join('');
+const pages = ['jobs', 'deploying']
+  .map((page) => readFileSync(`${root}docs/replicas/${page}.md`, 'utf8'))
+  .join('');
 
 /** Returns the first capture group of a pattern in the documentation. */
 function shown(pattern: string): string {

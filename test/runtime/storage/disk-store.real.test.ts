@@ -178,7 +178,8 @@ test('a store’s mark never decreases, and opening without a mark leaves it unc
   await t.notThrowsAsync(open(20, 30));
 });
 
-const lost = /000000000001\.wal was (?:deleted|replaced) while.*"Damaged files" in docs.storage\.md/u;
+const lost =
+  /000000000001\.wal was (?:deleted|replaced) while.*"Damaged files" in docs.internals.storage\.md/u;
 const oneVote = batch({ hardState: vote(1, 'n2') });
 const segmentOf = (path: string): string => join(path, 'wal', segmentName(1));
 
