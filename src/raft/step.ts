@@ -23,8 +23,8 @@
  * | Leaders: success, or retry further back | `handleAppendEntriesReply` | `leader.ts` |
  * | Leaders: advance the commit index | `advanceCommit` | `replicator.ts` |
  *
- * "The source documents" in docs/internals/protocol.md compares the core with a C++ design of an election,
- * and with an article on SOFAJRaft. The names of SOFAJRaft map as follows:
+ * "Related election designs" in docs/internals/protocol.md compares the core with SOFAJRaft, whose names map
+ * as follows:
  *
  * | SOFAJRaft | Code | File |
  * | --- | --- | --- |
