@@ -32,11 +32,16 @@ async function projectWith(runner: Runner, text: string): Promise<Project> {
 /** Adapts the page's test to a runner, as its table says. */
 function loadTestFor(runner: Runner): string {
   if (runner === 'AVA') return codeBlock('load test');
-  const row = new RegExp(`\\| \`${runners[runner].command}\` +\\| \`(.+?)\` +\\| \`(.+?)\``, 'u');
-  const [, imports = '', assertion = ''] = row.exec(page) ?? [];
+  const row = new RegExp(
+    `\\| \`${runners[runner].command}\` +\\| \`(.+?)\` +\\| \`(.+?)\` +\\| \`(.+?)\``,
+    'u',
+  );
+  const [, imports = '', assertion = '', teardown = ''] = row.exec(page) ?? [];
   return codeBlock('load test')
     .replace("import test from 'ava';", imports)
-    .replace('async (t) => {\n  t.timeout(120_000);', '{ timeout: 120_000 }, async () => {')
+    .replace('async (t) => {\n  t.timeout(120_000);', '{ timeout: 120_000 }, async (t) => {')
+    .replace('test.serial', 'test')
+    .replace('t.teardown', teardown)
     .replace('t.true(passed, message)', assertion);
 }
 
