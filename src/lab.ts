@@ -2,15 +2,16 @@
  * `electorate/lab` benchmarks leader election latency and throughput. It is a separate entry point, so that
  * `electorate` does not load it.
  *
- * An experiment is a list of cells. A cell is one benchmark case: a cluster, a fault and a workload. {@link
- * runExperiment} measures the cells and returns a {@link Result}, which is also the format of the `--json`
+ * An experiment is a list of cases. A case is a cluster, a fault and a workload; the names of fields and
+ * types call it `cell`.
+ * {@link runExperiment} measures the cases and returns a {@link Result}, which is also the format of the `--json`
  * files of the command line.
  *
  * ```js
  * import { runExperiment } from 'electorate/lab';
  *
- * const cells = [{ name: 'short', cluster: { electionTimeoutMs: 50 } }, { name: 'long' }];
- * const result = await runExperiment('bench', cells, { onElection: ({ electedMs }) => console.log(electedMs) });
+ * const cases = [{ name: 'short', cluster: { electionTimeoutMs: 50 } }, { name: 'long' }];
+ * const result = await runExperiment('bench', cases, { onElection: ({ electedMs }) => console.log(electedMs) });
  * for (const { cell, summary } of result.cells) console.log(cell.name, summary.electedMs?.p50);
  * ```
  */

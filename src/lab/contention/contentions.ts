@@ -24,7 +24,7 @@ export function readContention(text: string, cores: number = availableParallelis
   const written = text.trim();
   if (written === 'none') return { text: written, generators: [] };
   if (written.includes(','))
-    refuseOption('contention', written, 'to be one scenario without commas (`+` combines loads)');
+    refuseOption('contention', written, 'to describe one case, without commas (`+` combines loads)');
   const generators = partsOf(written).map(({ entry, word, amount, target }) => {
     if (entry === undefined) {
       const forms = Object.values(contentions).flatMap((each) => each.forms);

@@ -1,10 +1,10 @@
-/** Validates the list of scenarios of a stress test. Each scenario is one contention. */
+/** Validates the list of loads of a stress test. Each load becomes one case. */
 import { refuseOption } from '../../base/options/option-table.js';
 import { readContention } from './contentions.js';
 
 /**
- * Returns the scenarios, with the baseline `none` first.
- * @throws {ElectorateError} `invalidOption` if a scenario is invalid or listed twice.
+ * Returns the loads, with the control `none` first.
+ * @throws {ElectorateError} `invalidOption` if a load is invalid or listed twice.
  */
 export function readScenarios(given: readonly string[]): string[] {
   refuseBareLevels(
@@ -14,13 +14,13 @@ export function readScenarios(given: readonly string[]): string[] {
   const texts = ['none', ...given.map((text) => text.trim()).filter((text) => text !== 'none')];
   const canonical = texts.map(canonicalText);
   const twice = texts.find((_, at) => canonical.indexOf(canonical[at] ?? '') !== at);
-  // The scenario is the cell's name, so it must be unique.
+  // The load is the case's name, so it must be unique.
   if (twice !== undefined)
     refuseOption('contentions', texts, `to have no duplicates (\`${twice}\` appears twice)`);
   return texts;
 }
 
-/** Returns a text that is the same for all spellings of a scenario. */
+/** Returns a text that is the same for all spellings of a load. */
 export function canonicalText(scenario: string): string {
   return readContention(scenario)
     .generators.map(({ text }) => text)

@@ -63,7 +63,7 @@ export async function startContention(
       if (failure?.status === 'rejected') throw failure.reason;
     },
     evaluate: (pressure) => {
-      // Without contention, still report the run-queue wait as the baseline for other runs.
+      // A control reports the run-queue wait too, for comparison with the other runs.
       if (generators.length === 0) return [{ ...waitEvidence(pressure), text: 'none', exerted: true }];
       return generators.flatMap((generator) =>
         'evaluate' in generator ? [{ text: generator.text, ...generator.evaluate(pressure) }] : [],

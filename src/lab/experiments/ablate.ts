@@ -55,11 +55,11 @@ const maxRunsPerSituation = 10;
 const measuredShare = 0.25;
 
 /**
- * Measures what each protocol feature contributes. The first cell has all features, and each further cell
- * toggles one, such as `without pre-vote`. Each cell's `summary.situations` shows how its rules handle
+ * Measures what each protocol feature contributes. The first case has all features, and each further case
+ * toggles one, such as `without pre-vote`. Each case's `summary.situations` shows how its rules handle
  * partial network failures.
  *
- * @param options The options that all cells share. The defaults differ from `runExperiment`: the engine is
+ * @param options The options that all cases share. The defaults differ from `runExperiment`: the engine is
  * `'simulation'` with log-normal delays, `cluster.electionJitterMs` is 20, and `elections` is 1000, or 20 on
  * threads.
  * @param run Progress callbacks and an abort signal.
@@ -116,7 +116,7 @@ export async function ablate(options: CellOptions = {}, run: ExperimentRun = {})
   };
 }
 
-/** Returns the failure scenarios of each cell. After an abort, it returns those of the cells that were finished. */
+/** Returns the failure scenarios of each case. After an abort, it returns those of the cases that were finished. */
 async function judgeSituations(
   cells: readonly Cell[],
   pool: SimulationPool,

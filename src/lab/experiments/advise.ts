@@ -1,6 +1,6 @@
 /**
  * Recommends timeouts and validates them: measures the machine, computes the advice, predicts its latency,
- * and then measures that latency. Each step is an experiment of one or two cells.
+ * and then measures that latency. Each step is an experiment of one or two cases.
  */
 import { randomInt } from 'node:crypto';
 import { timerSlackMs } from '../../base/time/timer-resolution.js';
@@ -203,7 +203,7 @@ const minStallMs = 3;
  *
  * @param options The cluster size, the requirements and any known latencies.
  * @param run Progress callbacks and an abort signal.
- * @returns A result with the recommendation in `advice` and one cell per measurement step. `advice` is null
+ * @returns A result with the recommendation in `advice` and one case per measurement step. `advice` is null
  * after an abort.
  * @throws {ElectorateError} `invalidOption` if an option is invalid or no timeout meets the requirements on
  * this machine, `startFailed` if stalls cannot be measured or the contention cannot be applied, and any error of {@link runExperiment}.

@@ -80,7 +80,7 @@ interface Figure16Options extends OptionsOf<typeof table> {}
 
 /**
  * Reproduces figure 16 of the Raft paper: election latency for different timeout ranges. The result has one
- * cell per range and profile, named like `150-300 vanilla`.
+ * case per range and profile, named like `150-300 vanilla`.
  *
  * @param options The engine, ranges, profiles and sample size.
  * @param run Progress callbacks and an abort signal.

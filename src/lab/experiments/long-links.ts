@@ -51,7 +51,7 @@ interface LongLinksOptions extends OptionsOf<typeof table> {}
 
 /**
  * Reproduces the wide-area elections of §9.4 and §9.5 of Ongaro's dissertation, with a one-way delay of 30 to
- * 40 ms. The result has one cell per setting and profile, named like `2 failed (vanilla)`.
+ * 40 ms. The result has one case per setting and profile, named like `2 failed (vanilla)`.
  *
  * @param options The engine, sample size and seed.
  * @param run Progress callbacks and an abort signal.
@@ -83,7 +83,7 @@ export async function measureWideArea(
 
 /**
  * Reproduces the experiment of the Dynatune paper on adaptive timeouts, with a round trip of 100 ms. The
- * result has the cells `like etcd`, `fixed` and `adaptive`. `fixed` separates the gain of the standard rules
+ * result has the cases `like etcd`, `fixed` and `adaptive`. `fixed` separates the gain of the standard rules
  * from the gain of adaptive timeouts.
  *
  * @param options The engine, sample size and seed.
@@ -118,7 +118,7 @@ export async function measureDynatune(
   return await runExperiment('dynatune', withOptions(cells, options), run);
 }
 
-/** Applies the caller's options to each cell. Both engines run without a disk delay. */
+/** Applies the caller's options to each case. Both engines run without a disk delay. */
 function withOptions(cells: readonly CellOptions[], options: LongLinksOptions): CellOptions[] {
   const { engine, elections, seed } = resolveOptions(table, options);
   const isReal = engine === 'threads';

@@ -1,5 +1,5 @@
 /**
- * The stress test: measures a baseline and then each contention scenario, and diagnoses the false elections.
+ * The stress test: measures a control and then each load, and diagnoses the false elections.
  */
 import { readContention } from '../contention/contentions.js';
 import { readScenarios } from '../contention/scenarios.js';
@@ -10,7 +10,7 @@ import { resolveCells, runExperiment, type ExperimentRun } from '../run/experime
 import type { Result } from '../result/result.js';
 
 /**
- * Common scenarios, strong enough to have an effect on two CPUs. With the baseline they take about three
+ * Common loads, strong enough to have an effect on two CPUs. With the control they take about three
  * minutes.
  */
 const defaultContentions = [
@@ -37,17 +37,17 @@ type CellOption =
   | 'cluster';
 
 /**
- * The options of {@link stress}. All scenarios share the cell options. Here `clients` defaults to 2 and
- * `clientIntervalMs` to 20, and `fault`, if set, is injected every second or, with `system`, whenever all members serve
+ * The options of {@link stress}. All cases share the options other than `contentions`.
+ * Here `clients` defaults to 2 and `clientIntervalMs` to 20, and `fault`, if set, is injected every second or, with `system`, whenever all members serve
  * again.
  */
 interface StressOptions extends Pick<CellOptions, CellOption> {
   /**
-   * The contention scenarios to run, such as `['burners:4x', 'stop:400/2000']`. `+` combines several in one
-   * scenario. The baseline `none` always runs first. If `quota`, `burners` or `stop` has a target, as in
-   * `'stop:400/2000@current-leader'`, all scenarios run with one process per node.
+   * The loads to run, such as `['burners:4x', 'stop:400/2000']`. `+` combines several in one
+   * case. The control `none` always runs first. If `quota`, `burners` or `stop` has a target, as in
+   * `'stop:400/2000@current-leader'`, all cases run with one process per node.
    *
-   * @default ten common scenarios
+   * @default ten common loads
    */
   readonly contentions?: readonly string[] | undefined;
   /**
@@ -65,7 +65,7 @@ type StressCell = CellOptions & Pick<StressOptions, 'system'>;
 /** One entry of a list that is passed to {@link stress}, such as one of several election timeouts. */
 interface StressVariant extends StressOptions {
   /**
-   * The label of this entry, such as `election timeout 50`. It follows the scenario in the name of each cell.
+   * The label of this entry, such as `election timeout 50`. It follows the load in the name of each case.
    *
    * @default the options in which the entries differ
    */
@@ -75,14 +75,14 @@ interface StressVariant extends StressOptions {
 /** A list of entries. The absent options let a program read any option from either form of the argument. */
 type StressVariants = readonly StressVariant[] & { readonly [Option in keyof StressOptions]?: never };
 
-/** The option table of `stress`: the scenarios, and the cell options that they share. */
+/** The option table of `stress`: the loads, and the options that their cases share. */
 export const stressOptionTable: OptionTable = {
   contentions: {
     type: 'list',
     default: defaultContentions,
-    defaultText: 'ten common scenarios',
+    defaultText: 'ten common loads',
     flag: '--contention <list>',
-    about: 'contention scenarios to run after the control none, e.g. burners:4x,stop:400/2000',
+    about: 'loads to run after the control none, one per case, e.g. burners:4x,stop:400/2000',
   },
   system: {
     type: 'custom',
@@ -94,7 +94,7 @@ export const stressOptionTable: OptionTable = {
   ...ofCells({
     runs: {
       defaultText: '1',
-      about: 'number of runs per scenario, each on a new cluster',
+      about: 'number of runs per case, each on a new cluster',
     },
     durationMs: { defaultText: '10000', about: 'duration of each run' },
     fault: {
@@ -111,13 +111,13 @@ export const stressOptionTable: OptionTable = {
 
 /**
  * Runs a cluster under CPU, memory or disk contention, counts the false elections and diagnoses their causes.
- * The result has one cell per scenario, after the baseline `none`. A scenario that this machine cannot apply
+ * The result has one case per load, after the control `none`. A load that this machine cannot apply
  * is skipped, with the reason in `runs[].missing` and in an `ElectorateWarning`.
  *
- * @param options The scenarios and the cell options that they share. With a list of such options, each
- * scenario runs once per entry, and `cell.contention` and `cell.varied` identify a cell.
+ * @param options The loads and the options that their cases share. With a list of such options, each
+ * load runs once per entry, and `cell.contention` and `cell.varied` identify a case.
  * @param run Progress callbacks and an abort signal.
- * @throws {ElectorateError} `invalidOption` if a scenario is invalid or listed twice, and any error of {@link
+ * @throws {ElectorateError} `invalidOption` if a load is invalid or listed twice, and any error of {@link
  * runExperiment}.
  * @example
  * ```js
@@ -134,12 +134,12 @@ export async function stress(
   return await runExperiment('stress', stressCells(options), run);
 }
 
-/** Returns the cells that {@link stress} measures. */
+/** Returns the cases that {@link stress} measures. */
 export function stressCells(options: StressOptions | StressVariants): StressCell[] {
   return placedAlike(isList(options) ? cellsOfVariants(options) : cellsOf(options));
 }
 
-/** Gives all cells the placement that any of them needs, so that they stay comparable with the baseline. */
+/** Gives all cases the placement that any of them needs, so that they stay comparable with the control. */
 function placedAlike(cells: readonly StressCell[]): StressCell[] {
   const contentions = cells.map(({ contention }) => readContention(contention ?? 'none'));
   return cells.map(({ system, ...cell }) =>
@@ -153,7 +153,7 @@ function isList(options: StressOptions | StressVariants): options is StressVaria
   return Array.isArray(options);
 }
 
-/** Returns one cell per scenario, named after it. */
+/** Returns one case per load, named after it. */
 function cellsOf(options: StressOptions): StressCell[] {
   checkNames('', options, Object.keys(stressOptionTable));
   const { contentions = defaultContentions, ...common } = options;
@@ -168,7 +168,7 @@ function cellsOf(options: StressOptions): StressCell[] {
   }));
 }
 
-/** Returns the cells of all variants, grouped by scenario and named like `quota:50, election timeout 50`. */
+/** Returns the cases of all variants, grouped by load and named like `quota:50, election timeout 50`. */
 function cellsOfVariants(variants: readonly StressVariant[]): StressCell[] {
   if (variants.length === 0) refuseOption('options', variants, 'to have at least one entry');
   const groups = variants.map((variant) => {
@@ -176,14 +176,14 @@ function cellsOfVariants(variants: readonly StressVariant[]): StressCell[] {
     const { name = '', ...options } = variant;
     return { name: checkValue('name', { type: 'text' }, name || ' ').trim(), cells: cellsOf(options) };
   });
-  // The baselines differ in exactly the options in which the variants do.
+  // The controls differ in exactly the options in which the variants do.
   const placed = placedAlike(groups.flatMap(({ cells }) => cells));
-  const baselines = resolveCells(placed.filter(({ contention }) => contention === 'none').map(withoutSystem));
+  const controls = resolveCells(placed.filter(({ contention }) => contention === 'none').map(withoutSystem));
   const variesSystem = new Set(variants.map(({ system }) => system)).size > 1;
   const named = groups.flatMap(({ name, cells }, at) => {
     const varied = Object.entries({
       ...(variesSystem && { system: variants[at]?.system }),
-      ...baselines[at]?.varied,
+      ...controls[at]?.varied,
     });
     const label = name || varied.map(([option, value]) => `${option} ${value}`).join(', ');
     return cells.map((cell) => (label === '' ? cell : { ...cell, name: `${cell.name}, ${label}` }));

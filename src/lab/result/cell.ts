@@ -28,7 +28,7 @@ export interface Cell {
    */
   readonly logs: 'equal' | 'different';
   /**
-   * The contention that was applied, such as `burners:4x`. `none` is a monitored baseline without contention.
+   * The contention that was applied, such as `burners:4x`. `none` is the control, which is monitored too.
    * Null if the threads were not monitored.
    */
   readonly contention: string | null;

@@ -297,7 +297,7 @@ const table = {
 export const cellOptionTable: OptionTable = table;
 
 /**
- * The options of one benchmark case (cell). All are optional: `{}` crashes the leader of five nodes 60 times.
+ * The options of one benchmark case. All are optional: `{}` crashes the leader of five nodes 60 times.
  * An option that would have no effect is rejected with `invalidOption`, or causes an `ElectorateWarning` if an
  * earlier release accepted it.
  */

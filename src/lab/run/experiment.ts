@@ -1,6 +1,6 @@
 /**
- * Runs the cells (benchmark cases) of an experiment in alternating turns, so that noise on the machine
- * affects all cells alike.
+ * Runs the cases of an experiment in alternating turns, so that noise on the machine
+ * affects all cases alike.
  */
 import { randomInt } from 'node:crypto';
 import { warn } from '../../base/warn.js';
@@ -38,7 +38,7 @@ import { abortOnStoreFailure } from '../faults/waiting.js';
 
 /** Progress callbacks and cancellation for an experiment. The callbacks must not throw. */
 export interface ExperimentRun {
-  /** Called before each turn. A turn is one batch of measurements of one cell; the cells alternate. */
+  /** Called before each turn. A turn is one batch of measurements of one case; the cases alternate. */
   readonly onTurn?: ((progress: ExperimentProgress) => void) | undefined;
   /**
    * Called after each measured election. Its `timeline` may be filled in only in the final result. `soFar()` builds
@@ -68,7 +68,7 @@ export interface ExperimentRun {
 
 /** The progress of a running experiment. */
 interface ExperimentProgress {
-  /** The cell (benchmark case) that is being measured. */
+  /** The case that is being measured. */
   readonly cell: Cell;
   /** The completed fraction of the whole experiment, from 0 to 1. */
   readonly share: number;
@@ -77,27 +77,27 @@ interface ExperimentProgress {
 /**
  * Measures one or more benchmark cases (cells) and returns every election, with summary statistics.
  *
- * By default a cell crashes the leader of five nodes 60 times and measures the election latency. Several
- * cells run in alternating turns, so that noise on the machine affects them alike. A long simulation uses up
- * to eight cores, and a seed gives the same result on any number of them. If one of several cells fails, its result
- * has a `failure`, and the others go on. Each failed cell and each failed or skipped run also causes an
+ * By default a case crashes the leader of five nodes 60 times and measures the election latency. Several
+ * cases run in alternating turns, so that noise on the machine affects them alike. A long simulation uses up
+ * to eight cores, and a seed gives the same result on any number of them. If one of several cases fails, its result
+ * has a `failure`, and the others go on. Each failed case and each failed or skipped run also causes an
  * `ElectorateWarning` with the reason. Use `checkResult` to find out whether a result is sound.
  *
- * With `contention` and `elections`, a cell measures its elections under that load.
+ * With `contention` and `elections`, a case measures its elections under that load.
  *
  * Each cluster runs in a new subfolder of `cluster.dataDir`. If that folder holds the data of a stopped cluster, each
  * starts from a copy of it.
  *
- * @param experiment The label that is stored in the result. Use `'bench'` for your own cells. If a label does not fit
- * the cells, they select the report layout.
- * @param options The options of each cell, 1 to 1000 entries. Cells without `cluster.seed` share one random
+ * @param experiment The label that is stored in the result. Use `'bench'` for your own cases. If a label does not fit
+ * the cases, they select the report layout.
+ * @param options The options of each case, 1 to 1000 entries. Cases without `cluster.seed` share one random
  * seed.
  * @param run Progress callbacks and an abort signal.
  * @returns The result. After an abort it is partial and has `complete: false`.
- * @throws {ElectorateError} `invalidOption` if a cell is invalid. Nothing has been started then.
+ * @throws {ElectorateError} `invalidOption` if a case is invalid. Nothing has been started then.
  * @throws {ElectorateError} `trialTimedOut` if a cluster does not reach a stable leader, `storeFailed` if a
  * node cannot write, `leftBehind` if a contention run cannot be cleaned up, or any error of `Cluster.start`.
- * With several cells, `leftBehind` ends the experiment, and the others only if no cell measured anything.
+ * With several cases, `leftBehind` ends the experiment, and the others only if no case measured anything.
  * `onResult` has received the measurements up to that point, with the case's `failure` and `complete: false`.
  * @example
  * ```js
@@ -133,7 +133,7 @@ export async function runExperiment(
 /** This many simulated elections take long enough for worker threads to pay off, so they start at once. */
 const manyElections = 15_000;
 
-/** Like {@link runExperiment}, but the caller supplies the pool for simulated cells, and closes it. */
+/** Like {@link runExperiment}, but the caller supplies the pool for simulated cases, and closes it. */
 export async function runWithPool(
   experiment: Result['experiment'],
   cells: readonly Cell[],
@@ -194,7 +194,7 @@ export async function runCells(
     advice: null,
   });
   for (let turn = 0; logs.some(({ share }) => share < 1); turn += 1) {
-    // Each round starts with a different cell, so that no cell benefits from always running first.
+    // Each round starts with a different case, so that no case benefits from always running first.
     const first = turn % logs.length;
     for (const log of [...logs.slice(first), ...logs.slice(0, first)]) {
       if (log.share >= 1) continue;
@@ -295,7 +295,7 @@ export function partOf(
 }
 
 /**
- * Validates the cells and fills in defaults. Cells without a seed share one random seed, so that they get the
+ * Validates the cases and fills in defaults. Cases without a seed share one random seed, so that they get the
  * same fault timings.
  */
 export function resolveCells(options: readonly CellOptions[]): Cell[] {

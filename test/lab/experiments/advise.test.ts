@@ -10,7 +10,7 @@ test('advise refuses a contention that is invalid or could not influence the adv
     [{ contention: 'hog:10/20@follower' }, /@follower/u],
     [{ contention: 'disk:20', flushMs: 1 }, /flushMs/u],
     [{ contention: 'flushes:2', store: 'memory' }, /memory/u],
-    [{ contention: 'burners:1,burners:2' }, /one scenario/u],
+    [{ contention: 'burners:1,burners:2' }, /one case/u],
     [{ contention: 'hog:10/20@n9' }, /n9/u],
   ] as const) {
     const error = await t.throwsAsync(adviseTimeouts(options), { code: 'invalidOption', message });

@@ -150,7 +150,7 @@ export class NodeContainers implements AsyncDisposable {
   async #update({ leader, pids }: NodeProcesses): Promise<void> {
     const isFirst = this.#beganMs === null;
     const ids = [...pids.keys()];
-    // The other nodes stay where they are. On a busy machine, a cgroup would give them more CPU than in the baseline.
+    // The other nodes stay where they are. On a busy machine, a cgroup would give them more CPU than in the control.
     const limited = new Set(
       this.#parts.flatMap(({ generator: { kind, nodes } }) =>
         kind === 'quota' ? chosenNodes(nodes === 'current-leader' ? 'all' : nodes, leader, ids) : [],

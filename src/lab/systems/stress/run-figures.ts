@@ -129,7 +129,7 @@ function throttledSpans(pauses: readonly NodePause[], measured: Span): NodePause
   });
 }
 
-/** Returns the evidence of the loads that ran beside the members, or the baseline for it in a control. */
+/** Returns the evidence of the loads that ran beside the members, or the same figures for a control. */
 function neighbourEvidence(
   { generators }: Contention,
   used: Observation['used'],
