@@ -1,4 +1,4 @@
-/** The scripts in the README and docs/scripts.md, and one example, run unchanged and print the documented output. */
+/** The scripts in the README and the guides, and one example, run unchanged and print the documented output. */
 import test from 'ava';
 import { runExample } from './program.js';
 import { codeBlock, runScript } from './readme.js';
@@ -31,7 +31,7 @@ test.serial('the first test of docs/scripts.md passes', async (t) => {
   t.regex(await runScript(codeBlock('first test')), /pass 1\n.*fail 0\n/u);
 });
 
-test.serial('the simulated script of the README prints exactly what the README shows', async (t) => {
+test.serial('the script of docs/simulation.md prints exactly what the page shows', async (t) => {
   t.is(await runScript(codeBlock('simulation')), codeBlock('simulation output'));
 });
 

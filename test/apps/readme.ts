@@ -5,7 +5,13 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
-const readme = ['README.md', 'docs/scripts.md', 'docs/reference/clusters.md']
+const readme = [
+  'README.md',
+  'docs/measuring.md',
+  'docs/scripts.md',
+  'docs/simulation.md',
+  'docs/reference/clusters.md',
+]
   .map((page) => readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8'))
   .join('');
 
