@@ -3,9 +3,8 @@
  * `electorate` does not load it.
  *
  * An experiment is a list of cases. A case is a cluster, a fault and a workload; the names of fields and
- * types call it `cell`.
- * {@link runExperiment} measures the cases and returns a {@link Result}, which is also the format of the `--json`
- * files of the command line.
+ * types call it `cell`. {@link runExperiment} measures the cases and returns a {@link Result}, which is also
+ * the format of the `--json` files of the command line.
  *
  * ```js
  * import { runExperiment } from 'electorate/lab';

@@ -37,9 +37,9 @@ type CellOption =
   | 'cluster';
 
 /**
- * The options of {@link stress}. All cases share the options other than `contentions`.
- * Here `clients` defaults to 2 and `clientIntervalMs` to 20, and `fault`, if set, is injected every second or, with `system`, whenever all members serve
- * again.
+ * The options of {@link stress}. All cases share the options other than `contentions`. Here `clients`
+ * defaults to 2 and `clientIntervalMs` to 20, and `fault`, if set, is injected every second or, with
+ * `system`, whenever all members serve again.
  */
 interface StressOptions extends Pick<CellOptions, CellOption> {
   /**
