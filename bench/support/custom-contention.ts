@@ -8,7 +8,7 @@ import { availableParallelism } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { PackedList } from '../../src/base/packed-list.js';
-import { allowedCpusOf } from '../../src/base/process/process-tree.js';
+import { allowedCpusOf } from '../../src/base/process/cpu-lists.js';
 import { measureWarmNodes } from '../../src/runtime/supervision/warm-up/measured.js';
 import { sharedNowMs } from '../../src/base/time/clock.js';
 import { Cluster } from '../../src/cluster/cluster.js';

@@ -145,14 +145,6 @@ export function timesOfThread(id: number): ThreadTimes | null {
   return parseSchedstat(readOrEmpty(`/proc/${id}/schedstat`));
 }
 
-/** Lists the CPUs on which a process may run, by number. The list is empty if the process is gone, and outside Linux. */
-export function allowedCpusOf(pid: number | 'self'): number[] {
-  const [, list = ''] = /^Cpus_allowed_list:(.*)/mu.exec(readOrEmpty(`/proc/${pid}/status`)) ?? [];
-  return [...list.matchAll(/(\d+)(?:-(\d+))?/gu)].flatMap(([, first, last = first]) =>
-    Array.from({ length: Number(last) - Number(first) + 1 }, (_, at) => Number(first) + at),
-  );
-}
-
 function sumOverThreads(pids: readonly number[], figure: keyof ThreadTimes): number | null {
   const threads = pids.flatMap((pid) =>
     listOrEmpty(`/proc/${pid}/task`).flatMap(
@@ -212,7 +204,7 @@ function statOf(pid: number): string[] {
 }
 
 /** Returns nothing for a process that has exited, and on a system without `/proc`. */
-function readOrEmpty(path: string): string {
+export function readOrEmpty(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {

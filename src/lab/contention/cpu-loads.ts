@@ -1,6 +1,6 @@
 /** Builds the generators of the loads that compete for the CPUs. */
 import { ElectorateError } from '../../base/errors.js';
-import { allowedCpusOf } from '../../base/process/process-tree.js';
+import { allowedCpusOf } from '../../base/process/cpu-lists.js';
 import { watchBusyCpus, watchCpuUse, type BusyLoad } from './cpu-use.js';
 import type { Evidence } from './pressure.js';
 import { waitEvidence } from './evidence.js';

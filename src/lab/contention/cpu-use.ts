@@ -1,6 +1,7 @@
 /** Shows from CPU times that a load filled the cores. */
 import { cpus } from 'node:os';
 import type { ThreadTimes } from '../../base/cpu/readings.js';
+import { onlineCpus } from '../../base/process/cpu-lists.js';
 import type { TreeTimes } from '../../base/process/process-tree.js';
 import { counted } from '../../base/text/format.js';
 import type { Evidence } from './pressure.js';
@@ -92,8 +93,9 @@ function watchBusyShare(only?: readonly number[]): () => number {
 }
 
 function machineTimes(only?: readonly number[]): { readonly busyMs: number; readonly allMs: number } {
+  const numbers = onlineCpus();
   const all = cpus()
-    .filter((_, at) => only?.includes(at) ?? true)
+    .filter((_, at) => only?.includes(numbers[at] ?? at) ?? true)
     .map(({ times }) => times);
   const busyMs = all.reduce((sum, { user, nice, sys, irq }) => sum + user + nice + sys + irq, 0);
   return { busyMs, allMs: all.reduce((sum, { idle }) => sum + idle, busyMs) };

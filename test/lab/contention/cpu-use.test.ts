@@ -1,6 +1,8 @@
 /** Tests the evidence that CPU times give of a load. */
+import fs from 'node:fs';
 import os from 'node:os';
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
+import { allowedCpusOf } from '../../../src/base/process/cpu-lists.js';
 import { watchBusyCpus, watchCpuUse, watchTimes } from '../../../src/lab/contention/cpu-use.js';
 import { replace } from '../../support/replace.js';
 
@@ -28,7 +30,24 @@ for (const [what, count, ownMs, busyMs, exerted] of [
   });
 }
 
-// The nodes may use two of four CPUs. The times are per second, and `busyMs` is per allowed CPU.
+/** CPUs 0, 1, 4 and 5 are online. */
+function fakeProc(t: ExecutionContext, allowed: string): void {
+  const files: Record<string, string> = {
+    '/sys/devices/system/cpu/online': '0-1,4-5\n',
+    '/proc/self/status': `Cpus_allowed_list:\t${allowed}\n`,
+  };
+  const { readFileSync } = fs;
+  t.teardown(
+    replace(fs, { readFileSync: (path: string, how: 'utf8') => files[path] ?? readFileSync(path, how) }),
+  );
+}
+
+test.serial('regression: a process may run only on online CPUs', (t) => {
+  fakeProc(t, '1-127');
+  t.deepEqual(allowedCpusOf('self'), [1, 4, 5]);
+});
+
+// The nodes may use two of four online CPUs. The times are per second, and `busyMs` is per allowed CPU.
 for (const [what, count, ranMs, waitedMs, busyMs, isLowered, isBusy] of [
   ['fill the CPUs of the nodes', 2, 1900, 100, 1000, false, true],
   ['share them with other programs', 2, 900, 1100, 1000, false, true],
@@ -45,8 +64,9 @@ for (const [what, count, ranMs, waitedMs, busyMs, isLowered, isBusy] of [
     });
     t.teardown(replace(os, { cpus: () => [0, busyMs, 0, busyMs].map(cpuOf) }));
     t.teardown(replace(performance, { now: () => 1000 * seconds }));
+    fakeProc(t, '1,5');
     const times = watchTimes([1], () => ({ ranMs: 5000 + seconds * ranMs, waitedMs: seconds * waitedMs }));
-    const judge = watchBusyCpus({ count, isLowered, times }, [1, 3]);
+    const judge = watchBusyCpus({ count, isLowered, times }, [1, 5]);
     seconds = 1;
     t.is(judge() !== null, isBusy);
   });

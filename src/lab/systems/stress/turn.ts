@@ -1,6 +1,7 @@
 /** One run of a system under contention: starts a group under its limits, has it observed under the load, and removes it. */
 import { ElectorateError } from '../../../base/errors.js';
-import { allowedCpusOf, treeOf } from '../../../base/process/process-tree.js';
+import { allowedCpusOf } from '../../../base/process/cpu-lists.js';
+import { treeOf } from '../../../base/process/process-tree.js';
 import { sharedNowMs } from '../../../base/time/clock.js';
 import { Watchdog } from '../../../cluster/watchdog.js';
 import { ExternalLoads } from '../../contention/containers/external-loads.js';
