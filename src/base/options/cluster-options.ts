@@ -2,6 +2,7 @@
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
+import { isRunByImportOf } from '../process/hosted-machine.js';
 import { randomUint32 } from '../real-random.js';
 import { checkAddress } from './address.js';
 import { clusterTable } from './cluster-table.js';
@@ -132,6 +133,13 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
   checkOption('keep', keep, store === 'disk' || !keep, "to be false when `store` is 'memory'");
   if (keep && dataDir !== null)
     refuseOption('keep', keep, 'to be false when `dataDir` is set, because that folder is always kept');
+  const stateMachine = moduleFrom(given.stateMachine);
+  if (stateMachine !== null && engine !== 'simulation' && isRunByImportOf(stateMachine))
+    refuseOption(
+      'stateMachine',
+      stateMachine,
+      'to be a module that does not start its own nodes, because each node imports it (move the class to a file of its own that does not import the script)',
+    );
   return deepFreeze({
     ...given,
     ...core,
@@ -140,7 +148,7 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
     voters,
     learners,
     seed: given.seed ?? randomUint32(),
-    stateMachine: moduleFrom(given.stateMachine),
+    stateMachine,
     restart: restartLimits(given.restart),
     ...(options.engine === undefined ? {} : { engine }),
     ...(audit ? { audit } : {}),
