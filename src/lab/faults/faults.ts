@@ -17,6 +17,7 @@ import { configurationInForce } from '../../raft/log.js';
 import type { World } from '../core-simulator/world.js';
 import type { InjectedSettings } from './injected-settings.js';
 import type { FaultName } from './names.js';
+import { simulateShutdown, simulateTransfer } from './simulated-transfer.js';
 import { electionLimitMs } from './waiting.js';
 
 /** The fault that is injected if none is specified. */
@@ -44,9 +45,9 @@ interface FaultDefinition {
   readonly inject: ((victim: FaultTarget) => Promise<InjectedFault>) | null;
   /**
    * Injects the fault in virtual time. If it needs time to pass, it advances `running`, which is the world or
-   * the clients that drive it.
+   * the clients that drive it. The election counts from the time that it returns, or else from its end.
    */
-  readonly simulate: ((world: World, leader: NodeId, running: Pick<World, 'run'>) => void) | null;
+  readonly simulate: ((world: World, leader: NodeId, running: Pick<World, 'run'>) => number | void) | null;
   /**
    * Returns the rule that the `fault` option violates if this cluster does not support the fault, or false if
    * it does.
@@ -110,7 +111,7 @@ export const faults: Readonly<Record<FaultName, FaultDefinition>> = {
     inject: async ({ cluster }) => {
       return { atMs: await retryUntilAccepted(() => cluster.transferLeadership()), end: async () => {} };
     },
-    simulate: (world, leader) => void world.transfer(leader),
+    simulate: simulateTransfer,
   },
   shutdown: {
     about: 'shut the leader down gracefully; it transfers leadership first',
@@ -123,7 +124,7 @@ export const faults: Readonly<Record<FaultName, FaultDefinition>> = {
       await cluster.shutDown(leader);
       return { atMs, end: () => cluster.restart(leader) };
     },
-    simulate: (world, leader) => void world.transfer(leader),
+    simulate: simulateShutdown,
   },
   remove: {
     about: 'remove the leader from the cluster; it is added back between elections',

@@ -177,8 +177,8 @@ function simulateLoss(cell: Cell, seed: number, log: WorldLog): ObservedElection
   if (leader !== world.leader()) return startOver();
   const term = leader.state.currentTerm;
   const survivors = cluster.voters.filter((id) => id !== leader.id);
-  inject(world, leader.id, clients ?? world);
-  const loss: LeaderLoss = { fault, leader: leader.id, term, atMs: world.nowMs, survivors };
+  const atMs = inject(world, leader.id, clients ?? world) ?? world.nowMs;
+  const loss: LeaderLoss = { fault, leader: leader.id, term, atMs, survivors };
   if (!leader.up) clients?.ended(leader.id);
   const election = log.finish(clients ?? world, cell, loss);
   if (clients === null) return election;
