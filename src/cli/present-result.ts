@@ -13,23 +13,25 @@ interface Destinations {
   readonly csv: string | null;
   readonly svg: string | null;
   readonly report: string | null;
+  readonly force: boolean;
   /** Saves the result itself, and returns its path. */
   readonly saveJson?: (() => Promise<string>) | null;
 }
 
 /**
  * @param screen The stream of the report, which is stderr if a document goes to stdout.
- * @throws {ElectorateError} `resultUnwritable` after all other output has been written.
+ * @throws {ElectorateError} `resultUnwritable`, or `invalidOption` for a chart that would replace a foreign file,
+ * after all other output has been written.
  * @throws The signal's reason if it ended the run early, after the partial result has been reported.
  */
 export async function presentResult(
   result: Result,
-  { csv, svg, report: html, saveJson }: Destinations,
+  { csv, svg, report: html, force, saveJson }: Destinations,
   limits: readonly Limit[],
   screen: NodeJS.WriteStream,
   signal?: AbortSignal,
 ): Promise<void> {
-  const outputs = new ResultOutputs(result, { csv, svg, html }, signal);
+  const outputs = new ResultOutputs(result, { csv, svg, html }, force, signal);
   await outputs.writeData(saveJson ?? null);
   const verdict = judgeResult(result, limits);
   // Without limits, the report says all that there is to say.

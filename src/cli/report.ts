@@ -47,6 +47,11 @@ export const report: CommandSpec = {
     );
     for (const warning of new Set([...warnings, ...skipped]))
       process.stderr.write(stderrLine(`warning: ${warning}`));
-    await presentResult(result, outputs, limits, reserveStreams(outputs.report, outputs.csv));
+    await presentResult(
+      result,
+      { ...outputs, force: flags['force'] === true },
+      limits,
+      reserveStreams(outputs.report, outputs.csv),
+    );
   },
 };

@@ -78,7 +78,13 @@ export async function runAndReport(
   const present = (result: Result): Promise<void> =>
     presentResult(
       result,
-      { csv, svg, report: file, saveJson: resultFile && (() => resultFile.save(result)) },
+      {
+        csv,
+        svg,
+        report: file,
+        force: flags.force === true,
+        saveJson: resultFile && (() => resultFile.save(result)),
+      },
       limits,
       screen,
       signal,

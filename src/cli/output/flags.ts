@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { warn } from '../../base/warn.js';
 import type { OptionSpec } from '../../base/options/option-table.js';
-import { isPictureFile, resolvePaths, type Paths } from '../../report/output/files.js';
+import { checkOutput, isPictureFile, resolvePaths, type Paths } from '../../report/output/files.js';
 
 export interface OutputFlags {
   readonly json?: string;
@@ -27,12 +27,15 @@ export const csvOption: OptionSpec = named(
 );
 
 /**
- * Resolves and validates the output flags with {@link resolvePaths}.
+ * Resolves and validates the output flags. Creates no files, so an interrupted command leaves nothing behind.
+ * @param kind See {@link checkOutput}.
  * @throws {ElectorateError} `invalidOption`
  */
 export function resolveOutputs(given: OutputFlags, kind: string): Paths<'json' | 'report' | 'svg' | 'csv'> {
   const { json, report, svg, csv, force } = given;
-  const outputs = resolvePaths({ json, report, svg, csv }, force === true, kind);
+  const outputs = resolvePaths({ json, report, svg, csv });
+  for (const [option, path] of Object.entries(outputs))
+    if (path !== null) checkOutput(option, path, force === true, kind);
   if (outputs.svg !== null && isPictureFile(outputs.svg) && !existsSync(outputs.svg))
     warn(
       `\`--svg\` writes all charts to the file ${given.svg}. For the folder that earlier releases made, end the name with /`,

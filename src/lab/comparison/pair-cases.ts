@@ -1,5 +1,6 @@
 /** Pairs the benchmark cases of two results by their options. No side effects. */
 import type { CellResult, Result } from '../result/result.js';
+import { withSortedKeys } from '../result/sorted-keys.js';
 import { effectiveOptions } from '../run/varied.js';
 import { newerCases } from './newer-cases.js';
 import { isIncidental } from './same-options.js';
@@ -29,7 +30,7 @@ export function pairCases(a: Result, b: Result): CasePair[] {
  */
 function pairByOptions(a: readonly CellResult[], b: readonly CellResult[]): CasePair[] {
   const all = [...a, ...b];
-  const options = new Map(all.map((each) => [each, effectiveOptions(each.cell)]));
+  const options = new Map(all.map((each) => [each, effectiveOptions(withSortedKeys(each.cell))]));
   const valueOf = (each: CellResult, name: string): unknown => options.get(each)?.get(name) ?? null;
   const valuesOf = (each: CellResult, names: readonly string[]): string =>
     JSON.stringify(names.map((name) => valueOf(each, name)));

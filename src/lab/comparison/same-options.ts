@@ -1,11 +1,12 @@
 /** Decides whether two measurements are of the same benchmark case. No side effects. */
 import { clusterOptionTable } from '../../base/options/cluster-options.js';
 import type { Cell } from '../result/cell.js';
+import { withSortedKeys } from '../result/sorted-keys.js';
 import { effectiveOptions } from '../run/varied.js';
 
 /** Whether two cases agree in all options but the incidental and the `ignored` ones. */
 export function haveSameOptions(a: Cell, b: Cell, ignored: readonly string[] = []): boolean {
-  const [first, second] = [effectiveOptions(a), effectiveOptions(b)];
+  const [first, second] = [effectiveOptions(withSortedKeys(a)), effectiveOptions(withSortedKeys(b))];
   return [...first.keys(), ...second.keys()]
     .filter((name) => !isIncidental(name) && !ignored.includes(name))
     .every((name) => (first.get(name) ?? null) === (second.get(name) ?? null));

@@ -67,6 +67,9 @@ function flatten(options: object, prefix = ''): Map<string, Varied[string]> {
   );
 }
 
+/** The order of a delay's parts on the command line. */
+const delayParts = ['minMs', 'maxMs', 'medianMs', 'sigma'];
+
 /** Writes a value as on the command line: a fixed delay as a number, and another one as in `uniform:30:40`. */
 function scalarOf(value: unknown): Varied[string] {
   if (value === null || typeof value === 'number' || typeof value === 'boolean') return value;
@@ -74,7 +77,10 @@ function scalarOf(value: unknown): Varied[string] {
   if (!isRecord(value) || value instanceof URL) return String(value);
   const { type, ...parts } = value;
   if (type === 'fixed') return scalarOf(parts['ms']);
-  if (typeof type === 'string') return [type, ...Object.values(parts).map(scalarOf)].join(':');
+  if (typeof type === 'string') {
+    const names = Object.keys(parts).toSorted((a, b) => delayParts.indexOf(a) - delayParts.indexOf(b));
+    return [type, ...names.map((name) => scalarOf(parts[name]))].join(':');
+  }
   const assignments = Object.entries(value).map(([name, part]) => `${name}=${scalarOf(part)}`);
   return assignments.length === 0 ? null : assignments.join(',');
 }

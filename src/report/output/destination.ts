@@ -2,7 +2,7 @@
  * Finds out what an output path stands for. A file can be replaced, and written more than once. A pipe, a device
  * or a descriptor that the shell has opened takes one document, and nothing else may be written to it.
  */
-import { fstatSync, readlinkSync, realpathSync, statSync, type BigIntStats } from 'node:fs';
+import { fstatSync, readlinkSync, realpathSync, statSync, type BigIntStats, type Stats } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
 export type Destination =
@@ -105,4 +105,13 @@ export function attempt<T>(call: () => T): T | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Whether an output is a file, which a later write replaces. Any other output must be written only once. */
+export function isFile(path: string): boolean {
+  return destinationOf(path).type === 'file';
+}
+
+export function statOf(path: string): Stats | undefined {
+  return attempt(() => statSync(path));
 }

@@ -1,44 +1,28 @@
 /**
- * Writes the output files of the commands and of `writeReport`. Paths are validated before anything is written.
+ * Writes the output files of the commands and of `writeReport`. Each path is validated before it is written.
  * Files are replaced atomically where possible, and any other destination gets one document.
  */
-import {
-  accessSync,
-  closeSync,
-  constants,
-  existsSync,
-  lstatSync,
-  openSync,
-  readdirSync,
-  readSync,
-  statSync,
-  writeFileSync,
-  type Stats,
-} from 'node:fs';
-import { dirname, join, parse, resolve, sep } from 'node:path';
+import { accessSync, closeSync, constants, lstatSync, openSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve, sep } from 'node:path';
 import { makeFolder, putFile } from '../../base/files/files.js';
-import { isSystemFile } from '../../base/files/system-files.js';
 import { checkValue, refuseOption } from '../../base/options/option-table.js';
-import { isResultCsv } from '../render/csv.js';
 import { signature } from '../render/signature.js';
 import { unwritable } from '../../lab/result/shape.js';
-import { attempt, destinationOf, identityOf } from './destination.js';
+import { attempt, destinationOf, identityOf, statOf } from './destination.js';
+import { checkReplaceable, partialPathOf } from './earlier-output.js';
 import { isWritableDescriptor, writeStream } from './stream-output.js';
 
 /** Absolute output paths by option, or null for an output that is not written. `-` stands for stdout. */
 export type Paths<Option extends string> = Readonly<Record<Option, string | null>>;
 
 /**
- * Resolves and validates the output paths. Creates no files, so an interrupted command leaves nothing behind.
+ * Makes the output paths absolute.
  *
  * @param given The paths by option. An option other than `json`, `csv` and `svg` names an HTML page.
- * @param kind An existing JSON file may be overwritten only if this text appears near its start.
- * @throws {ElectorateError} `invalidOption` if a path is unusable or given twice.
+ * @throws {ElectorateError} `invalidOption` if a value is no path, or a path is given twice.
  */
 export function resolvePaths<Option extends string>(
   given: Readonly<Record<Option, string | undefined>>,
-  force: boolean,
-  kind: string,
 ): Paths<Option> {
   const paths = Object.entries<string | undefined>(given).map(([option, path]) => {
     if (path === undefined) return [option, null] as const;
@@ -53,7 +37,6 @@ export function resolvePaths<Option extends string>(
     const other = identity === null ? undefined : taken.get(identity);
     if (other !== undefined) refuseOption(option, path, `to differ from \`${other}\``);
     if (identity !== null) taken.set(identity, option);
-    checkOutput(option, path, force, kind);
   }
   return Object.fromEntries(paths) as Paths<Option>;
 }
@@ -68,34 +51,16 @@ export function isPictureFile(path: string): boolean {
   return /\.svg$/iu.test(path) && statOf(path)?.isDirectory() !== true;
 }
 
-/** Whether an output is a file, which a later write replaces. Any other output must be written only once. */
-export function isFile(path: string): boolean {
-  return destinationOf(path).type === 'file';
-}
-
 /**
  * Checks that a path is writable and, unless `force` is set, that writing would overwrite only this command's
- * earlier output. Changes nothing on disk.
+ * earlier output. Changes nothing on disk. The charts in a folder are checked later, when their names are known.
  *
- * @param kind See {@link resolvePaths}.
+ * @param kind See {@link checkReplaceable}.
  * @throws {ElectorateError} `invalidOption` if either check fails.
  */
 export function checkOutput(option: string, path: string, force: boolean, kind = ''): void {
   checkWritable(option, path);
-  if (force || !isFile(path)) return;
-  for (const file of option === 'svg' && !isPictureFile(path) ? picturesIn(path) : [path]) {
-    if (readAt(file, 0) === '' || isOwnOutput(option, file, kind)) continue;
-    refuseOption(
-      option,
-      file,
-      'to be a new file or an earlier output of the same kind (use `force` to overwrite it)',
-    );
-  }
-}
-
-function isOwnOutput(option: string, file: string, kind: string): boolean {
-  if (option === 'json') return beginningOf(file).includes(kind);
-  return option === 'csv' ? isResultCsv(readAt(file, 0)) : readAt(file, -100).trimEnd().endsWith(signature);
+  if (!force) checkReplaceable(option, path, kind);
 }
 
 /**
@@ -157,32 +122,6 @@ export async function writeResult(
   return target;
 }
 
-/** Returns where a partial JSON result goes. It never overwrites another run's result, complete or not. */
-export function partialPathOf(file: string): string {
-  return isFile(file) && beginningOf(file).includes('"schema":"electorate') ? unfinishedPathOf(file) : file;
-}
-
-/** Whether a file holds a complete result, which another run may have put there at any time. */
-export function holdsCompleteResult(file: string): boolean {
-  return isFile(file) && beginningOf(file).includes('"complete":true');
-}
-
-/** Returns the path of any other output of a run that ended early, which leaves earlier output as it is. */
-export function besideEarlierOutput(path: string): string {
-  const stats = isFile(path) ? statOf(path) : undefined;
-  const isTaken = stats?.isDirectory() === true ? picturesIn(path).length > 0 : (stats?.size ?? 0) > 0;
-  return isTaken ? unfinishedPathOf(path) : path;
-}
-
-/** Returns the first free name of `NAME.unfinished.EXTENSION`, `NAME.unfinished-2.EXTENSION` and so on. */
-function unfinishedPathOf(path: string): string {
-  const { dir, name, ext } = parse(path);
-  for (let count = 1; ; count += 1) {
-    const free = join(dir, `${name}.unfinished${count === 1 ? '' : `-${count}`}${ext}`);
-    if (!existsSync(free)) return free;
-  }
-}
-
 /**
  * Writes an HTML or SVG document and appends the signature.
  *
@@ -240,39 +179,4 @@ function isWritable(path: string): boolean {
   } catch {
     return false;
   }
-}
-
-function picturesIn(folder: string): string[] {
-  if (statOf(folder) === undefined) return [];
-  const names = readdirSync(folder).filter((name) => name.endsWith('.svg') && !isSystemFile(name));
-  return names.map((name) => join(folder, name));
-}
-
-/** Returns the start of a JSON result, which names the experiment and says whether the result is complete. */
-function beginningOf(file: string): string {
-  const text = readAt(file, 0);
-  return text.startsWith('{') ? text : '';
-}
-
-/**
- * Reads up to 500 bytes of a regular file. Returns an empty string for any other path, which has no content
- * to protect.
- *
- * @param from The byte offset. A negative offset counts from the end.
- */
-function readAt(file: string, from: number): string {
-  const stats = statOf(file);
-  if (stats?.isFile() !== true || stats.size === 0) return '';
-  const opened = openSync(file, 'r');
-  try {
-    const bytes = Buffer.alloc(500);
-    const read = readSync(opened, bytes, 0, bytes.length, from < 0 ? Math.max(0, stats.size + from) : from);
-    return bytes.toString('latin1', 0, read);
-  } finally {
-    closeSync(opened);
-  }
-}
-
-function statOf(path: string): Stats | undefined {
-  return attempt(() => statSync(path));
 }

@@ -3,7 +3,9 @@ import { removePath } from '../../base/files/files.js';
 import { textOf } from '../../lab/result/long-result.js';
 import type { Result } from '../../lab/result/result.js';
 import { isMeasured } from '../setup/conditions.js';
-import { holdsCompleteResult, isFile, partialPathOf, writeDocument } from './files.js';
+import { isFile } from './destination.js';
+import { holdsCompleteResult, partialPathOf } from './earlier-output.js';
+import { writeDocument } from './files.js';
 
 const minIntervalMs = 1000;
 /** Saving pauses the experiment, so it may take at most this share of the time. */

@@ -1,39 +1,50 @@
 /** Writes the files of one result, for the commands and for `writeReport`. */
+import { join } from 'node:path';
 import { ElectorateError } from '../../base/errors.js';
 import type { Result } from '../../lab/result/result.js';
 import type { Block, Report } from '../blocks.js';
 import { csvOf } from '../render/csv.js';
 import { renderPage } from '../render/page.js';
 import { hasPictures, renderPictures, renderSheet } from '../render/pictures.js';
-import {
-  besideEarlierOutput,
-  isPictureFile,
-  writeDocument,
-  writePage,
-  writePictures,
-  type Paths,
-} from './files.js';
+import { besideEarlierOutput, checkReplaceable } from './earlier-output.js';
+import { checkOutput, isPictureFile, writeDocument, writePage, writePictures, type Paths } from './files.js';
 
 type Format = 'csv' | 'svg' | 'html';
 
 /** An output that cannot be written does not stop the others, so call {@link throwIfFailed} last. */
 export class ResultOutputs {
   readonly #result: Result;
-  readonly #paths: Paths<Format>;
+  readonly #paths: Record<Format, string | null>;
+  readonly #force: boolean;
   readonly #signal: AbortSignal | undefined;
   readonly #written: string[] = [];
-  readonly #failures: string[] = [];
+  readonly #failures: ElectorateError[] = [];
 
   /** @param signal Ends the wait for the reader of a named pipe. */
-  constructor(result: Result, paths: Paths<Format>, signal: AbortSignal | undefined) {
+  constructor(result: Result, paths: Paths<Format>, force: boolean, signal: AbortSignal | undefined) {
     this.#result = result;
-    this.#paths = paths;
+    this.#paths = { ...paths };
+    this.#force = force;
     this.#signal = signal;
   }
 
   /** One line for each output so far, such as `CSV: /tmp/a.csv`. Stdout has none. */
   get written(): readonly string[] {
     return this.#written;
+  }
+
+  /** Gives up each output whose path is unusable. A command need not call this, because it checks before it measures. */
+  dropRefused(): void {
+    for (const format of ['html', 'svg', 'csv'] as const) {
+      const path = this.#paths[format];
+      try {
+        if (path !== null) checkOutput(format, path, this.#force);
+      } catch (error) {
+        if (!(error instanceof ElectorateError)) throw error;
+        this.#failures.push(error);
+        this.#paths[format] = null;
+      }
+    }
   }
 
   /**
@@ -50,36 +61,47 @@ export class ResultOutputs {
    * @param verdict The sentences about limits, with which the page begins.
    */
   async writePages(report: Report, verdict: readonly Block[] = []): Promise<void> {
-    await this.#write(
-      'SVG charts',
-      'svg',
-      async (path) =>
-        isPictureFile(path)
-          ? writePage(path, await renderSheet(report), this.#signal)
-          : writePictures(path, await renderPictures(report)),
-      hasPictures(report) ? undefined : 'none, because the report has no chart',
-    );
+    const { svg } = this.#paths;
+    if (svg !== null) await this.#attempt('SVG charts', () => this.#writeCharts(svg, report));
     await this.#write('HTML report', 'html', async (path) =>
       writePage(path, await renderPage({ ...report, blocks: [...verdict, ...report.blocks] }), this.#signal),
     );
   }
 
-  /** @throws {ElectorateError} `resultUnwritable`, with the reason for each output that was not written. */
+  /** @throws {ElectorateError} `invalidOption` or `resultUnwritable`, with the reason for each missing output. */
   throwIfFailed(): void {
-    if (this.#failures.length > 0) throw new ElectorateError('resultUnwritable', this.#failures.join('. '));
+    if (this.#failures.length === 0) return;
+    const refusal = this.#failures.find(({ code }) => code === 'invalidOption');
+    const reasons = this.#failures.map(({ message }) => message).join('. ');
+    throw new ElectorateError(
+      refusal?.code ?? 'resultUnwritable',
+      reasons,
+      refusal && { details: refusal.details },
+    );
   }
 
-  /** @param note Replaces the path in the line about this output. */
-  async #write(
-    what: string,
-    format: Format,
-    write: (path: string) => Promise<void>,
-    note?: string,
-  ): Promise<void> {
+  async #writeCharts(given: string, report: Report): Promise<string> {
+    const pictures = isPictureFile(given) ? null : await renderPictures(report);
+    const names = [...(pictures?.keys() ?? [])];
+    const path = this.#targetOf(given, names);
+    if (!this.#force) for (const name of names) checkReplaceable('svg', join(path, `${name}.svg`));
+    if (pictures === null) await writePage(path, await renderSheet(report), this.#signal);
+    else await writePictures(path, pictures);
+    return hasPictures(report) ? path : 'none, because the report has no chart';
+  }
+
+  async #write(what: string, format: Format, write: (path: string) => Promise<void>): Promise<void> {
     const given = this.#paths[format];
     if (given === null) return;
-    const path = this.#result.complete ? given : besideEarlierOutput(given);
-    await this.#attempt(what, () => write(path).then(() => note ?? path));
+    await this.#attempt(what, async () => {
+      const path = this.#targetOf(given);
+      await write(path);
+      return path;
+    });
+  }
+
+  #targetOf(given: string, charts?: readonly string[]): string {
+    return this.#result.complete ? given : besideEarlierOutput(given, charts);
   }
 
   async #attempt(what: string, write: () => Promise<string>): Promise<void> {
@@ -88,7 +110,7 @@ export class ResultOutputs {
       if (path !== '-') this.#written.push(`${what}: ${path}`);
     } catch (error) {
       if (!(error instanceof ElectorateError)) throw error;
-      this.#failures.push(error.message);
+      this.#failures.push(error);
     }
   }
 }

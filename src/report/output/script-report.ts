@@ -1,12 +1,14 @@
 /** The body of `writeReport`, which imports the renderers. */
 import { fileURLToPath } from 'node:url';
+import type { Cell } from '../../lab/result/cell.js';
 import { expectResult, restoreResult } from '../../lab/result/restore.js';
 import type { Result } from '../../lab/result/result.js';
 import { checkValue, refuseOption } from '../../base/options/option-table.js';
+import { partly } from '../../lab/result/shape.js';
 import { renderText } from '../render/text.js';
 import { reportOf } from '../report.js';
 import { attempt } from './destination.js';
-import { resolvePaths } from './files.js';
+import { checkOutput, resolvePaths } from './files.js';
 import type { ReportOptions } from './report-options.js';
 import { ResultFile } from './result-file.js';
 import { ResultOutputs } from './result-outputs.js';
@@ -21,26 +23,30 @@ export async function writeScriptReport(
 ): Promise<string> {
   expectResult(given);
   checkValue('force', { type: 'switch' }, force);
-  const paths = resolvePaths(
-    {
-      json: pathOf('json', json),
-      html: pathOf('html', html),
-      svg: pathOf('svg', svg),
-      csv: pathOf('csv', csv),
-    },
-    force,
-    `"experiment":${JSON.stringify(given.experiment)}`,
-  );
+  const paths = resolvePaths({
+    json: pathOf('json', json),
+    html: pathOf('html', html),
+    svg: pathOf('svg', svg),
+    csv: pathOf('csv', csv),
+  });
   const result = restoreResult(given, 'The result', reportOf);
   const signal = AbortSignal.timeout(maxPipeWaitMs);
-  const resultFile = paths.json === null ? null : new ResultFile(paths.json, signal);
-  const outputs = new ResultOutputs(result, paths, signal);
-  await outputs.writeData(resultFile && (() => resultFile.save(inFileOrder(given))));
-  const report = reportOf(result);
+  const saveJson = (path: string): Promise<string> => {
+    checkOutput('json', path, force, `"experiment":${JSON.stringify(given.experiment)}`);
+    return new ResultFile(path, signal).save(inFileOrder(given));
+  };
+  const outputs = new ResultOutputs(result, paths, force, signal);
+  outputs.dropRefused();
+  await outputs.writeData(paths.json === null ? null : saveJson.bind(null, paths.json));
+  const cells = result.cells.map((each) => ({ ...each, cell: printableCell(each.cell) }));
+  const report = reportOf({ ...result, cells });
   await outputs.writePages(report);
   outputs.throwIfFailed();
   return renderText(report);
 }
+
+/** Replaces the control codes in a case's texts, as `readResult` does. XML does not allow them. */
+const printableCell = partly<Cell>({ clientCommands: (commands) => commands as Cell['clientCommands'] });
 
 /** Converts a `file:` URL, which `import.meta.resolve` returns as a string. */
 function pathOf(option: string, given: string | URL | undefined): string | undefined {
@@ -52,7 +58,7 @@ function pathOf(option: string, given: string | URL | undefined): string | undef
   return given;
 }
 
-/** A later write recognizes a result by the start of its file, and `readResult` returns the fields in another order. */
+/** A result is recognized fastest by the start of its file, and `readResult` returns the fields in another order. */
 function inFileOrder({ schema, version, experiment, machine, complete, cells, ...others }: Result): Result {
   return { schema, version, experiment, machine, complete, cells, ...others };
 }

@@ -12,9 +12,10 @@ import type { ReportOptions } from './report-options.js';
  * @param result The result of an experiment or of `readResult`.
  * @param options The files to write. Without any, the call only returns the text.
  * @returns The report that the commands print, in 80 columns and without color.
- * @throws {ElectorateError} `invalidOption` if an argument is wrong, or if a path is unwritable, given twice or holds
- * another kind of file; `resultUnreadable` if the result lacks data that the report needs. Nothing has been written then.
- * @throws {ElectorateError} `resultUnwritable` if a write fails. The other files have been written then.
+ * @throws {ElectorateError} `invalidOption` if an argument is wrong, or a path is given twice;
+ * `resultUnreadable` if the result lacks data that the report needs. Nothing has been written then.
+ * @throws {ElectorateError} `invalidOption` if a path is unwritable or holds another kind of file;
+ * `resultUnwritable` if a write fails. The other files have been written then.
  * @example
  * ```js
  * import { runExperiment, writeReport } from 'electorate/lab';

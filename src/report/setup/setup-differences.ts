@@ -2,6 +2,7 @@
  * Finds the differences in options and machine between two results, which alone could explain different
  * figures.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { pairCases } from '../../lab/comparison/pair-cases.js';
 import { isFaultInduced } from '../../lab/result/election.js';
 import type { Cell } from '../../lab/result/cell.js';
@@ -75,7 +76,8 @@ function differing(a: Facts, b: Facts): SetupDifference[] {
   return Object.entries(a).flatMap(([name, value]) => {
     const [first, second] = [formatValue(name, value), formatValue(name, b[name])];
     const isKnown = value !== undefined && b[name] !== undefined;
-    return isKnown && first !== second ? [{ name: labelOf(name), first, second }] : [];
+    const differs = first !== second && !isDeepStrictEqual(value, b[name]);
+    return isKnown && differs ? [{ name: labelOf(name), first, second }] : [];
   });
 }
 

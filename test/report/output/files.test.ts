@@ -1,20 +1,9 @@
 import { readdir, readFile, readlink, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { writeDocument, writePictures } from '../../../src/report/output/files.js';
-import { resolveOutputs } from '../../../src/cli/output/flags.js';
+import { writeDocument } from '../../../src/report/output/files.js';
 import { testRequiring } from '../../support/requirements.js';
 import { folderOf } from '../../cli/support.js';
-
-test('pictures are added to a directory only if its existing pictures are ours', async (t) => {
-  const svg = join(await folderOf(t), 'charts');
-  const pictures = new Map([['elected', '<svg/>']]);
-  await writePictures(resolveOutputs({ svg }, '').svg ?? '', pictures);
-  await writePictures(resolveOutputs({ svg }, '').svg ?? '', pictures);
-  t.deepEqual(await readdir(svg), ['elected.svg']);
-  await writeFile(join(svg, 'cat.svg'), '<svg/>');
-  t.throws(() => resolveOutputs({ svg }, ''), { code: 'invalidOption', message: /cat\.svg/u });
-});
 
 testRequiring('posix')('a symlink is kept, and its target is written', async (t) => {
   const folder = await folderOf(t);

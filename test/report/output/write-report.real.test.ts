@@ -1,4 +1,4 @@
-import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
@@ -76,8 +76,6 @@ test('a wrong argument is refused before anything is written', async (t) => {
     [{ ...paths, svg: '' }, /`svg` to be a path/u],
     [{ ...paths, force: 'yes' }, /`force`/u],
     [{ ...paths, csv: paths.html }, /`csv` to differ from `html`/u],
-    [{ ...paths, html: join(folder, 'none', 'a.html') }, /`html` to be a file in a writable folder/u],
-    [{ ...paths, csv: foreign }, /`csv` to be a new file/u],
   ] as const)
     await t.throwsAsync(writeReport(result, options as ReportOptions), { code: 'invalidOption', message });
   for (const wrong of [undefined, null, 'a.json', result.cells, Promise.resolve(result)] as unknown[])
@@ -105,4 +103,42 @@ test('a file: URL is a path, and any other URL is refused', async (t) => {
   t.deepEqual((await readdir(folder)).toSorted(), ['a b.csv', 'a b.json']);
   for (const html of [new URL('data:,a'), 'file:///a%2Fb'])
     await t.throwsAsync(writeReport(result, { html }), { code: 'invalidOption', message: /`html`/u });
+});
+
+for (const [option, name] of Object.entries({
+  html: 'a.html',
+  csv: 'a.csv',
+  json: 'a.json',
+  svg: join('a', 'latency-by-phase.svg'),
+}))
+  test(`regression: a foreign file at \`${option}\` stays, and the other outputs are written`, async (t) => {
+    const folder = await folderOf(t);
+    await mkdir(join(folder, 'a'));
+    await writeFile(join(folder, name), 'mine');
+    const message = new RegExp(`${option}\` to be a new file`, 'u');
+    await t.throwsAsync(writeReport(result, pathsIn(folder)), { code: 'invalidOption', message });
+    t.is((await filesIn(folder))[name], 'mine');
+    t.deepEqual((await readdir(folder)).toSorted(), ['a', 'a.csv', 'a.html', 'a.json']);
+    await writeReport(result, { ...pathsIn(folder), force: true });
+    t.not((await filesIn(folder))[name], 'mine');
+  });
+
+test('regression: charts are written beside an unrelated picture', async (t) => {
+  const svg = await folderOf(t);
+  await writeFile(join(svg, 'logo.svg'), '<svg/>');
+  for (const complete of [false, true]) {
+    await writeReport({ ...result, complete }, { svg });
+    const { 'logo.svg': logo, ...charts } = await filesIn(svg);
+    t.is(logo, '<svg/>');
+    t.notDeepEqual(charts, {});
+  }
+});
+
+test('regression: color codes in the name of a case reach no page or chart', async (t) => {
+  const folder = await folderOf(t);
+  const { html, svg } = pathsIn(folder);
+  const cells = ['\u001B[31mred', 'plain'].map((name) => cellOf({ name }, [electionOf(140)]));
+  const text = await writeReport(resultOf('bench', cells), { html, svg });
+  t.regex(text, /␛\[31mred/u);
+  for (const written of Object.values(await filesIn(folder))) t.false(written.includes('\u001B'));
 });
