@@ -1,13 +1,13 @@
 /** Validates the option `clientCommands`, and gives its value a short label. */
 import { createHash } from 'node:crypto';
 import { ElectorateError } from '../../base/errors.js';
-import { isRecord } from '../../base/guards.js';
 import type { JsonValue } from '../../base/json-value.js';
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import { toJson } from '../../base/options/json.js';
 import { refuseOption } from '../../base/options/option-table.js';
 import { counted } from '../../base/text/format.js';
 import { plainText } from '../../base/text/plain-text.js';
+import { withSortedKeys } from '../result/sorted-keys.js';
 
 /** A longer list would not fit in the name of a case or the cell of a table. */
 const maxLabelLength = 40;
@@ -41,11 +41,8 @@ export function resolveCommands(
 
 /** Returns the JSON of a short list, or else its length and a hash. The order of keys makes no difference. */
 export function describeCommands(commands: readonly unknown[]): string {
-  const json = JSON.stringify(commands, (_, value: unknown) =>
-    isRecord(value)
-      ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)))
-      : value,
-  );
+  // A caller's commands may have `toJSON` methods, so they become plain data first.
+  const json = JSON.stringify(withSortedKeys(JSON.parse(JSON.stringify(commands))));
   if (json.length <= maxLabelLength) return plainText(json);
   return `${counted(commands.length, 'command')} #${createHash('sha256').update(json).digest('hex').slice(0, 8)}`;
 }

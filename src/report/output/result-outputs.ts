@@ -33,7 +33,7 @@ export class ResultOutputs {
     return this.#written;
   }
 
-  /** Gives up each output whose path is unusable. A command need not call this, because it checks before it measures. */
+  /** Skips each output whose path is unusable. A command need not call this, because it checks before it measures. */
   dropRefused(): void {
     for (const format of ['html', 'svg', 'csv'] as const) {
       const path = this.#paths[format];

@@ -56,7 +56,7 @@ export function compareSweep(
     ),
   );
   const intervals = counts.reduce((sum, count) => sum + count, 0) * (hasCampaign ? 2 : 1);
-  // The headline may pick any of them, and one of many equal pairs would otherwise often differ by chance.
+  // Bonferroni correction: the headline may report any pair, so all pairs share one false positive rate.
   const level = 1 - (1 - pairsLevel) / intervals;
   const pairOf = (reference: CellResult, measured: CellResult): Pair => ({
     reference,

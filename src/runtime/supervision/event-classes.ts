@@ -30,7 +30,7 @@ export interface EventContext {
 }
 
 /** The row of an event that is not routine. */
-export interface TroubleRule<Event = AnyEvent> {
+interface TroubleRule<Event = AnyEvent> {
   readonly class: TroubleClass;
   /** Returns the message for people, without a final period. */
   readonly describe: (event: Event, context: EventContext) => string;
