@@ -31,7 +31,8 @@ for (const [what, count, ownMs, busyMs, exerted] of [
 }
 
 /** CPUs 0, 1, 4 and 5 are online. */
-function fakeProc(t: ExecutionContext, allowed: string): void {
+function fakeProc(t: ExecutionContext, allowed: string, usable: number): void {
+  t.teardown(replace(os, { availableParallelism: () => usable }));
   const files: Record<string, string> = {
     '/sys/devices/system/cpu/online': '0-1,4-5\n',
     '/proc/self/status': `Cpus_allowed_list:\t${allowed}\n`,
@@ -43,9 +44,19 @@ function fakeProc(t: ExecutionContext, allowed: string): void {
 }
 
 test.serial('regression: a process may run only on online CPUs', (t) => {
-  fakeProc(t, '1-127');
+  fakeProc(t, '1-127', 3);
   t.deepEqual(allowedCpusOf('self'), [1, 4, 5]);
 });
+
+for (const allowed of ['4-7', '8-11'])
+  test.serial(
+    `regression: a container that renumbers CPUs ${allowed} of its host may run on all four`,
+    (t) => {
+      fakeProc(t, allowed, 4);
+      t.deepEqual(allowedCpusOf('self'), [0, 1, 4, 5]);
+      t.deepEqual(allowedCpusOf(-1), [], 'a process that is gone');
+    },
+  );
 
 // The nodes may use two of four online CPUs. The times are per second, and `busyMs` is per allowed CPU.
 for (const [what, count, ranMs, waitedMs, busyMs, isLowered, isBusy] of [
@@ -64,7 +75,7 @@ for (const [what, count, ranMs, waitedMs, busyMs, isLowered, isBusy] of [
     });
     t.teardown(replace(os, { cpus: () => [0, busyMs, 0, busyMs].map(cpuOf) }));
     t.teardown(replace(performance, { now: () => 1000 * seconds }));
-    fakeProc(t, '1,5');
+    fakeProc(t, '1,5', 2);
     const times = watchTimes([1], () => ({ ranMs: 5000 + seconds * ranMs, waitedMs: seconds * waitedMs }));
     const judge = watchBusyCpus({ count, isLowered, times }, [1, 5]);
     seconds = 1;
