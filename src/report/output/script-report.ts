@@ -29,7 +29,9 @@ export async function writeScriptReport(
     svg: pathOf('svg', svg),
     csv: pathOf('csv', csv),
   });
-  const result = restoreResult(given, 'The result', reportOf);
+  const restored = restoreResult(given, 'The result', reportOf);
+  const cells = restored.cells.map((each) => ({ ...each, cell: printableCell(each.cell) }));
+  const result = { ...restored, cells };
   const signal = AbortSignal.timeout(maxPipeWaitMs);
   const saveJson = (path: string): Promise<string> => {
     checkOutput('json', path, force, `"experiment":${JSON.stringify(given.experiment)}`);
@@ -38,8 +40,7 @@ export async function writeScriptReport(
   const outputs = new ResultOutputs(result, paths, force, signal);
   outputs.dropRefused();
   await outputs.writeData(paths.json === null ? null : saveJson.bind(null, paths.json));
-  const cells = result.cells.map((each) => ({ ...each, cell: printableCell(each.cell) }));
-  const report = reportOf({ ...result, cells });
+  const report = reportOf(result);
   await outputs.writePages(report);
   outputs.throwIfFailed();
   return renderText(report);

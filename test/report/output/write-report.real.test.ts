@@ -134,11 +134,11 @@ test('regression: charts are written beside an unrelated picture', async (t) => 
   }
 });
 
-test('regression: color codes in the name of a case reach no page or chart', async (t) => {
+test('regression: color codes in the name of a case reach no page, chart or CSV', async (t) => {
   const folder = await folderOf(t);
-  const { html, svg } = pathsIn(folder);
+  const { html, svg, csv } = pathsIn(folder);
   const cells = ['\u001B[31mred', 'plain'].map((name) => cellOf({ name }, [electionOf(140)]));
-  const text = await writeReport(resultOf('bench', cells), { html, svg });
+  const text = await writeReport(resultOf('bench', cells), { html, svg, csv });
   t.regex(text, /␛\[31mred/u);
   for (const written of Object.values(await filesIn(folder))) t.false(written.includes('\u001B'));
 });
