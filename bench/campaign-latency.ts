@@ -1,46 +1,79 @@
 /**
- * Measures campaign latency, from failure detection to election, and how much of it is electorate's overhead.
- * The 60 crashes of a default benchmark alternate with a baseline in which bare threads only send the same messages
- * and make the same writes. The baseline runs back to back, and also after a pause. A real election always follows
- * a pause, in which the cores fall asleep and their caches go cold.
+ * Compares the pre-vote and the vote of an election with their floor, on an idle machine and beside 16 busy loops per
+ * core. Each turn of leader crashes alternates with bare threads that only send the same messages and make the same
+ * writes, under the same load. A second set of bare threads also spends some CPU time on each message, as a node does.
  */
+import { availableParallelism } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import { runExperiment } from '../src/lab/run/experiment.js';
+import { burnInThreads } from '../src/lab/contention/burners.js';
 import { isWon } from '../src/lab/result/election.js';
 import { median, summarize } from '../src/lab/result/statistics.js';
+import { runExperiment } from '../src/lab/run/experiment.js';
 import { BareCampaign } from './support/bare-campaign.js';
 import { checkTarget, printHeader, figure, size } from './support/harness.js';
 
-printHeader('Campaign latency (pre-vote and vote): five nodes of which one is dead, default timeouts');
-const cells = (['memory', 'disk'] as const).map((store) => ({
-  name: `${store} store`,
-  elections: size(60, 2),
-  cluster: { store, seed: 1 },
-}));
-const bareMs = { memory: [] as number[], disk: [] as number[] };
-const pausedMs = { memory: [] as number[], disk: [] as number[] };
-const { cells: measured } = await runExperiment('bench', cells, {
-  onResult: async (_, { cell: { cluster } }) => {
-    await using bare = await BareCampaign.start(cluster.store);
-    for (let run = 0; run < size(10, 1); run += 1) bareMs[cluster.store].push(await bare.run());
-    for (let run = 0; run < size(10, 1); run += 1) {
-      await delay(cluster.heartbeatMs);
-      pausedMs[cluster.store].push(await bare.run());
+type Store = 'memory' | 'disk';
+
+const workMs = 0.3;
+const rounds = size(2, 1);
+const campaignsPerTurn = size(15, 2);
+const warmUpCampaigns = size(20, 0);
+/** A real campaign follows a pause, in which idle cores fall asleep and their caches go cold. */
+const pauseMs = 100;
+
+printHeader('Pre-vote and vote, in ms: five nodes of which one is dead, default timeouts');
+for (const loops of [0, size(16, 1) * availableParallelism()])
+  for (const store of ['memory', 'disk'] as const) await compare(store, loops);
+
+async function compare(store: Store, loops: number): Promise<void> {
+  const [ownMs, bareMs, workingMs]: [number[], number[], number[]] = [[], [], []];
+  for (let round = 0; round < rounds; round += 1) {
+    ownMs.push(...(await measureNodes(store, loops)));
+    for (const [bare, working] of await measureFloors(store, loops)) {
+      bareMs.push(bare);
+      workingMs.push(working);
     }
-  },
-});
-for (const { cell, elections, costs, summary } of measured) {
-  const campaigns = elections
+  }
+  console.log(`\n${store} store, beside ${loops} busy loops`);
+  const sides = {
+    electorate: ownMs,
+    'bare threads': bareMs,
+    [`with ${workMs} ms of work per message`]: workingMs,
+  };
+  for (const [name, samples] of Object.entries(sides)) {
+    const { count, p50, p90 } = summarize(samples);
+    console.log(`  ${name}: p50 ${figure(p50)}, p90 ${figure(p90)} (${count} campaigns)`);
+  }
+  checkTarget('p50 relative to bare threads', median(ownMs) / median(bareMs), '≤', 2, 'times');
+}
+
+async function measureNodes(store: Store, loops: number): Promise<number[]> {
+  const contention = loops === 0 ? undefined : `burners:${loops}`;
+  const { cells } = await runExperiment('bench', [
+    { contention, elections: campaignsPerTurn, cluster: { store } },
+  ]);
+  return cells
+    .flatMap(({ elections }) => elections)
     .filter(isWon)
-    .map(({ phases }) => phases.lostRounds + phases.preVote + phases.vote);
-  const { count, p50, p90, p99 } = summarize(campaigns);
-  const bare = median(bareMs[cell.cluster.store]);
-  console.log(
-    `${cell.name}, ${count} campaigns: p50 ${figure(p50)}, p90 ${figure(p90)}, p99 ${figure(p99)} ms; ` +
-      `bare threads p50 ${figure(bare)} ms, after a pause ${figure(median(pausedMs[cell.cluster.store]))} ms\n` +
-      `  pre-vote p50 ${figure(summary.phases?.preVote.p50 ?? 0)} ms = 2 messages of ${figure(median(costs.message))}; ` +
-      `vote p50 ${figure(summary.phases?.vote.p50 ?? 0)} ms = 2 messages, the candidate's write ` +
-      `${figure(median(costs.candidateWrite))}, a voter's ${figure(median(costs.voterWrite))}`,
-  );
-  checkTarget(`${cell.name}, p50 relative to bare threads`, p50 / bare, '≤', 2, 'times');
+    .filter(({ fault }) => fault !== null)
+    .map(({ phases }) => phases.preVote + phases.vote);
+}
+
+async function measureFloors(store: Store, loops: number): Promise<[bareMs: number, workingMs: number][]> {
+  await using bare = await BareCampaign.start(store, 0);
+  await using working = await BareCampaign.start(store, workMs);
+  for (let run = 0; run < warmUpCampaigns; run += 1) await Promise.all([bare.run(), working.run()]);
+  const load = await burnInThreads(loops, 0);
+  try {
+    const pairs: [number, number][] = [];
+    while (pairs.length < campaignsPerTurn) pairs.push([await afterPause(bare), await afterPause(working)]);
+    return pairs;
+  } finally {
+    await load.end();
+  }
+}
+
+async function afterPause(campaign: BareCampaign): Promise<number> {
+  await delay(pauseMs);
+  return await campaign.run();
 }

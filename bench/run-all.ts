@@ -9,7 +9,7 @@ import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isSmoke } from './support/harness.js';
 
-const notBenchmarks = new Set(['run-all.js', 'baseline.js']);
+const notBenchmarks = new Set(['run-all.js', 'baseline.js', 'results.js']);
 /** Benchmarks whose full run takes longer than ten minutes. */
 const slow = new Set([
   'cpu-limit.js',
@@ -29,6 +29,7 @@ const slow = new Set([
  * busy machine.
  */
 const alone = new Set([
+  'campaign-latency.js',
   'client-cross-check.js',
   'load-cross-check.js',
   'overload.js',
