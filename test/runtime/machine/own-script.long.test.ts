@@ -84,3 +84,8 @@ test.serial('a command may start a cluster of its own class', async (t) => {
   );
   t.like(await run(t, 'if (level === 0) await use({ stateMachine })', nesting), { status: 0, levels: '012' });
 });
+
+test.serial('a state machine may start a cluster of its own class under another URL', async (t) => {
+  const start = "await use({ stateMachine: level === 0 ? stateMachine : stateMachine + '?inner' })";
+  t.like(await run(t, start), { status: 0, levels: '012' });
+});
