@@ -8,7 +8,7 @@ import { availableParallelism } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { PackedList } from '../../src/base/packed-list.js';
-import { allowedCpusOf } from '../../src/base/process/cpu-lists.js';
+import { ownCpus } from '../../src/base/process/cpu-lists.js';
 import { measureWarmNodes } from '../../src/runtime/supervision/warm-up/measured.js';
 import { sharedNowMs } from '../../src/base/time/clock.js';
 import { Cluster } from '../../src/cluster/cluster.js';
@@ -75,7 +75,7 @@ export function starveThread(thread: 'leader' | 'router'): CustomContention {
     const { nodes, supervisorThreadId } = await cluster.status();
     const threadId =
       thread === 'router' ? supervisorThreadId : nodes.find(({ id }) => id === leader)?.threadId;
-    const core = String(allowedCpusOf('self')[0] ?? 0);
+    const core = String(ownCpus()[0] ?? 0);
     const pinned = ['--cpu-list', core, 'chrt', '--fifo', '1'];
     // This probe throws if real-time priority is not permitted.
     execFileSync('taskset', [...pinned, 'true']);

@@ -7,15 +7,27 @@ export function onlineCpus(): number[] {
   return readList('/sys/devices/system/cpu/online', /(.*)/u);
 }
 
-/** Lists the online CPUs on which a process may run. The list is empty if the process is gone. */
-export function allowedCpusOf(pid: number | 'self'): number[] {
+/** Lists the online CPUs on which this process may run. */
+export function ownCpus(): number[] {
+  return isRenumbered() ? onlineCpus() : onlyOnline(affinityOf('self'));
+}
+
+/** Whether a process may run on a CPU that this one may not use. It is false for a process that is gone. */
+export function mayUseOtherCpus(pid: number): boolean {
+  const own = affinityOf('self');
+  const others = affinityOf(pid).filter((cpu) => !own.includes(cpu));
+  return (isRenumbered() ? others : onlyOnline(others)).length > 0;
+}
+
+/** A container may number its online CPUs anew, while an affinity keeps the numbers of the host. */
+function isRenumbered(): boolean {
+  return onlyOnline(affinityOf('self')).length < availableParallelism();
+}
+
+/** Keeps all CPUs if a container hides which are online. */
+function onlyOnline(cpus: readonly number[]): number[] {
   const online = onlineCpus();
-  const allowed = affinityOf(pid);
-  if (online.length === 0 || allowed.length === 0) return allowed;
-  const isOnline = (cpu: number): boolean => online.includes(cpu);
-  // A container may number its CPUs anew, while an affinity keeps the numbers of the host.
-  const isRenumbered = affinityOf('self').filter(isOnline).length < availableParallelism();
-  return isRenumbered ? online : allowed.filter(isOnline);
+  return cpus.filter((cpu) => online.length === 0 || online.includes(cpu));
 }
 
 function affinityOf(pid: number | 'self'): number[] {

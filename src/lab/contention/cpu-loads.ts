@@ -1,6 +1,6 @@
 /** Builds the generators of the loads that compete for the CPUs. */
 import { ElectorateError } from '../../base/errors.js';
-import { allowedCpusOf } from '../../base/process/cpu-lists.js';
+import { ownCpus } from '../../base/process/cpu-lists.js';
 import { watchBusyCpus, watchCpuUse, type BusyLoad } from './cpu-use.js';
 import type { Evidence } from './pressure.js';
 import { waitEvidence } from './evidence.js';
@@ -48,7 +48,7 @@ export function cpuLoad(
   let busyCpus: string | null = null;
   let deaths: readonly string[] = [];
   const watched = (load: BusyLoad): RunningLoad => {
-    const [judgeUse, judgeBusy] = [watchCpuUse(load, cores), watchBusyCpus(load, allowedCpusOf('self'))];
+    const [judgeUse, judgeBusy] = [watchCpuUse(load, cores), watchBusyCpus(load, ownCpus())];
     return {
       end: () => {
         [cpuUse, busyCpus, deaths] = [judgeUse(), judgeBusy(), load.deaths];

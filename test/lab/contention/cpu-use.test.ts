@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import test, { type ExecutionContext } from 'ava';
-import { allowedCpusOf } from '../../../src/base/process/cpu-lists.js';
+import { mayUseOtherCpus, ownCpus } from '../../../src/base/process/cpu-lists.js';
 import { watchBusyCpus, watchCpuUse, watchTimes } from '../../../src/lab/contention/cpu-use.js';
 import { replace } from '../../support/replace.js';
 
@@ -30,11 +30,12 @@ for (const [what, count, ownMs, busyMs, exerted] of [
   });
 }
 
-/** CPUs 0, 1, 4 and 5 are online. */
+/** CPUs 0, 1, 4 and 5 are online, and process 1 may use all but the first. */
 function fakeProc(t: ExecutionContext, allowed: string, usable: number): void {
   t.teardown(replace(os, { availableParallelism: () => usable }));
   const files: Record<string, string> = {
     '/sys/devices/system/cpu/online': '0-1,4-5\n',
+    '/proc/1/status': 'Cpus_allowed_list:\t1-255\n',
     '/proc/self/status': `Cpus_allowed_list:\t${allowed}\n`,
   };
   const { readFileSync } = fs;
@@ -45,7 +46,8 @@ function fakeProc(t: ExecutionContext, allowed: string, usable: number): void {
 
 test.serial('regression: a process may run only on online CPUs', (t) => {
   fakeProc(t, '1-127', 3);
-  t.deepEqual(allowedCpusOf('self'), [1, 4, 5]);
+  t.deepEqual(ownCpus(), [1, 4, 5]);
+  t.false(mayUseOtherCpus(1));
 });
 
 for (const allowed of ['4-7', '8-11'])
@@ -53,8 +55,9 @@ for (const allowed of ['4-7', '8-11'])
     `regression: a container that renumbers CPUs ${allowed} of its host may run on all four`,
     (t) => {
       fakeProc(t, allowed, 4);
-      t.deepEqual(allowedCpusOf('self'), [0, 1, 4, 5]);
-      t.deepEqual(allowedCpusOf(-1), [], 'a process that is gone');
+      t.deepEqual(ownCpus(), [0, 1, 4, 5]);
+      t.true(mayUseOtherCpus(1));
+      t.false(mayUseOtherCpus(-1), 'a process that is gone');
     },
   );
 

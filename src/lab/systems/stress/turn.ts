@@ -1,6 +1,6 @@
 /** One run of a system under contention: starts a group under its limits, has it observed under the load, and removes it. */
 import { ElectorateError } from '../../../base/errors.js';
-import { allowedCpusOf } from '../../../base/process/cpu-lists.js';
+import { mayUseOtherCpus } from '../../../base/process/cpu-lists.js';
 import { treeOf } from '../../../base/process/process-tree.js';
 import { sharedNowMs } from '../../../base/time/clock.js';
 import { Watchdog } from '../../../cluster/watchdog.js';
@@ -138,14 +138,9 @@ async function firstLeader(started: Started, containers: NodeContainers): Promis
 
 /** Whether a member may run on a CPU that this process, and so its loads, may not use. */
 function hasOtherCpus({ cell, processes }: Started): boolean {
-  const own = allowedCpusOf('self');
-  return (
-    own.length > 0 &&
-    cell.cluster.voters
-      .flatMap((id) => processes.pidOf(id) ?? [])
-      .flatMap((pid) => treeOf(pid).flatMap(allowedCpusOf))
-      .some((cpu) => !own.includes(cpu))
-  );
+  return cell.cluster.voters
+    .flatMap((id) => processes.pidOf(id) ?? [])
+    .some((pid) => treeOf(pid).some(mayUseOtherCpus));
 }
 
 /** If the system failed in this run, a benchmark ends its case, and a stress test says where the logs are. */
