@@ -78,7 +78,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
 
   /**
    * Starts a replica. Resolves once it is listening, without waiting for its peers or for a leader.
-   * `status().waitsFor` says what it still needs.
+   * `status().waitsFor` says what it still needs. A state machine may still be loading, and if that fails, later
+   * calls reject with the reason.
    *
    * If a port or the `dataDir` is still in use, the call waits up to `predecessorTimeoutMs` for it. Aborting
    * `signal` ends that wait, and the call rejects with the signal's reason. If the service handles SIGTERM or

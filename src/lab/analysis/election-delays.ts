@@ -9,7 +9,7 @@ import {
   type TimelineRound,
   type UnfitDelay,
 } from '../result/election.js';
-import { victoryOf, type Campaign, type Finding } from './lost-campaigns.js';
+import { victoryOf, type Campaign, type Clause } from './lost-campaigns.js';
 import type { Costs } from '../result/result.js';
 import { medianOrZero } from '../result/statistics.js';
 import { inMs } from '../../base/text/format.js';
@@ -26,13 +26,13 @@ const resolutionMs = 0.001;
 /** The delays until the winner was elected, by what they held up. */
 export interface ElectionDelays {
   /** The winner's wait between an exit notice and its campaign. */
-  readonly wait: readonly Finding[];
+  readonly wait: readonly Clause[];
   /** Delays of the timer that started the winning campaign. */
-  readonly timer: readonly Finding[];
+  readonly timer: readonly Clause[];
   /** Slow writes and messages in the winning campaign. */
-  readonly voting: readonly Finding[];
+  readonly voting: readonly Clause[];
   /** Stalls whose effect on the election is unknown. */
-  readonly stalls: readonly Finding[];
+  readonly stalls: readonly Clause[];
 }
 
 /** Returns the delays until the winner was elected. */
@@ -63,7 +63,7 @@ export function slowFirstEntry(
   { winner, electedMs, readyMs }: Election,
   { writes }: Timeline,
   typical: Costs,
-): Finding[] {
+): Clause[] {
   const own = writes.filter(
     ({ node, atMs, tookMs, entries }) =>
       node === winner &&
@@ -75,7 +75,7 @@ export function slowFirstEntry(
 }
 
 /** Describes the waits of unfit nodes, with their causes. They need no timeline. */
-export function unfitFindings({ unfitDelays = [] }: Election): Finding[] {
+export function unfitFindings({ unfitDelays = [] }: Election): Clause[] {
   return unfitDelays.map((delay) => ({
     text: `${describeUnfitDelay(delay)}: earlier, ${unfitClauses[delay.cause]}`,
     lostMs: delay.forMs,
@@ -92,14 +92,14 @@ export function describeUnfitDelay({ node, cause, waitsFor, forMs }: UnfitDelay)
 }
 
 /** Reports the winner's wait between an exit notice and its campaign, if no round failed in that time. */
-function waitOf({ phases, winner }: Election, { notices, rounds }: Timeline): Finding[] {
+function waitOf({ phases, winner }: Election, { notices, rounds }: Timeline): Clause[] {
   const lostMs = phases?.lostRounds ?? 0;
   if (notices.length === 0 || lostMs < minReportedMs) return [];
   if (rounds.some(({ outcome }) => outcome !== 'won' && outcome !== 'votedForAnother')) return [];
   return [{ text: `${winner} waited ${inMs(lostMs)} before campaigning`, lostMs }];
 }
 
-function timerOf(campaign: Campaign | undefined): Finding[] {
+function timerOf(campaign: Campaign | undefined): Clause[] {
   const timer = campaign?.rounds[0]?.timer ?? null;
   if (campaign === undefined || timer === null) return [];
   const { lateMs, lostMs } = timer;
@@ -118,7 +118,7 @@ function timerOf(campaign: Campaign | undefined): Finding[] {
   ];
 }
 
-function slowWrites(writes: Timeline['writes'], typical: readonly number[], what: string): Finding[] {
+function slowWrites(writes: Timeline['writes'], typical: readonly number[], what: string): Clause[] {
   const typicalMs = medianOrZero(typical);
   return writes
     .filter(({ tookMs }) => isSlow(tookMs, typicalMs))
@@ -129,11 +129,7 @@ function slowWrites(writes: Timeline['writes'], typical: readonly number[], what
 }
 
 /** Reports the slowest stage of the requests that the winner needed, if it was unusually slow. */
-function slowMessage(
-  campaign: Campaign | undefined,
-  voters: readonly string[],
-  typicalMs: number,
-): Finding[] {
+function slowMessage(campaign: Campaign | undefined, voters: readonly string[], typicalMs: number): Clause[] {
   const stages = (campaign?.rounds ?? []).flatMap(({ node, phase, endedMs, requests }) =>
     requests
       .filter(({ to, answerHandledMs }) =>
@@ -167,7 +163,7 @@ function stagesOf(
 }
 
 /** Reports the stalls that the winner's timer does not show. */
-function threadStalls(election: Election, campaign: Campaign | undefined): Finding[] {
+function threadStalls(election: Election, campaign: Campaign | undefined): Clause[] {
   const ownMs = campaign?.rounds[0]?.timer?.lostMs ?? 0;
   const { host = 0, router = 0 } = election.lateMs;
   return [

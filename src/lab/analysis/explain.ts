@@ -3,7 +3,7 @@ import type { RefusalReason } from '../../raft/messages.js';
 import { countOrNull, isWon, type Election, type Timeline, type WonElection } from '../result/election.js';
 import { losses } from '../faults/losses.js';
 import { electionDelays, slowFirstEntry, unfitFindings } from './election-delays.js';
-import { lostCampaigns, victoryOf, type Finding } from './lost-campaigns.js';
+import { lostCampaigns, victoryOf, type Clause } from './lost-campaigns.js';
 import type { CellResult } from '../result/result.js';
 import { describeRefusals, mainCauses, splitVotesOf } from './main-cause.js';
 import { stepsOf, type Step } from './steps.js';
@@ -19,7 +19,7 @@ interface Explanation {
    */
   readonly sentence: string;
   /** All clauses of the explanation, including those that the sentence omits. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly Clause[];
   /** The events of the election in time order. Empty if the election has no timeline. */
   readonly steps: readonly Step[];
 }
@@ -120,7 +120,7 @@ function triggerOf({ leader, marks }: Election, timeline: Timeline | null): stri
     : [];
 }
 
-function endOf(election: WonElection, timeline: Timeline, result: string): Finding[] {
+function endOf(election: WonElection, timeline: Timeline, result: string): Clause[] {
   const { winner, electedMs, phases, marks } = election;
   const { leader } = victoryOf(winner, timeline);
   const hasLosers = timeline.rounds.some(
@@ -154,6 +154,6 @@ function figuresOf(election: Election): string[] {
   ];
 }
 
-function clause(text: string): Finding {
+function clause(text: string): Clause {
   return { text, lostMs: null };
 }

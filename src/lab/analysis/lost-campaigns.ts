@@ -9,7 +9,7 @@ import { inMs, listed, named, ordinal, refusalClause } from '../../base/text/for
 type Request = TimelineRound['requests'][number];
 
 /** One clause of the explanation of an election. */
-export interface Finding {
+export interface Clause {
   /** The clause, such as `n3's timer fired 3.2 ms late`. */
   readonly text: string;
   /** The time that this cost, in ms, or null if it is unknown. The costs of several findings can overlap. */
@@ -81,7 +81,7 @@ interface LostCampaign {
 }
 
 /** Returns one finding per reason for which campaigns failed, in the order in which they started. */
-export function lostCampaigns(winner: NodeId | null, electedMs: number, timeline: Timeline): Finding[] {
+export function lostCampaigns(winner: NodeId | null, electedMs: number, timeline: Timeline): Clause[] {
   const campaigns = campaignsOf(timeline);
   const winning = victoryOf(winner, timeline).campaign;
   const campaignStartMs = winning?.openedMs ?? electedMs;
@@ -112,7 +112,7 @@ function grouped<K, T>(items: readonly T[], keyOf: (item: T) => K): Map<K, T[]> 
   return groups;
 }
 
-function mergeLosses(losses: readonly LostCampaign[]): Finding {
+function mergeLosses(losses: readonly LostCampaign[]): Clause {
   const lostMs = losses.reduce((sum, loss) => sum + loss.lostMs, 0);
   const { campaign, text = '', isClause } = losses[0] ?? {};
   if (isClause === true || campaign === undefined) return { text, lostMs };

@@ -5,12 +5,12 @@ import { firstPhaseName } from '../faults/losses.js';
 import { countOrNull, type Blame, type Election, type Phases, type UnfitDelay } from '../result/election.js';
 import type { CellSummary } from '../result/result.js';
 import { describeUnfitDelay, type ElectionDelays } from './election-delays.js';
-import type { Finding } from './lost-campaigns.js';
+import type { Clause } from './lost-campaigns.js';
 
 /** What the timeline of an election shows. The lists are empty without a timeline. */
 interface Evidence {
   readonly trigger: readonly string[];
-  readonly campaigns: readonly Finding[];
+  readonly campaigns: readonly Clause[];
   readonly delays: ElectionDelays;
   /** The summary of the election's case. A single election of a running cluster has none. */
   readonly summary: CellSummary | undefined;
@@ -149,7 +149,7 @@ function detectionName({ fault }: Election): string {
 }
 
 /** Returns the costliest finding if it explains more than half of `totalMs`, and otherwise nothing. */
-function largestOf(findings: readonly Finding[], totalMs: number): string[] {
+function largestOf(findings: readonly Clause[], totalMs: number): string[] {
   return findings
     .filter(({ lostMs }) => (lostMs ?? 0) > totalMs / 2)
     .toSorted((a, b) => (b.lostMs ?? 0) - (a.lostMs ?? 0))
