@@ -87,7 +87,8 @@ class Group implements AsyncDisposable {
     };
     const run = async (over: AbortSignal): Promise<void> => {
       for (let turn = 0; writes.length < count; turn += 1) {
-        void writeOnce(through[turn % through.length] as string, over);
+        // The turn that is due at the very end can begin just before the time limit.
+        if (turn * client.everyMs < forMs) void writeOnce(through[turn % through.length] as string, over);
         const dueMs = beganMs + (turn + 1) * client.everyMs;
         await sleep(Math.max(0, dueMs - performance.now()), undefined, { signal: over });
       }
