@@ -30,6 +30,7 @@ const grantsNeeded = 2;
 const { id, ports, folder, workMs } = workerData as NodeData;
 const append = folder === null ? null : await openBareLog(folder);
 let campaign = { term: 0, startMs: 0, electedMs: 0, preVotes: 0, votes: 0 };
+let ownVote: Promise<void> | undefined;
 
 for (const port of ports.values()) port.on('message', (message: Message) => void handle(message));
 parentPort?.on('message', () => {
@@ -48,7 +49,8 @@ async function handle({ type, from, term }: Message): Promise<void> {
     case 'preVoteReply':
       campaign.preVotes += 1;
       if (campaign.preVotes !== grantsNeeded) break;
-      await append?.(JSON.stringify({ term, id }));
+      // As in a node, the candidate's write overlaps with its requests.
+      ownVote = append?.(JSON.stringify({ term, id }));
       send('voteRequest', term, ports.keys());
       break;
     case 'voteRequest':
@@ -56,6 +58,7 @@ async function handle({ type, from, term }: Message): Promise<void> {
       send('voteReply', term, [from]);
       break;
     case 'voteReply':
+      await ownVote;
       campaign.votes += 1;
       if (campaign.votes === grantsNeeded) campaign.electedMs = performance.now();
       // The report waits for the last reply, which would otherwise count in the next campaign.
