@@ -16,7 +16,7 @@ default_parts=(lint deep histories user system)
 short_manual_tests=(
   test/apps/{readme.system,sources.lint}.test.ts
   test/lab/{result/advice,verdict/finding-table}.test.ts
-  test/project/{ci,docs}.lint.test.ts
+  test/project/{ci,docs,results}.lint.test.ts
   test/released/{behavior/accepted,releases}.lint.test.ts
   test/replica/health/monitoring.real.test.ts
   test/tools/reference.lint.test.ts

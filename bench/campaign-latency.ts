@@ -1,7 +1,8 @@
 /**
  * Compares the pre-vote and the vote of an election with their floor, on an idle machine and beside 16 busy loops per
  * core. Each turn of leader crashes alternates with bare threads that only send the same messages and make the same
- * writes, under the same load. A second set of bare threads also spends some CPU time on each message, as a node does.
+ * writes, under the same load. A second set of bare threads also stays busy for a moment with each message, as a node does.
+ * That moment is wall time, so a thread that is preempted in it does less work.
  */
 import { availableParallelism } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';

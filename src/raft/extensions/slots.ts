@@ -56,7 +56,7 @@ export function firstTimeout(state: RaftState): number {
 
 /**
  * Returns how far into its slot a successor campaigns: one eighth. It does not shrink with a short election
- * timeout, because a busy machine then has more false elections ("Why these defaults" in docs/results.md).
+ * timeout, because a busy machine then has more false elections ("Why these defaults" in docs/internals/protocol.md).
  */
 export function leewayMs(successorSlotMs: number): number {
   return successorSlotMs / 8;

@@ -1,0 +1,71 @@
+/** docs/results.md is one measurement of this release, and the README repeats its figures unchanged. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import test from 'ava';
+import { manifest } from '../../src/base/version.js';
+
+const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
+const all = (text: string, pattern: RegExp): string[] =>
+  [...text.matchAll(pattern)].map(([, found = '']) => found);
+const boldFiguresOf = (text: string): string[] => all(text, /\*\*(\d[\d,.]*)[^*]*\*\*/gu);
+const rowsOf = (text: string): string[] => all(text.replaceAll(/ +/gu, ' '), /^(\|.*\| \**\d.*)$/gmu);
+
+/** Returns the text up to the next heading, by the anchor of its own. */
+function sectionsOf(page: string): Map<string, string> {
+  const texts = page.split(/^#+ /mu);
+  return new Map(
+    texts.map((text) => [text.slice(0, text.indexOf('\n')).toLowerCase().replaceAll(' ', '-'), text]),
+  );
+}
+
+const [readme, results] = [read('README.md'), read('docs/results.md')];
+const headlines = sectionsOf(readme).get('results') ?? '';
+
+test('the results and their chart name the version of the package, and no other', (t) => {
+  for (const text of [headlines, results, read('docs/images/election-latency-by-load.svg')])
+    t.deepEqual(all(text, /(?:electorate|version) (\d+\.\d+\.\d+)/giu), [manifest.version]);
+});
+
+test('each result in the README has the bold figures of the section that it links to', (t) => {
+  const items = all(headlines, /^- (.*)/gmu);
+  t.true(items.length > 2);
+  for (const item of items) {
+    const [anchor = ''] = all(item, /results\.md#([\w-]+)/gu);
+    const section = sectionsOf(results).get(anchor) ?? '';
+    t.notDeepEqual(boldFiguresOf(item), [], item);
+    t.deepEqual(boldFiguresOf(item), boldFiguresOf(section), item);
+  }
+});
+
+test("each row of the README's comparison is a row of the results", (t) => {
+  t.true(rowsOf(headlines).length > 2);
+  for (const row of rowsOf(headlines)) t.true(rowsOf(results).includes(row), row);
+});
+
+test('the output of each command in the README is that of the results', (t) => {
+  const samples = all(readme, /(```sh\nnpx [^`]+```\n\n```\n[^`]+```)/gu);
+  t.is(samples.length, 2);
+  for (const sample of samples) t.true(results.includes(sample), sample);
+});
+
+function measure(...words: string[]) {
+  const program = fileURLToPath(new URL('../../bench/results.js', import.meta.url));
+  return spawnSync(process.execPath, [program, ...words], { encoding: 'utf8', timeout: 60_000 });
+}
+
+test('bench/results.js repeats each section of the results, and no command needs a shell', (t) => {
+  const { stdout } = measure('--list');
+  t.is(all(stdout, /^(\S+)/gmu).length, all(results, /^## (.*)/gmu).length + 1);
+  const commands = all(stdout, /^ +(.*)/gmu);
+  for (const command of all(results, /^((?:npx|node) .*)/gmu))
+    t.is(commands.filter((each) => each === command).length, 1, command);
+  for (const command of commands) t.regex(command, /^[\w ,.:=/@%-]+$/u);
+});
+
+test('bench/results.js lists one part alone, and refuses an unknown part before it measures', (t) => {
+  t.regex(measure('--list', 'write-throughput').stdout, /^write-throughput\n {2}npx .* --writes .*\n$/u);
+  const { status, stdout, stderr } = measure('write-throughput', 'typo');
+  t.deepEqual([status, stdout], [2, '']);
+  t.regex(stderr, /election-latency, .*got typo/u);
+});
