@@ -15,7 +15,7 @@ import { ownBuild, printHeader } from './support/harness.js';
 const guides = ['measuring.md', 'stress.md', 'systems.md', 'compare.md'];
 const commandTimeoutMs = 30 * 60_000;
 /** A command that lacks a tool or a privilege prints such a line, and exits with 0. */
-const skipNotice = /^(?:Skipped:|Measuring without) .*|^.*will\s+be\s+skipped.*/mu;
+const skipNotice = /^(?:Skipped:|Measuring without) .*|^.*(?:will\s+be|was)\s+skipped.*/mu;
 
 const parts = readParts();
 const named = process.argv.slice(2).filter((word) => word !== '--list');
@@ -41,7 +41,7 @@ function readParts(): Map<string, string[]> {
     .filter(([, commands]) => commands.length > 0);
   const measured = new Set(sections.flatMap(([, commands]) => commands));
   const samples = guides
-    .flatMap((guide) => linesOf(readPage(guide), /```sh\n([^`]+)\n```\n\n```\n/gu))
+    .flatMap((guide) => linesOf(readPage(guide), /```sh\n([^`]+)\n```\n\n(?:.*:\n\n)?```\n/gu))
     .filter((command) => !measured.has(command));
   return new Map([...sections, ['guides', samples]]);
 }
@@ -96,5 +96,6 @@ async function run(command: string, cwd: string, log: string): Promise<string | 
     });
   const [code, signal] = (await once(child, 'close')) as [number | null, string | null];
   forget();
+  if (child.killed) return `timed out after ${commandTimeoutMs / 60_000} min`;
   return code === 0 ? (skipNotice.exec(output)?.[0] ?? null) : `failed with ${code ?? signal}`;
 }

@@ -35,11 +35,14 @@ test('each result in the README has the bold figures of the section that it link
     const section = sectionsOf(results).get(anchor) ?? '';
     t.notDeepEqual(boldFiguresOf(item), [], item);
     t.deepEqual(boldFiguresOf(item), boldFiguresOf(section), item);
+    t.notRegex(item.replaceAll(/\*\*.*?\*\*/gu, ''), /\d (?:ms|s|%|MB|writes)/u, 'every figure is bold');
   }
 });
 
 test("each row of the README's comparison is a row of the results", (t) => {
   t.true(rowsOf(headlines).length > 2);
+  for (const text of [headlines, results])
+    t.regex(text, /\| electorate +\| etcd\/raft +\| hashicorp\/raft +\|/u);
   for (const row of rowsOf(headlines)) t.true(rowsOf(results).includes(row), row);
 });
 
@@ -47,6 +50,13 @@ test('the output of each command in the README is that of the results', (t) => {
   const samples = all(readme, /(```sh\nnpx [^`]+```\n\n```\n[^`]+```)/gu);
   t.is(samples.length, 2);
   for (const sample of samples) t.true(results.includes(sample), sample);
+});
+
+test('a guide shows the same output as the results for the same command', (t) => {
+  const guides = read('docs/measuring.md') + read('docs/stress.md');
+  const lines = all(results, /^\n```\n([^`]+)```/gmu).flatMap((output) => output.split('\n'));
+  t.true(lines.length > 4);
+  for (const line of lines) t.true(guides.includes(line), line);
 });
 
 function measure(...words: string[]) {
@@ -57,6 +67,7 @@ function measure(...words: string[]) {
 test('bench/results.js repeats each section of the results, and no command needs a shell', (t) => {
   const { stdout } = measure('--list');
   t.is(all(stdout, /^(\S+)/gmu).length, all(results, /^## (.*)/gmu).length + 1);
+  t.regex(stdout, /^guides\n.* bench .* stress .*adapter\.js .*--fail-above /msu);
   const commands = all(stdout, /^ +(.*)/gmu);
   for (const command of all(results, /^((?:npx|node) .*)/gmu))
     t.is(commands.filter((each) => each === command).length, 1, command);
