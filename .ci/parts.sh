@@ -5,7 +5,7 @@
 # background lanes tolerate delays, so they run at low priority and get the CPU while the first one waits for timers.
 # `paused` and `porcupine` mostly wait, so they come early. The mutants use every core, and run after all the others.
 real_time=(user system paused porcupine long-replica long-operations long-cluster long-storage long-lab long-other)
-real_time+=(long-observer long-apps long-install manual bench mutants-porcupine node-26 macos)
+real_time+=(long-released long-observer long-apps long-install manual bench mutants-porcupine node-26 macos)
 background_tests=(lint deep long-simulator)
 background_checkers=(histories tla models fresh-seeds mutants-tla)
 alone=(mutants-1 mutants-2 mutants-3 mutants-4)
@@ -39,7 +39,8 @@ part_of() {
     test/lab/observer/*) echo long-observer ;;
     test/lab/contention/* | test/lab/systems/*) echo long-other ;;
     test/lab/*) echo long-lab ;;
-    test/operator/* | test/released/* | test/replica/operations/*) echo long-operations ;;
+    test/released/*) echo long-released ;;
+    test/operator/* | test/replica/operations/*) echo long-operations ;;
     test/replica/*) echo long-replica ;;
     test/runtime/data-dir/* | test/runtime/storage/*) echo long-storage ;;
     *) echo long-other ;;
@@ -55,7 +56,7 @@ tools_of() {
     system) echo strace go ;;
     manual) echo promtool ip nft openssl ;;
     long-replica) echo ip nft haproxy ;;
-    long-operations) echo strace ;;
+    long-operations | long-released) echo strace ;;
     long-storage) echo strace ;;
     long-other) echo go chromium ip cc etcd redis-server java /usr/share/java/zookeeper.jar ;;
     bench) echo go etcd ;;

@@ -35,6 +35,7 @@ testRecording('0.5.0', '45807b49.jsonl', [...firstFrameTypes, 'exitSocket'], 220
 testRecording('0.6.0', 'c175a1af.jsonl', [...firstFrameTypes, 'exitSocket'], 220_800_514);
 testRecording('0.7.0', 'e0e348af.jsonl', [...firstFrameTypes, 'exitSocket'], 220_873_648);
 testRecording('0.8.0', '4cf90294.jsonl', [...firstFrameTypes, 'exitSocket'], 220_907_026);
+testRecording('0.9.0', '2f93bbbe.jsonl', [...firstFrameTypes, 'exitSocket'], 220_939_698);
 
 function testRecording(
   release: Release,

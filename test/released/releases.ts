@@ -15,6 +15,7 @@ export const commits = {
   '0.6.0': 'c175a1af',
   '0.7.0': 'e0e348af',
   '0.8.0': '4cf90294',
+  '0.9.0': '2f93bbbe',
 } as const;
 
 export type Release = keyof typeof commits;
@@ -23,13 +24,13 @@ const releases = Object.keys(commits) as Release[];
 
 /** The releases that use store format 1. */
 export const formatOneReleases: readonly Release[] = releasesBefore('0.2.0-first');
-/** The releases that only the `long` tier builds. */
+/** The releases whose declarations only the `long` tier compares. */
 export const olderReleases: readonly Release[] = releasesBefore('0.3.0');
-/** The releases that `.ci/run` compares this checkout with. */
+/** The releases that have bundles and simulated clusters, so that their behavior can be compared. */
 export const recentReleases: readonly Release[] = releasesSince('0.3.0');
-/** The release whose rolling upgrade `.ci/run` tests. */
+/** The only release that the default parts of `.ci/run` build. */
 export const latestRelease = releases.at(-1) as Release;
-/** The releases whose rolling upgrade only the `long` tier tests. */
+/** The releases that only the `long` tier builds. */
 export const releasesBeforeLatest: readonly Release[] = releasesBefore(latestRelease);
 
 export function releasesBefore(release: Release): Release[] {

@@ -147,12 +147,18 @@ const releasedSystemColumns =
   'writesFailed interruptions interruptionsExact cpuPercent throttledPercent startMs stoppedServing'.split(
     ' ',
   );
+const laterReleasedSystemColumns = ['failedAttempts', 'clientLateP99Ms', 'severalLeaders', 'notTested'];
 
 function contentionRows(measured: CellResult, { select, cells }: Piece): Row[] {
   const { cell } = measured;
   const isSystem = cell.system !== undefined;
-  const columns = [...releasedColumns, ...(isSystem ? releasedSystemColumns : [])];
   const figures = runFigures.filter((figure) => cells.some((each) => appliesTo(figure, each)));
+  const columns = [
+    ...releasedColumns,
+    ...(isSystem ? releasedSystemColumns : []),
+    ...figures.map(({ column }) => column).filter((column) => column === 'recoveryFalseElections'),
+    ...(isSystem ? laterReleasedSystemColumns : []),
+  ];
   return select(samplesOf(measured)).map((sample) => {
     const { run, missing, exerted, system } = sample?.runs[0] ?? {};
     const values = figures.map((figure) => [

@@ -91,7 +91,7 @@ test('a new column of the CSV goes last', (t) => {
   t.true(ofCluster?.startsWith(`${released},recoveryFalseElections`), ofCluster);
   t.true(
     ofSystem?.startsWith(
-      `${released},writesFailed,interruptions,interruptionsExact,cpuPercent,throttledPercent,startMs,stoppedServing`,
+      `${released},writesFailed,interruptions,interruptionsExact,cpuPercent,throttledPercent,startMs,stoppedServing,failedAttempts,clientLateP99Ms,severalLeaders,notTested`,
     ),
     ofSystem,
   );
