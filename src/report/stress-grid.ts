@@ -89,9 +89,14 @@ export function describeValue(option: string, value: Value): string {
 export function gridChart({ option, values, rows }: Grid): Block {
   const tiled = rows.map(({ label, cases }) => ({ label, tiles: cases.map(tileOf) }));
   const texts = new Set(tiled.flatMap(({ tiles }) => tiles.map(({ text }) => text)));
-  const isOutside = areSystems(rows.flatMap(({ cases }) => cases.filter((each) => each !== undefined)));
+  const all = rows.flatMap(({ cases }) => cases.filter((each) => each !== undefined));
+  const isOutside = areSystems(all);
+  const failures = new Set(
+    all.filter((each) => tileOf(each).text === 'broke').flatMap((each) => each.failures[0]?.what ?? []),
+  );
   const notes = [
     'A rate of 0 does not show that clients were served; the table does.',
+    ...(failures.size > 0 ? [`broke: the case ${[...failures].join(', or ')}.`] : []),
     ...(texts.has('0*') ? ['0*: none, but the load did not take effect.'] : []),
     ...(texts.has('–') ? ['–: a run was skipped, failed or is missing.'] : []),
   ];
@@ -118,7 +123,9 @@ function tileOf(each: Contended | undefined): Tile {
       text: '–',
       about: `${name}: a run${counting === 'unknown' ? ' or its count' : ''} is missing`,
     };
-  const finding = caseFindings(each.of).find(({ stress }) => stress === verdict);
+  const finding =
+    (verdict === 'broke' ? each.failures[0] : undefined) ??
+    caseFindings(each.of).find(({ stress }) => stress === verdict);
   const tile = (text: string): Tile => ({
     value: null,
     text,
@@ -128,7 +135,7 @@ function tileOf(each: Contended | undefined): Tile {
   if (finding?.type === 'notTested' || finding?.type === 'allRejected') return tile('untested');
   if (verdict === 'ineffective')
     return { value: null, text: '0*', about: `${name}: the load did not take effect` };
-  if (verdict === 'broke' && falseElections === 0) return tile('broke');
+  if (verdict === 'broke' && (each.failures.length > 0 || falseElections === 0)) return tile('broke');
   const value = falseElections === 0 ? 0 : falseElections / minutes;
   const about = `${name}: ${describeCount([each])} in ${formatRate(60 * minutes)} s`;
   return {

@@ -21,10 +21,12 @@ export interface Ladder {
   readonly setting: string;
   /** The control, if there is one, and then the loads from the lightest to the heaviest. */
   readonly cases: readonly Contended[];
+  /** Whether the test has no load outside the ladder. */
+  readonly hasAllLoads: boolean;
 }
 
 /** Returns a ladder for each scale and setting that has at least two loads, and each of them once. */
-export function laddersOf(all: readonly Contended[]): Ladder[] {
+export function laddersOf(all: readonly Contended[], cores: number): Ladder[] {
   const cells = all.map(({ of }) => of);
   const swept = sweptOptions(cells);
   // Any other option that changes with the load would share in its threshold.
@@ -33,7 +35,7 @@ export function laddersOf(all: readonly Contended[]): Ladder[] {
     cells,
   );
   const settings = cells.map((each) => describeOthers(each, options, 'contention'));
-  return intensityScales(contentionsOf(all)).flatMap((scale) => {
+  return intensityScales(contentionsOf(all), cores).flatMap((scale) => {
     const severityOf = ({ contention }: Contended): number =>
       contention === 'none'
         ? -Infinity
@@ -46,15 +48,20 @@ export function laddersOf(all: readonly Contended[]): Ladder[] {
         )
         .toSorted((a, b) => severityOf(a) - severityOf(b));
       return withoutControls(cases).length > 1 && contentionsOf(cases).length === cases.length
-        ? { scale, setting, cases }
+        ? {
+            scale,
+            setting,
+            cases,
+            hasAllLoads: withoutControls(all).every(({ contention }) => scale.intensities.has(contention)),
+          }
         : [];
     });
   });
 }
 
 /** Returns one chart for each scale, with a line for each setting. It leaves out the cases that were not tested. */
-export function ladderCharts(all: readonly Contended[]): Block[] {
-  const ladders = laddersOf(all);
+export function ladderCharts(all: readonly Contended[], cores: number): Block[] {
+  const ladders = laddersOf(all, cores);
   const scales = [...new Set(ladders.map(({ scale }) => scale))];
   return scales.flatMap((scale): Block[] => {
     const own = ladders.filter((ladder) => ladder.scale === scale);

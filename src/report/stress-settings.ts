@@ -1,8 +1,7 @@
 /** Groups the cases of a `stress` sweep by the setting of the nodes, and finds what speaks against each setting. */
-import { caseFindings } from '../lab/verdict/findings.js';
 import {
   closestCall,
-  describeCount,
+  describeLosses,
   eventOf,
   falseElectionsOf,
   isTested,
@@ -67,16 +66,16 @@ export function systemSetting(name: string, cases: readonly Contended[]): Settin
 export function instabilityOf(setting: Setting): string | null {
   const count = falseElectionsOf(setting.cases);
   return (
-    failureOf(setting) ?? (count > 0 ? `still had ${describeCount(setting.cases)}` : missingMarginOf(setting))
+    failureOf(setting) ??
+    (count > 0 ? `still had ${describeLosses(setting.cases)}` : missingMarginOf(setting))
   );
 }
 
 /** Says what rules a setting out whatever its clients got, or returns null. */
 export function failureOf({ cases, others, isComplete }: Setting): string | null {
-  const finding = [...cases, ...others]
-    .flatMap(({ of }) => caseFindings(of, 'limits'))
-    .find(({ stress }) => stress === 'broke');
-  if (finding !== undefined) return finding.type === 'unsafe' ? 'had two leaders in one term' : finding.what;
+  const failed = [...cases, ...others].find(({ failures }) => failures.length > 0);
+  if (failed !== undefined)
+    return `cannot be judged, as ${failed.system ?? 'the cluster'} ${failed.failures[0]?.what}`;
   return isComplete ? null : 'was not fully tested';
 }
 

@@ -70,7 +70,7 @@ export function throughputReport(result: Result, planned: readonly CellResult[])
         cells,
         sweep,
       ),
-      ...throughputTrends(cells),
+      ...throughputTrends(cells, result.machine.cores),
       ...onPage(
         ...rangesChart({
           title: 'Write and read latency',
@@ -125,9 +125,9 @@ function leaderChanges(measured: CellResult, isNamed: boolean): Block[] {
 }
 
 /** Charts write throughput and latency against each swept number. */
-function throughputTrends(cells: readonly CellResult[]): Block[] {
+function throughputTrends(cells: readonly CellResult[], cores: number): Block[] {
   return [
-    ...trendCharts(cells, {
+    ...trendCharts(cells, cores, {
       name: 'Write throughput',
       unit: 'writes/s',
       centre: 'median',
@@ -141,7 +141,7 @@ function throughputTrends(cells: readonly CellResult[]): Block[] {
           text: `${rounded(rateOf(writes))} writes/s`,
         },
     }),
-    ...trendCharts(cells, {
+    ...trendCharts(cells, cores, {
       name: 'Write latency',
       unit: 'ms',
       centre: 'p50',

@@ -86,11 +86,21 @@ test('loads are on one axis if they differ in one number', (t) => {
     ['none,stop:50/1000@n1,stop:100/1000@n1', [['stop:N/1000@n1', 'ms', 0, 50, 100]]],
     ['none,stop:50/500,stop:50/1000', [['stop:50/N', 'ms', 500, 1000]]],
     ['none,quota:50+burners:1,quota:50+burners:2', [['quota:50+burners:N', 'busy threads', 1, 2]]],
+    ['none,burners:4,burners:3x', [['burners:N', 'busy threads', 0, 4, 6]]],
+    ['Processes:1.2x,processes:1@nice0', [['processes:N', 'busy processes', 3, 1]]],
+    ['starve:1@n1:n2,starve:1x@n2:n1', [['starve:N@n1:n2', 'busy processes', 1, 2]]],
+    ['quota:10,quota:100m,quota:20%,quota:30/100', [['quota:N/100', '% of one CPU', 10, 10, 20, 30]]],
+    ['quota:10,quota:100m/500', [['quota:10/N', 'ms', 100, 500]]],
+    ['disk:5,disk:20@all', [['disk:N', 'ms', 5, 20]]],
+    ['disk:5+pool:2,pool:1x+disk:9', [['disk:N+pool:2', 'ms', 5, 9]]],
+    ['flood:0.1x,flood:0.2x', [['flood:Nx', 'mailbox capacities', 0.1, 0.2]]],
+    ['none,burners:4,burners:2x', []],
+    ['quota:10,quota:20@all', []],
     ['none,burners:2,disk:20', []],
     ['hog:1/2@n1,hog:1/2@n2', []],
   ] as const)
     t.deepEqual<unknown, unknown>(
-      intensityScales(texts.split(',')).map(({ pattern, unit, intensities }) => [
+      intensityScales(texts.split(','), 2).map(({ pattern, unit, intensities }) => [
         pattern,
         unit,
         ...intensities.values(),

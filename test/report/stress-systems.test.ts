@@ -109,6 +109,26 @@ test('a timeout is confirmed only if its system kept serving, and was seen to ke
   }
 });
 
+test("regression: a system's threshold blames the timeout only for lost leaders, and gives its evidence", (t) => {
+  const lighter = (sketch: Sketch): CellResult => {
+    const { cell, ...rest } = caseOf(sketch);
+    return { ...rest, cell: { ...cell, name: 'quota:50@all', contention: 'quota:50@all' } };
+  };
+  const exit = { member: 'n2', code: 1, signal: null, afterFault: false, run: 1, output: '' };
+  const exited = { ...caseOf(exact(1)), exits: { last: [exit], count: 1 } };
+  for (const [heavier, headline] of [
+    [caseOf(exact(1)), /^The 150 ms timeout held up to .*\(3 interruptions\)/u],
+    [caseOf({ failed: 1 }), /^etcd held up to .*\(3 failed writes\)/u],
+    [caseOf(stopped), /^etcd held up to .*stopped serving\)/u],
+    [exited, /^etcd held up to .*a member exited\)/u],
+  ] as const) {
+    t.regex(textOf(lighter({}), heavier), headline);
+    t.regex(textOf(lighter({}), heavier), /in 60 s, its rate is below 3 per minute/u);
+    t.regex(textOf(lighter(polled(0)), heavier), /for 60 s, that rules out no rate .* polling/u);
+  }
+  t.regex(textOf(...sweep('etcd', {}, stopped)), /200 ms cannot be judged, as etcd stopped serving/u);
+});
+
 test('several systems are ranked by their clients, and each gets its own verdict', (t) => {
   t.regex(
     textOf(...pair({ ...exact(1), p99Ms: 900 }, {})),

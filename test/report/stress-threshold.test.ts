@@ -33,7 +33,7 @@ for (const [what, loads, headline] of [
   [
     'failed writes',
     { 'disk:5': writes(9), 'disk:20': writes(9, 998) },
-    /failed under disk:20 \(2 failed writes\)/u,
+    /^The cluster held up to disk:5, and failed under disk:20 \(2 failed writes\)/u,
   ],
   [
     'untested loads',
@@ -61,11 +61,84 @@ for (const [what, loads, headline] of [
     { 'stop:5/500': {}, 'stop:400/500': {} },
     /heaviest load tested, but all nodes paused together/u,
   ],
+  [
+    'failed writes in every case',
+    { none: writes(9, 900), 'disk:5': writes(9, 900), 'disk:20': broke },
+    /^The cluster failed even without contention \(100 failed writes in 20 s\)/u,
+  ],
+  [
+    'failed writes out of order',
+    { 'disk:5': writes(9, 998), 'disk:20': {} },
+    /Did not hold: disk:5 \(2 failed writes\)/u,
+  ],
+  [
+    'false elections that failed writes',
+    { 'disk:5': {}, 'disk:20': { ...broke, ...writes(9, 998) } },
+    /^The 150 ms timeout held/u,
+  ],
+  [
+    'loads of different durations',
+    { 'disk:1': {}, 'disk:5': { durationMs: 60_000 }, 'disk:20': broke },
+    /disk:5 had no false election in 60 s, its rate is below 3 per minute/u,
+  ],
+  [
+    'a shared pause that held',
+    { 'stop:5/500': {}, 'stop:400/500': broke },
+    /stop:5\/500 held for 20 s, that rules out no rate .* paused all nodes together/u,
+  ],
+  [
+    'quotas in mixed units',
+    { 'quota:100m@all': broke, 'quota:20@all': {}, 'quota:50%@all': {} },
+    /^The 150 ms timeout held up to quota:20@all, and failed under quota:100m@all/u,
+  ],
+  ['two outcomes of one load', { 'burners:1': {}, 'burners:4': {}, 'burners:2x': broke }, /^No threshold/u],
+  [
+    'a heavier load outside the ladder',
+    { 'main:5/500': {}, 'main:9/500': {}, 'main:900/1000': broke },
+    /No false elections up to main:9\/500\..*below 9 per minute/su,
+  ],
   ['two kinds', { 'disk:5': {}, 'pool:20': broke }, /^1 false election, under pool:20/u],
 ] as const)
   test(`regression: the threshold of a stress test with ${what}`, (t) => {
     t.regex(textOf(ladder(loads)), headline);
   });
+
+test('regression: a multiple of the CPUs takes its place in the ladder and the chart by the recorded CPUs', (t) => {
+  const given = ladder({ 'burners:1': {}, 'burners:4': {}, 'burners:3x': {} });
+  for (const [cores, heaviest, positions] of [
+    [1, 'burners:4', [0, 1, 3, 4]],
+    [64, 'burners:3x', [0, 1, 4, 192]],
+  ] as const) {
+    const result = { ...given, machine: { ...given.machine, cores } };
+    t.true(textOf(result).startsWith(`No false elections up to ${heaviest}, the heaviest`));
+    const chart = reportOf(result).blocks.find((block) => block.type === 'panels');
+    t.deepEqual(
+      chart?.panels[0]?.lines[0]?.points.map(({ x }) => x),
+      [...positions],
+    );
+  }
+});
+
+test('regression: a stable timeout has its evidence although a shorter one failed', (t) => {
+  t.regex(
+    textOf(resultOf('stress', sweep({ 'disk:5': [broke, {}] }))),
+    /in 20 s, its rate is below 9 per minute/u,
+  );
+});
+
+test('regression: a sweep and its grid name a defect, and do not recommend a longer timeout for it', (t) => {
+  const trouble = [
+    { type: 'outcomesDiffer', class: 'divergence', node: 'n1', count: 1, message: 'Diverged' },
+  ] as const;
+  const result = resultOf(
+    'stress',
+    sweep({ 'disk:5': [broke, {}] }).map((each, at) => (at === 0 ? { ...each, trouble } : each)),
+  );
+  t.regex(textOf(result), /^1 of 2 cases had diverging state machines\.$/mu);
+  t.notRegex(textOf(result), /stable timeout/u);
+  const grid = reportOf(result).blocks.find((block) => block.type === 'grid');
+  t.regex(grid?.note ?? '', /broke: the case had diverging state machines/u);
+});
 
 test('each timeout of a sweep gets its own threshold', (t) => {
   const text = textOf(resultOf('stress', sweep({ 'disk:5': [{}, {}], 'disk:20': [broke, {}] })));

@@ -27,7 +27,7 @@ export function subtitleOf(
   const setup = [
     `${describeSystems(cells, result.version)}, ${describeEngines(cells)}.`,
     `${describeFaults(cells)}; ${describeSamples(cells)}.`,
-    ...describeLoads(cells),
+    ...describeLoads(cells, result.machine.cores),
     settingOf(cells, result.machine).replaceAll('`', ''),
     ...(cells.some(({ cell }) => cell.engine === 'threads') ? [describeMachine(result.machine)] : []),
   ];
@@ -68,10 +68,10 @@ function describeFaults(cells: readonly CellResult[]): string {
 }
 
 /** Names the only load, and says what the number of a load such as `burners:4x` counts. */
-function describeLoads(cells: readonly CellResult[]): string[] {
+function describeLoads(cells: readonly CellResult[], cores: number): string[] {
   const loads = [...new Set(cells.map(({ cell }) => cell.contention ?? 'none'))];
   const units = loads
-    .flatMap((load) => intensityScales(['none', load]))
+    .flatMap((load) => intensityScales(['none', load], cores))
     .map(({ pattern, unit }) => `In ${pattern}, N counts ${unit}.`);
   return [...(loads.length === 1 && loads[0] !== 'none' ? [`Load: ${loads[0]}.`] : []), ...new Set(units)];
 }

@@ -10,16 +10,16 @@ import { latencyPhases } from './phase-growth.js';
 import { caseColours, trendCharts } from './trends.js';
 
 /** Returns the line charts, the phases, the ranges and the distributions. A terminal shows only the ranges. */
-export function latencyCharts(cells: readonly CellResult[]): Block[] {
+export function latencyCharts(cells: readonly CellResult[], cores: number): Block[] {
   return [
-    ...latencyTrends(cells),
+    ...latencyTrends(cells, cores),
     ...noteOmittedFaults([...meanPhases(cells), ...latencyRanges(cells)], cells),
-    ...onPage(...cellCurves(cells, [], caseColours(cells))),
+    ...onPage(...cellCurves(cells, [], caseColours(cells, cores))),
   ];
 }
 
 /** Charts the election latency and, with clients, the write outage against each swept number. */
-function latencyTrends(cells: readonly CellResult[]): Block[] {
+function latencyTrends(cells: readonly CellResult[], cores: number): Block[] {
   const unelected = cells.reduce((sum, { summary }) => sum + summary.unelected, 0);
   const lost =
     unelected === 0
@@ -32,7 +32,7 @@ function latencyTrends(cells: readonly CellResult[]): Block[] {
     note: string,
   ): Block[] => {
     const hasP99 = cells.every((each) => (summaryOf(each)?.count ?? Infinity) >= minSamplesForP99);
-    return trendCharts(cells, {
+    return trendCharts(cells, cores, {
       name,
       unit: 'ms',
       centre: 'p50',

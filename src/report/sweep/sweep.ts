@@ -34,7 +34,7 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
   const faults = new Set(cells.map(({ cell }) => cell.fault));
   const [fault = null] = faults.size === 1 ? faults : [];
   const sweep = compareSweep(cells, sweepGridOf(planned), electionLatency);
-  const colours = caseColours(cells);
+  const colours = caseColours(cells, result.machine.cores);
   const outages = timesTable(
     'Client write outage, ms',
     cells.map(({ cell, summary }) => [cell.name, summary.outageMs]),
@@ -61,7 +61,7 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
         cells,
         sweep,
       ),
-      ...latencyCharts(cells),
+      ...latencyCharts(cells, result.machine.cores),
       ...onPage({ type: 'heading', text: 'Each case' }),
       ...rows.map(({ of, latency }): Block => {
         const { name } = of.cell;

@@ -45,9 +45,10 @@ const maxLines = 8;
  */
 export function trendCharts(
   cells: readonly CellResult[],
+  cores: number,
   { name, unit, centre, tail, note, pointOf }: Trend,
 ): Block[] {
-  return linesByAxis(cells).flatMap(({ axis, variants }) => {
+  return linesByAxis(cells, cores).flatMap(({ axis, variants }) => {
     const lines = variants
       .map(({ label, colour, cases }) => {
         const points = cases.flatMap((each) => {
@@ -74,8 +75,8 @@ export function trendCharts(
 }
 
 /** Gives each case the colour of its line in the first line chart. If that chart has one line, or none exists, each has its own. */
-export function caseColours(cells: readonly CellResult[]): ReadonlyMap<CellResult, number> {
-  const variants = linesByAxis(cells)[0]?.variants ?? [];
+export function caseColours(cells: readonly CellResult[], cores: number): ReadonlyMap<CellResult, number> {
+  const variants = linesByAxis(cells, cores)[0]?.variants ?? [];
   return new Map(
     cells.map((each, at) => [each, variants.find(({ cases }) => cases.includes(each))?.colour ?? at]),
   );
@@ -88,11 +89,11 @@ interface Variant {
   readonly cases: readonly CellResult[];
 }
 
-function linesByAxis(cells: readonly CellResult[]): { axis: Axis; variants: Variant[] }[] {
+function linesByAxis(cells: readonly CellResult[], cores: number): { axis: Axis; variants: Variant[] }[] {
   const options = sweptOptions(cells);
   const axes = options
     .filter(({ name }) => !sampleOptions.has(name))
-    .flatMap((option) => (option.name === 'contention' ? loadAxes(cells) : numberAxis(option)))
+    .flatMap((option) => (option.name === 'contention' ? loadAxes(cells, cores) : numberAxis(option)))
     .map((axis) => ({ ...axis, values: new Set(cells.flatMap((each) => axis.positionOf(each) ?? [])) }))
     .filter(({ values }) => values.size > 1)
     .toSorted((a, b) => b.values.size - a.values.size)
@@ -121,8 +122,11 @@ function numberAxis({ name, words, label, valueIn }: SweptOption): Axis {
   return { option: name, words, label, positionOf };
 }
 
-function loadAxes(cells: readonly CellResult[]): Axis[] {
-  const scales = intensityScales(cells.map(({ cell }) => cell.contention ?? 'none'));
+function loadAxes(cells: readonly CellResult[], cores: number): Axis[] {
+  const scales = intensityScales(
+    cells.map(({ cell }) => cell.contention ?? 'none'),
+    cores,
+  );
   return scales.map(({ pattern, unit, intensities }) => ({
     option: 'contention',
     words: scales.length === 1 ? 'load' : `load ${pattern}`,
