@@ -7,22 +7,20 @@ import { listFigures, specOf } from './figures.js';
 import type { ComparedCells, ComparedFigure } from './compared.js';
 import { judgeRow, shiftByMethod, suspiciousRatio } from './judge.js';
 import type { Table } from './sample-table.js';
-import { earlierTimingIn, shiftByTiming } from './timing-shift.js';
+import { earlierTimingIn, shiftByTiming, unspreadIn } from './timing-shift.js';
 
 export function suspicionOf(
   { rows, a: first, b: second }: Table,
   { b: side, figures }: ComparedCells,
   maxRegression: number,
 ): CaseProblem[] {
-  const isSuspicious = (
-    { figure, statistic, decides, interval, a, b }: ComparedFigure,
-    at: number,
-  ): boolean => {
+  const isSuspicious = (compared: ComparedFigure, at: number): boolean => {
+    const { figure, statistic, decides, interval, a, b } = compared;
     const isStressLatency = side.cell.contention !== null && specOf(figure).decides === 'writing';
     const noise = isStressLatency ? latencyNoiseMs : shiftByMethod(rows[at]?.turns ?? []);
     const isFarWorse = isHigherBetter(specOf(figure).decides)
       ? b < a * Math.min(1 / suspiciousRatio, 1 - maxRegression)
-      : b - noise - shiftByTiming([...first, ...second], figure) >
+      : b - noise - shiftByTiming({ a: first, b: second }, compared) >
         a * Math.max(suspiciousRatio, 1 + maxRegression);
     return decides && statistic === 'mean' && interval === null && isFarWorse;
   };
@@ -77,9 +75,12 @@ export function hiddenByMethod(
 
 /** Names a case whose sides timed their faults differently. */
 export function timingNote(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem[] {
-  const earlier = earlierTimingIn([...first, ...second]);
+  const unspread = unspreadIn([...first, ...second]);
+  const earlier = unspread ?? earlierTimingIn([...first, ...second]);
   if (earlier === undefined) return [];
-  const what = `was measured by another method in the ${first.includes(earlier) ? 'first' : 'second'} result, whose older release let faults avoid the load's pauses. A difference that the method can explain counts as no regression: measure that result again`;
+  const flaw =
+    unspread === undefined ? "avoid the load's pauses" : "hit only one point of the service's cycle";
+  const what = `was measured by another method in the ${first.includes(earlier) ? 'first' : 'second'} result, whose older release let faults ${flaw}. A difference that the method can explain counts as no regression: measure that result again`;
   return [{ ...problemOf(earlier.cell, 'note', what), isDueToUpgrade: true }];
 }
 

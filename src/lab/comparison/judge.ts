@@ -68,7 +68,7 @@ export function judgeRow(
   const interval =
     difference.interval && ([difference.interval[0] - shift, difference.interval[1] + shift] as const);
   const judged = judge({ figure, statistic, ...difference, interval }, maxRegression);
-  const byTiming = shiftByTiming([...a, ...b], figure);
+  const byTiming = shiftByTiming({ a, b }, judged);
   if (byTiming === Infinity) return { ...judged, decides: false, regressed: false };
   if (byTiming > 0 && judged.b - judged.a <= byTiming + judged.a * maxRegression)
     return { ...judged, regressed: false };

@@ -1,11 +1,16 @@
 /**
- * Allows for a result of an earlier release, whose faults could avoid the pauses of a periodic load. No side effects.
+ * Allows for a result of an earlier release, whose faults could avoid the pauses of a periodic load, or all hit one
+ * point of a service's cycle. No side effects.
  */
 import { pauseLengthsMs } from '../contention/contentions.js';
+import { needsCycleWaits } from '../faults/cycle-waits.js';
 import { faultTimingOf } from '../faults/fault-moments.js';
 import type { CellResult } from '../result/result.js';
-import type { Figure } from './figure-samples.js';
+import { summarize } from '../result/statistics.js';
+import type { ComparedFigure } from './compared.js';
+import { electionSamples } from './figure-samples.js';
 import { specOf } from './figures.js';
+import type { Table } from './sample-table.js';
 
 /** Returns a measurement that has the earlier timing of faults, if another of the compared ones has the present one. */
 export function earlierTimingIn(measured: readonly CellResult[]): CellResult | undefined {
@@ -13,12 +18,43 @@ export function earlierTimingIn(measured: readonly CellResult[]): CellResult | u
   return measured.find(({ cell, faultTiming }) => faultTiming !== faultTimingOf(cell));
 }
 
+/** Returns a measurement whose release did not spread its faults over the service's cycle, if another one's did. */
+export function unspreadIn(measured: readonly CellResult[]): CellResult | undefined {
+  if (!measured.some(isSpread)) return undefined;
+  return measured
+    .filter((each) => !isSpread(each))
+    .find(({ cell }) => cell.system !== undefined && needsCycleWaits(cell.system.name, cell));
+}
+
 /** Returns by how much the timing of the faults alone can worsen a figure. Infinity means that no bound is known. */
-export function shiftByTiming(measured: readonly CellResult[], figure: Figure): number {
-  const cell = earlierTimingIn(measured)?.cell;
+export function shiftByTiming(sides: Pick<Table, 'a' | 'b'>, compared: ComparedFigure): number {
+  const { figure } = compared;
+  const measured = [...sides.a, ...sides.b];
+  const unspread = unspreadIn(measured);
+  const cell = (unspread ?? earlierTimingIn(measured))?.cell;
   if (cell === undefined || ['unelected', 'unanswered', 'recovered'].includes(figure)) return 0;
   // The waits give the load more time per fault, which changes every count and total.
   if (specOf(figure).isFailoverTime !== true) return Infinity;
+  if (unspread !== undefined) return shiftInCycle(sides, compared);
   if (faultTimingOf(cell) !== 'spread') return 0;
   return pauseLengthsMs(cell.contention ?? 'none').reduce((sum, ms) => sum + ms, 0);
+}
+
+/**
+ * Faults at one point of the cycle can give any time in the range that the spread faults show, but none outside it. That
+ * range reaches beyond its samples by about the gap between two of them.
+ */
+function shiftInCycle(sides: Pick<Table, 'a' | 'b'>, { figure, a, b }: ComparedFigure): number {
+  const isSecondSpread = sides.b.some(isSpread);
+  const times = (isSecondSpread ? sides.b : sides.a).flatMap(
+    (each) => electionSamples(each).get(figure)?.values ?? [],
+  );
+  if (times.length === 0) return 0;
+  const { count, min, p50, max } = summarize(times);
+  const gapsPerHalf = count / 2;
+  return isSecondSpread ? b - min + (p50 - min) / gapsPerHalf : max - a + (max - p50) / gapsPerHalf;
+}
+
+function isSpread({ cell }: CellResult): boolean {
+  return cell.system?.spreadsFaults === true;
 }

@@ -87,6 +87,11 @@ export interface Cell {
         readonly askEveryMs: number;
         /** Set unless every member takes writes. */
         readonly writes?: 'leader' | 'none' | undefined;
+        /**
+         * Set if the faults were spread over twice the longest failover, to reach every point of the service's cycle.
+         * Absent without a fault, for built-in systems, under a periodic load, and in results of 0.9.0 and earlier.
+         */
+        readonly spreadsFaults?: boolean | undefined;
       }
     | undefined;
   /** The resolved options of the cluster, including the seed. */
@@ -104,4 +109,9 @@ export function isLoadedBench({ contention, elections }: Pick<Cell, 'contention'
 /** Whether the samples of a case are runs under a load, and not elections. */
 export function isStressCase(cell: Cell): boolean {
   return typeof cell.contention === 'string' && !isLoadedBench(cell);
+}
+
+/** Whether a value of `--system` names a system that needs no module. */
+export function isBuiltIn(system: string): boolean {
+  return ['electorate', 'etcd'].includes(system.toLowerCase());
 }

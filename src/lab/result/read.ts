@@ -372,6 +372,7 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
         about: string,
         askEveryMs: number,
         writes: maybe(oneOf({ leader: 0, none: 0 })),
+        spreadsFaults: maybe(boolean),
       }),
     ),
   }),

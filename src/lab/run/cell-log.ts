@@ -34,6 +34,8 @@ export interface Task {
   readonly isOver: () => boolean;
   readonly seed: number;
   readonly signal: AbortSignal;
+  /** Returns the longest election latency after a fault that the case has recorded so far, or 0. */
+  readonly longestFailoverMs?: () => number;
   /** Called with each cluster that starts in this process. */
   readonly began: (cluster: Cluster) => void;
   /** Called if the fault restarts nodes, with whether they restart on their old threads. */
@@ -167,6 +169,13 @@ export class CellLog {
   /** The number of elections that an injected fault caused. Only these count towards the requested number. */
   get faultInduced(): number {
     return this.#faultInduced;
+  }
+
+  /** The longest election latency after a fault, or 0. */
+  get longestFailoverMs(): number {
+    return this.#elections
+      .filter(isFaultInduced)
+      .reduce((ms, { electedMs }) => Math.max(ms, electedMs ?? 0), 0);
   }
 
   /** The number of elections that remain to be measured. */

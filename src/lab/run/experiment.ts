@@ -217,6 +217,7 @@ export async function runCells(
           // Later turns get a derived seed. The same seed would repeat the same fault timings.
           seed: turn === 0 ? seed : deriveSeed(seed, turn, 1),
           signal: AbortSignal.any([signal, broken.signal]),
+          longestFailoverMs: () => log.longestFailoverMs,
           began: (cluster) => {
             abortOnStoreFailure(cluster, broken);
             onCluster?.(cluster);

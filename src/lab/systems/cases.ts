@@ -6,6 +6,7 @@ import { inspect } from 'node:util';
 import { ElectorateError } from '../../base/errors.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { tmpdirVariable } from '../../base/files/files.js';
+import { needsCycleWaits } from '../faults/cycle-waits.js';
 import type { CellOptions } from '../run/cell-options.js';
 import { encodingOf } from '../../base/files/text-file.js';
 import { resolveCells } from '../run/experiment.js';
@@ -56,16 +57,17 @@ export async function resolveSystemCases(
     const { voters, electionTimeoutMs, heartbeatMs, seed } = cell.cluster;
     const cluster = { voters, electionTimeoutMs, heartbeatMs, seed } as Cell['cluster'];
     const named = cell.name.replace(`system ${word}`, () => name);
-    const described = { name, about, askEveryMs, ...(writes !== 'all' && { writes }) };
+    const described = {
+      name,
+      about,
+      askEveryMs,
+      ...(writes !== 'all' && { writes }),
+      ...(needsCycleWaits(word, cell) && { spreadsFaults: true }),
+    };
     const clients = writes === 'none' ? null : cell.clients;
     systems.set({ ...cell, name: named, system: described, clients, cluster }, system);
   }
   return systems;
-}
-
-/** Whether a value of `--system` names a system that needs no module. */
-export function isBuiltIn(word: string): boolean {
-  return ['electorate', etcd.name].includes(word.toLowerCase());
 }
 
 /** Released adapters may use these names for data of their own, so a wrong value is ignored and not refused. */

@@ -1,6 +1,7 @@
 /** Injects one fault into the leader of a group, and measures the election that follows from outside. */
 import { sharedNowMs } from '../../base/time/clock.js';
 import { noCosts } from '../analysis/analyse.js';
+import type { CycleWaits } from '../faults/cycle-waits.js';
 import { faultTimingOf, loadPeriodsOf, type FaultMoments } from '../faults/fault-moments.js';
 import { nextHeartbeatPhase } from '../faults/heartbeat-phase.js';
 import { pause } from '../faults/waiting.js';
@@ -16,6 +17,7 @@ import type { Started } from './settling.js';
 /** The run in which the faults are injected. */
 export interface FailoverContext extends Started {
   readonly observer: GroupObserver;
+  readonly cycleWaits: CycleWaits;
   readonly beganMs: number;
   /** Whether a load is pausing the member. Absent without a load. */
   readonly isSuspended?: (id: string) => boolean;
@@ -77,7 +79,7 @@ export async function waitForMoment(
 
 /** Leaves the fault in place. Rejects only with the abort reason of the processes' signal. */
 export async function measureFailover(context: FailoverContext, leader: string): Promise<Found> {
-  const { cell, task, group, processes, beganMs } = context;
+  const { cell, task, group, processes, cycleWaits, beganMs } = context;
   const { fault } = cell;
   const others = cell.cluster.voters.filter((id) => id !== leader);
   group.lostLeaders.beginFault(leader);
@@ -94,6 +96,7 @@ export async function measureFailover(context: FailoverContext, leader: string):
     ...unobservable,
     observerCpuMs: (user + system) / 1000,
   };
+  cycleWaits.record(election.electedMs);
   return { election, costs: () => noCosts, timeline: () => null };
 }
 

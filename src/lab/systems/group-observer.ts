@@ -74,14 +74,37 @@ export class GroupObserver {
    * Resolves with the leader once the group is `serving`, and the same member leads
    * before and after a pause. Nothing is written during the pause, because a write resets election timers
    * like a heartbeat.
+   * @param served The leader, if the caller has already seen the group serve.
    */
-  async settle(ids: readonly string[], restMs: number, signal: AbortSignal): Promise<string> {
+  async settle(
+    ids: readonly string[],
+    restMs: number,
+    signal: AbortSignal,
+    served?: string,
+  ): Promise<string> {
+    let leader = served ?? (await this.serving(ids, signal));
     for (;;) {
-      const leader = await this.serving(ids, signal);
       await this.#openConnections(ids, signal);
-      await this.#rest(leader, restMs, signal);
+      await this.rest(leader, restMs, signal);
       if (leader === (await this.#onlyLeader(ids, signal))) return leader;
+      leader = await this.serving(ids, signal);
     }
+  }
+
+  /** Polls the leader for `restMs`. It waits for no reply, because a paused leader would prolong the rest. */
+  async rest(leader: string, restMs: number, signal: AbortSignal): Promise<void> {
+    const endMs = sharedNowMs() + restMs;
+    let isPending = false;
+    const poll = async (): Promise<void> => {
+      isPending = true;
+      await this.#leads(leader, signal);
+      isPending = false;
+    };
+    while (endMs - sharedNowMs() > restPollMs) {
+      await pause(restPollMs, signal);
+      if (!isPending) void poll();
+    }
+    await pause(endMs - sharedNowMs(), signal);
   }
 
   /**
@@ -214,22 +237,6 @@ export class GroupObserver {
   async #openConnections(ids: readonly string[], signal: AbortSignal): Promise<void> {
     const polls = Math.ceil(spareConnections / ids.length);
     await Promise.all(ids.flatMap((id) => Array.from({ length: polls }, () => this.#leads(id, signal))));
-  }
-
-  /** Polls the leader for `restMs`. It waits for no reply, because a paused leader would prolong the rest. */
-  async #rest(leader: string, restMs: number, signal: AbortSignal): Promise<void> {
-    const endMs = sharedNowMs() + restMs;
-    let isPending = false;
-    const poll = async (): Promise<void> => {
-      isPending = true;
-      await this.#leads(leader, signal);
-      isPending = false;
-    };
-    while (endMs - sharedNowMs() > restPollMs) {
-      await pause(restPollMs, signal);
-      if (!isPending) void poll();
-    }
-    await pause(endMs - sharedNowMs(), signal);
   }
 
   async #onlyLeader(ids: readonly string[], signal: AbortSignal): Promise<string | null> {

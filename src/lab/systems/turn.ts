@@ -5,6 +5,7 @@
 import { ElectorateError } from '../../base/errors.js';
 import { timesOfTree } from '../../base/process/process-tree.js';
 import { sharedNowMs } from '../../base/time/clock.js';
+import { CycleWaits } from '../faults/cycle-waits.js';
 import { FaultMoments, waitsBeforeSettling } from '../faults/fault-moments.js';
 import { pause } from '../faults/waiting.js';
 import type { Found } from '../run/cell-log.js';
@@ -35,7 +36,15 @@ export async function takeTurn(turn: SystemTurn): Promise<void> {
   let group: Group | undefined;
   try {
     group = await startGroup(turn, processes, loopback);
-    const context = { ...turn, group, processes, observer: new GroupObserver(group), beganMs: sharedNowMs() };
+    const cycleWaits = new CycleWaits(cell, task.seed, task.longestFailoverMs?.());
+    const context = {
+      ...turn,
+      group,
+      processes,
+      cycleWaits,
+      observer: new GroupObserver(group),
+      beganMs: sharedNowMs(),
+    };
     const last = await runFailovers(context, failoversOf(context));
     processes.ignoreExits();
     // Only a leader that wakes up can show that it never notices its successor.
@@ -101,9 +110,9 @@ export async function runFailovers(
   for (let held = 0; ;) {
     const [restMs, waitMs] = [rests.next().value, waits.next().value];
     if (waitMs > 0) await pause(waitMs, processes.signal);
-    const leader = await awaitLeader(context, observer, (limit) =>
-      observer.settle(cell.cluster.voters, restMs, limit),
-    ).finally(() => task.lostLeaders?.(group.lostLeaders.take()));
+    const leader = await restBeforeFault(context, restMs).finally(() =>
+      task.lostLeaders?.(group.lostLeaders.take()),
+    );
     if ((await waitForMoment(context, moments, leader)) === 'dropped') continue;
     const found = await measure(leader);
     if (cell.fault === 'transfer' && found.election.winner === null)
@@ -113,4 +122,20 @@ export async function runFailovers(
     if (held >= task.elections || task.isOver()) return leader;
     await undoFault(context, leader);
   }
+}
+
+/**
+ * Returns the leader of the settled group. The cycle wait follows the writes, which may restart the service's cycle. It
+ * is no part of `settle`, which has a time limit, and repeats its rest after each change of the leader.
+ */
+async function restBeforeFault(context: FailoverContext, restMs: number): Promise<string> {
+  const { cell, processes, observer, cycleWaits } = context;
+  const ids = cell.cluster.voters;
+  const waitMs = cycleWaits.next();
+  let served: string | undefined;
+  if (waitMs > 0) {
+    served = await awaitLeader(context, observer, (limit) => observer.serving(ids, limit));
+    await observer.rest(served, waitMs, processes.signal);
+  }
+  return await awaitLeader(context, observer, (limit) => observer.settle(ids, restMs, limit, served));
 }

@@ -1,4 +1,4 @@
-/** Compares results under a periodic load with baselines whose faults could avoid the pauses. */
+/** Compares results with baselines whose faults could avoid a load's pauses, or hit one point of a service's cycle. */
 import test from 'ava';
 import { compare, compareCases } from '../../../src/lab/comparison/compare.js';
 import { faultTimingOf } from '../../../src/lab/faults/fault-moments.js';
@@ -57,3 +57,45 @@ test.serial('the note names the earlier side, and a script gets no warning of it
   await new Promise((resolve) => process.nextTick(resolve));
   t.deepEqual(warnings, []);
 });
+
+/** Returns a case of a system whose election latencies are evenly spread over a range. */
+function service(
+  fromMs: number,
+  toMs: number,
+  system: Partial<CellResult['cell']['system']> = {},
+): CellResult {
+  const elections = Array.from({ length: 30 }, (_, at) =>
+    electionOf(fromMs + ((toMs - fromMs) * (((at * 11) % 30) + 0.5)) / 30),
+  );
+  const measured = cellOf({ fault: 'hang', elections: 30 }, elections);
+  return {
+    ...measured,
+    cell: { ...measured.cell, system: { name: 'lease', about: '', askEveryMs: 5, ...system } },
+  };
+}
+
+const spread = { spreadsFaults: true };
+
+for (const [title, a, b, outcome] of [
+  ['an older baseline at the best point', service(1000, 1020), service(1000, 2000, spread), 'held note'],
+  ['an older baseline just before a poll', service(10, 30), service(0, 1000, spread), 'held note'],
+  [
+    'an older second result at the worst point',
+    service(1000, 2000, spread),
+    service(1980, 2000),
+    'held note',
+  ],
+  ['an older baseline below the range', service(1500, 1530), service(2000, 4000, spread), 'regressed note'],
+  [
+    'an older second result above the range',
+    service(1000, 2000, spread),
+    service(2200, 2230),
+    'regressed note',
+  ],
+  ['two newer results', service(1000, 1020, spread), service(1000, 2000, spread), 'regressed'],
+  ['two older results', service(1000, 1020), service(1000, 2000), 'regressed'],
+  ['a built-in baseline', service(1000, 1020, { name: 'etcd' }), service(1000, 2000, spread), 'regressed'],
+] as const)
+  test(`faults over a service's cycle, with ${title}: ${outcome}`, (t) => {
+    t.is(outcomeOf(a, b), outcome);
+  });

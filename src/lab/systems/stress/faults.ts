@@ -3,6 +3,7 @@ import { ElectorateError } from '../../../base/errors.js';
 import { keepStopped } from '../../../base/process/tree-suspender.js';
 import { sharedNowMs } from '../../../base/time/clock.js';
 import type { Span } from '../../analysis/spans.js';
+import type { CycleWaits } from '../../faults/cycle-waits.js';
 import { FaultMoments } from '../../faults/fault-moments.js';
 import { pause } from '../../faults/waiting.js';
 import type { Found } from '../../run/cell-log.js';
@@ -17,6 +18,7 @@ import type { MemberTimes } from './member-times.js';
 
 /** A group that has started, and the run that it belongs to. */
 export interface RunningGroup extends Started {
+  readonly cycleWaits: CycleWaits;
   readonly times: MemberTimes;
   readonly isSuspended: (id: string) => boolean;
 }
@@ -34,16 +36,18 @@ export async function injectFaults(
   during: Span,
   report: (found: Found) => void,
 ): Promise<void> {
-  const { cell, task, group, processes } = running;
+  const { cell, task, group, processes, cycleWaits } = running;
   if (cell.fault === null) return;
   const ids = cell.cluster.voters;
   const waiting = new GroupObserver(group, pollMs);
   const context = { ...running, observer: new GroupObserver(group, failoverPollMs), beganMs: during.fromMs };
   const moments = new FaultMoments(cell, task.seed);
+  // The first fault has had its cycle wait before the run began.
+  let waitMs = 0;
   for (const restMs of restsOf(cell, task.seed)) {
     const rested = async (limit: AbortSignal): Promise<string> => {
       await waiting.serving(ids, limit);
-      await pause(restMs, limit);
+      await pause(restMs + waitMs, limit);
       return await waiting.serving(ids, limit);
     };
     const leader = await inTime(processes.signal, rested, Math.max(1, during.untilMs - sharedNowMs()));
@@ -53,6 +57,7 @@ export async function injectFaults(
     if (outcome === 'dropped') continue;
     report(await measureUnderLoad(running, context, watch, leader));
     await undoFault(context, leader);
+    waitMs = cycleWaits.next();
   }
 }
 

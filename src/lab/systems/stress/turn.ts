@@ -8,6 +8,8 @@ import { ExternalLoads } from '../../contention/containers/external-loads.js';
 import type { NodeContainers } from '../../contention/containers/node-containers.js';
 import { readContention } from '../../contention/contentions.js';
 import { endAll, type RunningLoad } from '../../contention/running-load.js';
+import { CycleWaits } from '../../faults/cycle-waits.js';
+import { pause } from '../../faults/waiting.js';
 import { isLoadedBench, type Cell } from '../../result/cell.js';
 import { toMicrosecond } from '../../result/election.js';
 import { skipsRun } from '../../run/contended.js';
@@ -85,11 +87,17 @@ export async function stressTurn(turn: SystemTurn): Promise<void> {
     const isSuspended = (id: string): boolean => containers.isSuspended(asNodeId(id));
     group = await startGroup(turn, processes, loopback, isSuspended);
     const started = { ...turn, group, processes };
-    const leader = await firstLeader(started, containers);
+    const first = await firstLeader(started, containers);
+    const servedMs = sharedNowMs();
+    const cycleWaits = new CycleWaits(cell, task.seed, task.longestFailoverMs?.());
+    // The first fault waits before the run begins, so that a run that is shorter than the wait still gets its fault.
+    const waitMs = typeof first === 'string' && !isLoadedBench(cell) ? cycleWaits.next() : 0;
+    if (waitMs > 0) await pause(waitMs, processes.signal);
+    const leader = waitMs > 0 ? await firstLeader(started, containers) : first;
     const hasStarted = typeof leader === 'string';
-    const startMs = hasStarted ? toMicrosecond(sharedNowMs() - spawnedMs) : null;
+    const startMs = hasStarted ? toMicrosecond(servedMs - spawnedMs) : null;
     const seen = hasStarted
-      ? await observe({ ...started, times, isSuspended, beginLoad, moveLoad }, asNodeId(leader))
+      ? await observe({ ...started, cycleWaits, times, isSuspended, beginLoad, moveLoad }, asNodeId(leader))
       : unstarted(spawnedMs, times, `it did not start (${leader.message.split('\n', 1)[0]})`);
     const evidence = await endLoads();
     await decideClaims(started).catch(unlessInterrupted);
