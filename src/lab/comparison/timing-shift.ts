@@ -40,19 +40,20 @@ export function shiftByTiming(sides: Pick<Table, 'a' | 'b'>, compared: ComparedF
   return pauseLengthsMs(cell.contention ?? 'none').reduce((sum, ms) => sum + ms, 0);
 }
 
-/**
- * Faults at one point of the cycle can give any time in the range that the spread faults show, but none outside it. That
- * range reaches beyond its samples by about the gap between two of them.
- */
+/** The chance that an end of the true range lies beyond its estimate. It matters only for faults at that very end. */
+const rangeRisk = 0.05;
+
+/** Faults at one point of the cycle can give any time in the range of the spread faults, but none outside it. */
 function shiftInCycle(sides: Pick<Table, 'a' | 'b'>, { figure, a, b }: ComparedFigure): number {
   const isSecondSpread = sides.b.some(isSpread);
   const times = (isSecondSpread ? sides.b : sides.a).flatMap(
     (each) => electionSamples(each).get(figure)?.values ?? [],
   );
-  if (times.length === 0) return 0;
-  const { count, min, p50, max } = summarize(times);
-  const gapsPerHalf = count / 2;
-  return isSecondSpread ? b - min + (p50 - min) / gapsPerHalf : max - a + (max - p50) / gapsPerHalf;
+  if (times.length < 2) return 0;
+  const { count, min, max } = summarize(times);
+  // This bounds how far a uniform distribution reaches beyond its samples. Uncapped, a few samples would excuse anything.
+  const marginMs = (max - min) * Math.min(1, rangeRisk ** (-1 / (count - 1)) - 1);
+  return (isSecondSpread ? b - min : max - a) + marginMs;
 }
 
 function isSpread({ cell }: CellResult): boolean {

@@ -92,6 +92,7 @@ for (const [title, a, b, outcome] of [
     service(2200, 2230),
     'regressed note',
   ],
+  ['samples that miss the best point', service(1000, 1020), service(1070, 2000, spread), 'held note'],
   ['two newer results', service(1000, 1020, spread), service(1000, 2000, spread), 'regressed'],
   ['two older results', service(1000, 1020), service(1000, 2000), 'regressed'],
   ['a built-in baseline', service(1000, 1020, { name: 'etcd' }), service(1000, 2000, spread), 'regressed'],
