@@ -16,6 +16,7 @@ export async function announceSkippedLoads(
 ): Promise<string[]> {
   const skippedByReason = new Map<string, string[]>();
   const working = new Map<string, string>();
+  const caveats = new Set<string>();
   for (const text of new Set(cells.map(({ contention }) => contention))) {
     if (text === null || text === 'none') continue;
     const unavailable = await whyUnavailable(text);
@@ -23,6 +24,7 @@ export async function announceSkippedLoads(
     if (signal?.aborted) return [];
     const nearest = unavailable?.nearest ?? onEveryLeader(text);
     working.set(canonicalText(nearest), nearest);
+    if (unavailable?.caveat) caveats.add(unavailable.caveat);
     if (unavailable !== null)
       skippedByReason.set(unavailable.reason, [...(skippedByReason.get(unavailable.reason) ?? []), text]);
   }
@@ -33,6 +35,7 @@ export async function announceSkippedLoads(
   process.stderr.write(
     `The nearest command that works here:\n  ${commandWith([...working.values()].join(','))}\n`,
   );
+  for (const caveat of caveats) process.stderr.write(stderrLine(`${caveat}.`));
   return [...skippedByReason.values()].flat();
 }
 

@@ -7,6 +7,7 @@ import { inMs, listed } from '../base/text/format.js';
 import { caseAlert } from './alerts.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
 import { conditions, describeExitNotice } from './setup/conditions.js';
+import { describeFailedLeaders } from './setup/network.js';
 import { rangesChart } from './shared.js';
 import { differencesTable } from './sweep/differences-table.js';
 import { sweepGridOf } from './sweep/grid.js';
@@ -176,7 +177,7 @@ function gapsOf(cells: readonly CellResult[]): ReturnType<typeof say>[] {
       ),
     ];
   });
-  const notice = describeExitNotice(cells);
+  const notice = [describeExitNotice(cells), ...describeFailedLeaders(cells)].join(' ').trim();
   return notice === '' ? gaps : [...gaps, say(notice)];
 }
 

@@ -29,7 +29,7 @@ test.serial('stress names each reason for a skip once, with a command to paste',
   ]);
   t.is(text.match(/skipped/gu)?.length, 1);
   t.is(
-    text.split('\n').at(-2),
+    text.split('\n').at(-3),
     String.raw`  node '/a b/main.js' stress --contention stop:90/100@current-leader,hog:1/2@current-leader --json 'it'\''s'`,
   );
 });
@@ -37,3 +37,18 @@ test.serial('stress names each reason for a skip once, with a command to paste',
 test.serial('stress announces nothing if every load works', async (t) => {
   t.is(await announcement(t, ['burners:1']), '');
 });
+
+for (const [contentions, count] of [
+  [['quota:200m'], 1],
+  [['quota:200m@all', 'quota:50@pod'], 1],
+  [['starve:2@all+quota:200m'], 1],
+  [['freeze:80/100'], 0],
+] as const)
+  test.serial(
+    `regression: the substitute of ${contentions.join()} is ${count === 0 ? 'not ' : ''}called the worst case`,
+    async (t) => {
+      const text = await announcement(t, [...contentions]);
+      t.regex(text, /--contention \S*stop:80\/100/u);
+      t.is(text.split('worst case: a process that always uses up its quota').length - 1, count);
+    },
+  );

@@ -3,6 +3,7 @@
  * side effects.
  */
 import { isStalled, isFaultInduced, isWon } from '../result/election.js';
+import { hasLeftLeader, loadsByRun, testsContention } from '../result/loads.js';
 import type { AdviceTrial, CellResult, Costs } from '../result/result.js';
 import { median, summarize } from '../result/statistics.js';
 import { counted } from '../../base/text/format.js';
@@ -57,6 +58,27 @@ export function validateAdvice(
     p99Error,
     reasons: [...unstable, ...(isAccurate ? [] : reasons.length > 0 ? reasons : [unexplained])],
   };
+}
+
+/** Returns the contention for which advice was requested, or undefined. */
+export function advisedLoad(cells: readonly CellResult[]): string | undefined {
+  return cells.map(({ cell }) => cell.contention ?? 'none').find((text) => text !== 'none');
+}
+
+/** Says how the check of the advice lacked the requested load, as a clause. Returns null if it lacked none. */
+export function whyLoadUnchecked(cells: readonly CellResult[]): string | null {
+  const contention = advisedLoad(cells);
+  if (contention === undefined) return null;
+  const checks = cells.filter(({ cell }) => cell.name === 'tried' || cell.name === 'left alone');
+  if (checks.some(({ cell }) => cell.engine === 'simulation'))
+    return 'the check ran in virtual time, without the load';
+  const runs = checks.flatMap((each) => each.runs);
+  if (runs.some((run) => !testsContention(contention, run)))
+    return 'the load did not fully take effect in the check';
+  const hasLeft = loadsByRun(runs)
+    .flat()
+    .some((load) => load.selector === 'leader' && hasLeftLeader(load));
+  return hasLeft ? 'only the first leader of the check had the load' : null;
 }
 
 function falseElectionsIn({ runs, summary: { falseElections } }: CellResult, perHour: number): string[] {

@@ -8,7 +8,11 @@ export interface Unavailable {
   readonly reason: string;
   /** The nearest contention that works here. It has no `@leader`, whose load the first election would leave behind. */
   readonly nearest: string;
+  /** How `nearest` overstates the contention, as a sentence without its period. Null if it does not. */
+  readonly caveat: string | null;
 }
+
+const quotaCaveat = 'The pause is the worst case: a process that always uses up its quota';
 
 /**
  * Tries each load of a contention. Resolves with null if all of them work.
@@ -22,7 +26,9 @@ export async function whyUnavailable(contention: string): Promise<Unavailable | 
     if (reason === null) continue;
     const others = generators.filter((each) => each !== refused && !servesQuota(each, refused));
     const nearest = onEveryLeader([refused.substitute, ...others.map(({ text }) => text)].join('+'));
-    return { reason, nearest: (await whyUnavailable(nearest))?.nearest ?? nearest };
+    const next = await whyUnavailable(nearest);
+    const caveat = refused.kind === 'quota' ? quotaCaveat : (next?.caveat ?? null);
+    return { reason, nearest: next?.nearest ?? nearest, caveat };
   }
   return null;
 }

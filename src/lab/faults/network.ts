@@ -9,17 +9,17 @@ export function pairsOf<T>(ids: readonly T[]): (readonly [from: T, to: T])[] {
 }
 
 /** Returns the one-way delay from one node to another, or null if the case adds none. */
-export function delayBetween(
-  { linkDelay, regions = {}, regionDelay }: Cell,
-  from: NodeId,
-  to: NodeId,
-): Delay | null {
-  const [here, there] = [from, to].map((id) =>
-    Object.keys(regions).find((name) => regions[name]?.includes(id)),
-  );
+export function delayBetween(cell: Cell, from: NodeId, to: NodeId): Delay | null {
+  const { linkDelay, regionDelay } = cell;
+  const [here, there] = [regionOf(cell, from), regionOf(cell, to)];
   if (regionDelay === undefined || here === there) return linkDelay;
   if (isOneDelay(regionDelay)) return regionDelay;
   return regionDelay[`${here}-${there}`] ?? regionDelay[`${there}-${here}`] ?? null;
+}
+
+/** Returns the name of a node's region, or undefined if the case has no regions. */
+export function regionOf({ regions = {} }: Cell, id: NodeId): string | undefined {
+  return Object.keys(regions).find((name) => regions[name]?.includes(id));
 }
 
 /** Whether one delay applies between all regions. The name of a pair contains a hyphen, so it is never `type`. */

@@ -97,7 +97,8 @@ export async function skipsRun({ text }: Contention, task: Task): Promise<boolea
   // Ctrl-C may have killed a process of the trial.
   task.signal.throwIfAborted();
   if (unavailable === null) return false;
-  const reason = `${unavailable.reason}. The nearest load that works here is \`${unavailable.nearest}\``;
+  const caveat = unavailable.caveat === null ? '' : `. ${unavailable.caveat}`;
+  const reason = `${unavailable.reason}. The nearest load that works here is \`${unavailable.nearest}\`${caveat}`;
   task.recordRun(missingRun(task.run, { type: 'skipped', reason }));
   return true;
 }

@@ -14,6 +14,9 @@ export const notableShare = 0.05;
 /** From this share on, steal time explains stalls. Quiet virtual machines lose less. */
 const stallingStealShare = 0.01;
 
+/** From this many elections on, their stalls say more about the machine than a short sample before the run does. */
+const minElectionsToJudgeMachine = 20;
+
 /** Detects logs whose flushes reached no disk. */
 export function flushesToMemory({ machine: { fileSystem }, cells }: Result): string | null {
   const cell = cells.map((each) => each.cell).find(writesLocalLogs);
@@ -62,8 +65,10 @@ export function describeStalls(result: Result): string | null {
   return `The machine was too busy for reliable results: in ${stalls.disturbed} of ${counted(stalls.all, 'election')}${scope} (${percent(stalls.disturbed / stalls.all)}) ${what}. ${remedyOf(result, 'other programs')}`;
 }
 
-/** Detects other programs that used the CPUs, unless the stalls show their effect already. */
+/** Detects other programs that used the CPUs before the run, unless the stalls show whether they had an effect. */
 export function describeOtherPrograms(result: Result): string | null {
+  const elections = result.cells.filter(expectsIdleMachine).flatMap(measuredFaults);
+  if (result.experiment === 'bench' && elections.length >= minElectionsToJudgeMachine) return null;
   const { busy } = result.machine;
   return busy > busyShare && excessiveStalls(result) === null
     ? `This machine is busy: other programs used ${percent(busy)} of its CPU. ${remedyOf(result, 'them')}`

@@ -15,7 +15,7 @@ import { caseAlert, resultAlerts } from '../alerts.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { areExternal, describeExternalMethod } from './external.js';
 import { describeMachine } from './machine.js';
-import { describeNetwork } from './network.js';
+import { describeFailedLeaders, describeNetwork } from './network.js';
 import { describeProtocol } from './protocol-options.js';
 import { describeLogs } from './storage.js';
 import { counted, jitterShareOf, percent } from '../words.js';
@@ -93,10 +93,13 @@ export function titleOf(fault: FaultName | null): string {
 
 /** Describes each injected fault and how followers learn of it. Both determine the failure detection time. */
 export function describeFault(cells: readonly CellResult[]): string {
-  const { fault } = (cells[0] as CellResult).cell;
   const kinds = [...new Set(cells.map(({ cell }) => cell.fault))];
-  if (kinds.length > 1)
-    return kinds.map((kind) => describeFault(cells.filter(({ cell }) => cell.fault === kind))).join(' ');
+  const sentences = kinds.map((kind) => describeOneFault(cells.filter(({ cell }) => cell.fault === kind)));
+  return [...sentences, ...describeFailedLeaders(cells)].join(' ');
+}
+
+function describeOneFault(cells: readonly CellResult[]): string {
+  const { fault } = (cells[0] as CellResult).cell;
   const held = countFaults(cells);
   if (fault === null) return 'No fault was injected.';
   const { leader, verb } = faults[fault];

@@ -1,6 +1,8 @@
-/** Describes the network of a benchmark case, for the setup line of a report. */
-import { isOneDelay } from '../../lab/faults/network.js';
+/** Describes the network of a benchmark case, and where in it the leader failed. */
+import { isOneDelay, preferredLeader, regionOf } from '../../lab/faults/network.js';
 import type { Cell } from '../../lab/result/cell.js';
+import { measuredFaults } from '../../lab/result/latency.js';
+import type { CellResult } from '../../lab/result/result.js';
 import type { Delay } from '../../base/options/delay.js';
 import { listed } from '../../base/text/format.js';
 
@@ -15,6 +17,24 @@ export function describeNetwork({ linkLoss = 0, regions, regionDelay, cluster }:
     ...(regionDelay === undefined ? [] : [describeRegionDelay(regionDelay)]),
     ...(priorities.length === 0 ? [] : [`priorities ${listed(priorities.map((pair) => pair.join('=')))}`]),
   ];
+}
+
+/** Returns a sentence that names the failed leaders, or none without regions, where any leader gives the same figures. */
+export function describeFailedLeaders(cells: readonly CellResult[]): string[] {
+  const leaders = new Set(cells.flatMap(failedLeadersOf));
+  if (leaders.size === 0) return [];
+  return [
+    `Failed leader${leaders.size === 1 ? '' : 's'}: ${listed([...leaders])}; \`--priorities\` picks another.`,
+  ];
+}
+
+function failedLeadersOf(measured: CellResult): string[] {
+  const { cell, throughput } = measured;
+  if (cell.regions === undefined || cell.fault === null) return [];
+  // A throughput run records no election.
+  const ids =
+    throughput.length > 0 ? [preferredLeader(cell)] : measuredFaults(measured).map(({ leader }) => leader);
+  return ids.filter((id) => id !== null).map((id) => `${id} in region ${regionOf(cell, id)}`);
 }
 
 function describeRegionDelay(delay: NonNullable<Cell['regionDelay']>): string {

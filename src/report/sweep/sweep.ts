@@ -15,6 +15,7 @@ import {
   titleOf,
   unelectedAlert,
 } from '../setup/conditions.js';
+import { describeFailedLeaders } from '../setup/network.js';
 import { formatLatency, timesTable, unstableCases } from '../shared.js';
 import { loadEvidence } from '../stress-runs.js';
 import { counted } from '../words.js';
@@ -52,7 +53,13 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
       ...longestTail(cells),
       say(
         fault === null
-          ? `${faults.size} kinds of fault are injected. ${describeExitNotice(cells)}`.trim()
+          ? [
+              `${faults.size} kinds of fault are injected.`,
+              ...describeFailedLeaders(cells),
+              describeExitNotice(cells),
+            ]
+              .join(' ')
+              .trim()
           : describeFault(cells),
       ),
       ...latencyTables(sweep),

@@ -1,11 +1,11 @@
 import test from 'ava';
 import { checkResult } from '../../../src/lab.js';
 import type { Lateness } from '../../../src/lab/result/election.js';
-import type { Result } from '../../../src/lab/result/result.js';
+import type { CellResult, Result } from '../../../src/lab/result/result.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { renderText } from '../../../src/report/render/text.js';
 import { reportOf } from '../../../src/report/report.js';
-import { cellOf, electionOf } from '../../report/fixture.js';
+import { cellOf, electionOf, resultOf } from '../../report/fixture.js';
 import { kinds, resultWith, withElections } from './kinds.js';
 
 /** Builds 20 elections, of which some took 300 ms with a stall of this source. */
@@ -57,3 +57,31 @@ test('a limit that only stalled elections exceed says so, and still fails', (t) 
     /200 ms\.\nWarning: The machine was too busy/u,
   );
 });
+
+const calm = (count: number, options: CellOptions = {}): CellResult =>
+  cellOf(
+    options,
+    Array.from({ length: count }, () => electionOf(140)),
+  );
+
+for (const [what, result, expected] of [
+  ['20 elections with few stalls', stalledBy('host', 4), []],
+  ['20 elections with many stalls', stalledBy('host', 5), ['machineStalls']],
+  ['20 elections in two cases', resultWith(calm(10), calm(10, { fault: 'isolate' })), []],
+  ['19 elections', resultWith(calm(19)), ['busyMachine']],
+  [
+    '20 elections, one of them simulated',
+    resultWith(calm(19), calm(1, { engine: 'simulation' })),
+    ['busyMachine'],
+  ],
+  [
+    '20 elections under a load',
+    resultWith(withElections({ ...kinds.loadedBench, elections: calm(20).elections }, { outageMs: 150 })),
+    ['busyMachine'],
+  ],
+  ['throughput', resultWith(kinds.throughput), ['busyMachine']],
+  ['a stress test', resultOf('stress', [calm(20)]), ['busyMachine']],
+] as const)
+  test(`regression: a busy sample before ${what} gives ${expected[0] ?? 'no finding'}`, (t) => {
+    t.deepEqual(typesOf({ ...result, machine: { ...result.machine, busy: 0.6 } }), [...expected]);
+  });
