@@ -3,12 +3,7 @@
  * than `checkResult`. `test/report/alerts.lint.test.ts` checks that no report goes around this module.
  */
 import type { CellResult, Result } from '../lab/result/result.js';
-import {
-  caseRules,
-  resultRules,
-  type CaseFindingType,
-  type ResultFindingType,
-} from '../lab/verdict/finding-table.js';
+import { findingRules, type CaseFindingType, type ResultFindingType } from '../lab/verdict/finding-table.js';
 import { hasFinding, resultFindingsOfType, type Finding } from '../lab/verdict/findings.js';
 import type { Block } from './blocks.js';
 
@@ -41,19 +36,7 @@ export function findingAlert({ type, message }: Finding, text: string = message)
   return alertOf([type], text);
 }
 
-/** An alert is an error if its case failed, or broke so that it meets no limit. */
 function alertOf(findings: readonly Finding['type'][], text: string): Alert {
-  const rules = { ...caseRules, ...resultRules };
-  const isError = findings.some(
-    (type) =>
-      otherErrors.has(type) || (rules[type].stress === 'broke' && rules[type].fails.includes('limits')),
-  );
+  const isError = findings.some((type) => findingRules[type].isError);
   return { type: 'sentence', text, tone: isError ? 'bad' : 'warning', findings };
 }
-
-const otherErrors: ReadonlySet<Finding['type']> = new Set([
-  'failed',
-  'notMeasured',
-  'unelected',
-  'allRejected',
-]);

@@ -1,45 +1,10 @@
 /** Adds the findings for which a report has no words of its own, so that none can go unmentioned. */
 import { listed } from '../base/text/format.js';
 import type { Result } from '../lab/result/result.js';
+import { findingRules } from '../lab/verdict/finding-table.js';
 import { findingsOf, type Finding } from '../lab/verdict/findings.js';
 import { findingAlert } from './alerts.js';
 import type { Block } from './blocks.js';
-
-/** The headlines and tables show these wherever they matter. */
-const shownByFigures: ReadonlySet<Finding['type']> = new Set([
-  'noLeader',
-  'unelected',
-  'unstable',
-  'missedFault',
-  'partial',
-  'noEffect',
-  'uncounted',
-  'sharedPause',
-  'commandQuota',
-  'followersOnly',
-  'endedEarly',
-  'noCases',
-  'noLatency',
-]);
-
-/** The failure of a case says the same as these. */
-const impliedByFailure: ReadonlySet<Finding['type']> = new Set([
-  'notMeasured',
-  'severalLeaders',
-  'stoppedServing',
-]);
-
-/** These qualify a detail, so they follow the headline. All others say how far to trust it, and precede it. */
-const details: ReadonlySet<Finding['type']> = new Set([
-  'drifted',
-  'retriedWrites',
-  'lateClient',
-  'interrupted',
-  'memberExited',
-  'leftLeader',
-  'idleRun',
-  'unusedQuota',
-]);
 
 /** Returns the blocks of a report, with a sentence for each finding that they leave out. */
 export function withOtherFindings(result: Result, blocks: readonly Block[]): Block[] {
@@ -48,13 +13,16 @@ export function withOtherFindings(result: Result, blocks: readonly Block[]): Blo
   );
   // The state of the machine does not matter to a report that ended before its figures.
   const hasFigures = blocks.some(({ type }) => type !== 'sentence');
-  const isNeedless = ({ type, cellIndex, fails }: Finding): boolean =>
-    (!hasFigures && cellIndex === null && fails.length === 0) ||
-    (type === 'notMeasured' && !result.complete) ||
-    (impliedByFailure.has(type) && result.cells[cellIndex ?? -1]?.failure !== undefined);
-  const others = findingsOf(result).filter(
-    (each) => !worded.has(each.type) && !shownByFigures.has(each.type) && !isNeedless(each),
-  );
+  const findings = findingsOf(result);
+  const isNeedless = ({ type, cellIndex, fails }: Finding): boolean => {
+    const { isShownByFigures = false, impliedBy = [] } = findingRules[type];
+    return (
+      isShownByFigures ||
+      (!hasFigures && cellIndex === null && fails.length === 0) ||
+      findings.some((other) => impliedBy.includes(other.type) && [null, cellIndex].includes(other.cellIndex))
+    );
+  };
+  const others = findings.filter((each) => !worded.has(each.type) && !isNeedless(each));
   const alertsOf = (isWanted: (type: Finding['type']) => boolean): Block[] =>
     mergedAlerts(
       result,
@@ -64,15 +32,11 @@ export function withOtherFindings(result: Result, blocks: readonly Block[]): Blo
     0,
     blocks.findIndex((block) => block.type === 'sentence' && block.tone === 'answer'),
   );
-  const after = blocks.findIndex((block, at) => at > headline && block.type !== 'sentence');
-  const end = after === -1 ? blocks.length : after;
   return [
     ...alertsOf((type) => type === 'unsafe'),
     ...blocks.slice(0, headline),
-    ...alertsOf((type) => type !== 'unsafe' && !details.has(type)),
-    ...blocks.slice(headline, end),
-    ...alertsOf((type) => details.has(type)),
-    ...blocks.slice(end),
+    ...alertsOf((type) => type !== 'unsafe'),
+    ...blocks.slice(headline),
   ];
 }
 

@@ -4,21 +4,10 @@ import { layoutOf } from '../result/layout.js';
 import { expectResult, restoreResult } from '../result/restore.js';
 import type { Result } from '../result/result.js';
 import { checkLimits, failureSentence, type Sentence } from './check-limits.js';
-import type { Check } from './finding-table.js';
+import { findingRules, type Check } from './finding-table.js';
 import { findingsOf, type Finding } from './findings.js';
 import { optionsOf, parseLimits, type Limit } from './limits.js';
 import { withReason } from './words.js';
-
-/** These findings fail nothing, but may be why a limit is not met. */
-const possibleCauses: ReadonlySet<Finding['type']> = new Set([
-  'nodeTrouble',
-  'haltedAtPlaceholder',
-  'lateClient',
-  'throttled',
-  'stolenCpu',
-  'machineStalls',
-  'busyMachine',
-]);
 
 /** Whether a result passes, and why. */
 export interface Verdict {
@@ -62,7 +51,7 @@ export function checkResult(result: Result, limits?: string): Verdict {
   const lines = sentences.map(({ text, reason }) => (reason ? withReason(`${text} Reason`, reason) : text));
   if (lines.length === 0) lines.push('✓ No finding fails the result. No limit was checked.');
   const warnings = findings.filter(({ type }) =>
-    passed ? !sentences.some(({ covers }) => covers?.includes(type)) : possibleCauses.has(type),
+    passed ? !sentences.some(({ covers }) => covers?.includes(type)) : findingRules[type].mayExplainFailure,
   );
   lines.push(...warnings.map(({ message }) => `Warning: ${message}`));
   return { passed, message: lines.join('\n'), findings };

@@ -140,6 +140,14 @@ export interface FindingRule<Subject> {
   readonly stress?: Exclude<StressOutcome, 'held'>;
   /** Set if a script gets a process warning. A sound or aborted experiment must never have such a finding. */
   readonly warns?: true;
+  /** Set if a report shows the finding as an error, and not as a warning. */
+  readonly isError?: true;
+  /** Set if the headlines and tables show the finding wherever it matters, so that a report adds no sentence. */
+  readonly isShownByFigures?: true;
+  /** A report adds no sentence if the same case or the whole result has one of these findings, which say the same. */
+  readonly impliedBy?: readonly (CaseFindingType | ResultFindingType)[];
+  /** Set if the finding fails nothing, but may be why a limit is not met. A failed verdict then mentions it. */
+  readonly mayExplainFailure?: true;
 }
 
 /** The order matters: a failed check names the first finding that fails it, and the first `stress` outcome counts. */
@@ -152,6 +160,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: ['command', 'limits', 'comparison', 'ranking'],
     stress: 'broke',
     warns: true,
+    isError: true,
   },
   severalLeaders: {
     what: 'had several leaders',
@@ -159,6 +168,8 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: ['command', 'limits', 'comparison', 'ranking'],
     stress: 'broke',
     warns: true,
+    isError: true,
+    impliedBy: ['failed'],
   },
   // The next three precede `failed`, which they can cause. The cluster itself has warned the script of each.
   nodeFailed: {
@@ -166,18 +177,21 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     find: (measured) => troubleReasons(measured, 'failure'),
     fails: ['limits', 'comparison'],
     stress: 'broke',
+    isError: true,
   },
   diverged: {
     what: 'had diverging state machines',
     find: (measured) => troubleReasons(measured, 'divergence'),
     fails: ['limits', 'comparison'],
     stress: 'broke',
+    isError: true,
   },
   halted: {
     what: 'had a state machine that halted',
     find: haltsAtUserCommands,
     fails: ['limits', 'comparison'],
     stress: 'broke',
+    isError: true,
   },
   // The next three leave the outcome of `stress` to `partial`, because the other runs may show that the case broke.
   failed: {
@@ -185,6 +199,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     find: ({ failure }) => failure?.message ?? null,
     fails: ['command', 'limits', 'comparison', 'ranking'],
     warns: true,
+    isError: true,
   },
   skipped: {
     what: 'was skipped',
@@ -204,6 +219,8 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: ['limits', 'comparison', 'ranking'],
     stress: 'broke',
     warns: true,
+    isError: true,
+    impliedBy: ['failed'],
   },
   // This fails no comparison, so that a series of loads may go beyond the breaking point.
   clusterStoppedServing: {
@@ -211,12 +228,14 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     find: whyClusterStoppedServing,
     fails: ['limits'],
     stress: 'broke',
+    isError: true,
   },
   allRejected: {
     what: 'had a state machine that rejected every command',
     find: (measured) => rejectedEveryCommand(measured) && describeRejections(measured),
     fails: ['limits', 'comparison'],
     stress: 'ineffective',
+    isError: true,
   },
   // This precedes `unstable`, because pauses that were too long can cause interruptions of their own.
   notTested: {
@@ -232,12 +251,16 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     find: ({ summary }) => summary.unelected > 0 && summary.electedMs === null,
     fails: ['limits'],
     stress: 'broke',
+    isError: true,
+    isShownByFigures: true,
   },
   unelected: {
     what: 'had a fault without a new leader',
     find: ({ summary }) => summary.unelected > 0,
     fails: [],
     stress: 'broke',
+    isError: true,
+    isShownByFigures: true,
   },
   noWrite: {
     what: 'had a new leader that served no client',
@@ -256,6 +279,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     find: (measured) => lostLeadersOf(measured) > 0 || unplannedTerms(measured).length > 0,
     fails: ['ranking'],
     stress: 'broke',
+    isShownByFigures: true,
   },
   // The lost leaders themselves are the finding `unstable`.
   droppedTrials: {
@@ -272,6 +296,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
       cell.fault !== null && completedRuns(runs).length > 0 && !elections.some(isFaultInduced),
     fails: ['limits', 'comparison'],
     stress: 'unmeasured',
+    isShownByFigures: true,
   },
   notMeasured: {
     what: 'was not measured',
@@ -279,6 +304,8 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
       runs.length + throughput.length === 0 && !elections.some(isFaultInduced),
     fails: ['limits', 'comparison'],
     stress: 'unmeasured',
+    isError: true,
+    impliedBy: ['failed', 'endedEarly'],
   },
   partial: {
     what: 'did not complete its runs',
@@ -287,6 +314,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
       (failure !== undefined || completedRuns(runs).length < Math.max(runs.length, cell.runs ?? 0)),
     fails: [],
     stress: 'unmeasured',
+    isShownByFigures: true,
   },
   suspended: {
     what: 'was suspended',
@@ -307,6 +335,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     find: ({ cell, runs }) =>
       completedRuns(runs).length > 0 && !runs.some((run) => testsContention(cell.contention, run)),
     fails: ['limits'],
+    isShownByFigures: true,
   },
   uncounted: {
     what: 'has no count of interruptions',
@@ -315,6 +344,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
       completedRuns(stressRunsOf(measured)).some((run) => interruptionsOf([run]) === null),
     fails: ['countLimits'],
     stress: 'unmeasured',
+    isShownByFigures: true,
   },
   idleRun: {
     what: 'had a run without effective contention',
@@ -329,11 +359,13 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
         .flat()
         .some(({ pauses, exerted }) => pauses === 'together' && exerted),
     fails: ['timeout'],
+    isShownByFigures: true,
   },
   commandQuota: {
     what: "was throttled by the command's CPU quota",
     find: ({ runs }) => completedRuns(runs).some(({ commandQuota }) => (commandQuota?.throttled ?? 0) > 0),
     fails: ['timeout'],
+    isShownByFigures: true,
   },
   leftLeader: {
     what: 'had a load that left the leader',
@@ -344,6 +376,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'had its load only on followers',
     find: ({ runs }) => loadsByRun(runs).some((loads) => loads.length > 0 && loads.every(isOnFollowers)),
     fails: ['timeout'],
+    isShownByFigures: true,
   },
   // A result from before 0.6.0 cannot show any of the four findings above.
   unrecordedLoad: {
@@ -359,6 +392,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'had a node in trouble',
     find: (measured) => troubleReasons(measured, 'trouble'),
     fails: [],
+    mayExplainFailure: true,
   },
   rejectedWrites: {
     what: 'had writes that its state machine rejected',
@@ -369,6 +403,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'proposed a placeholder that its state machine does not know',
     find: haltsAtPlaceholders,
     fails: [],
+    mayExplainFailure: true,
   },
   memberExited: {
     what: 'lost a member',
@@ -406,6 +441,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'had a client that fell behind',
     find: describeLateClient,
     fails: [],
+    mayExplainFailure: true,
   },
   pausedRun: {
     what: 'was disturbed',
@@ -425,11 +461,13 @@ export const resultRules: Readonly<Record<ResultFindingType, FindingRule<Result>
     what: 'ended early',
     find: ({ complete }) => complete === false,
     fails: ['command', 'limits', 'comparison'],
+    isShownByFigures: true,
   },
   noCases: {
     what: 'has no cases',
     find: ({ cells }) => cells.length === 0,
     fails: ['command', 'limits', 'comparison'],
+    isShownByFigures: true,
   },
   // Other experiments look for the settings and loads under which no leader is elected.
   noLatency: {
@@ -444,6 +482,7 @@ export const resultRules: Readonly<Record<ResultFindingType, FindingRule<Result>
           !isSkipped(each),
       ),
     fails: ['command'],
+    isShownByFigures: true,
   },
   adviceRefuted: {
     what: 'did not confirm the recommended timeouts',
@@ -480,23 +519,33 @@ export const resultRules: Readonly<Record<ResultFindingType, FindingRule<Result>
     find: describeThrottling,
     fails: [],
     isSelfContained: true,
+    mayExplainFailure: true,
   },
   stolenCpu: {
     what: 'lost CPU time to the hypervisor',
     find: describeSteal,
     fails: [],
     isSelfContained: true,
+    mayExplainFailure: true,
   },
   machineStalls: {
     what: 'had many machine stalls',
     find: describeStalls,
     fails: [],
     isSelfContained: true,
+    mayExplainFailure: true,
   },
   busyMachine: {
     what: 'shared the CPUs with other programs',
     find: describeOtherPrograms,
     fails: [],
     isSelfContained: true,
+    mayExplainFailure: true,
   },
+};
+
+/** The rows of both tables, for looking up the columns of a finding. */
+export const findingRules: Readonly<Record<CaseFindingType | ResultFindingType, FindingRule<never>>> = {
+  ...caseRules,
+  ...resultRules,
 };
