@@ -58,6 +58,7 @@ export function handleStart(turn: Turn): void {
     term: state.currentTerm,
     lastLog,
     restartWaitMs: followerLeaseLeftMs(state, time),
+    ...(state.snapshot && { snapshotIndex: state.snapshot.position.index }),
   });
   if (soleVoter) {
     if (leaseMs > 0) armTimer(turn, 'election', leaseMs);

@@ -102,6 +102,8 @@ export type CoreEvent =
       readonly lastLog: LogPosition;
       /** How long the node refuses to vote, in ms, because it may have granted a follower lease before the restart. */
       readonly restartWaitMs: number;
+      /** The last index that the stored snapshot covers, if the node has started from one. */
+      readonly snapshotIndex?: LogIndex;
     }
   /** The follower timed out on its leader and is about to campaign. */
   | {

@@ -2,6 +2,7 @@
 import { withLabels } from '../lab/result/labels.js';
 import { casesOutsideLayout, layoutOf } from '../lab/result/layout.js';
 import type { Result } from '../lab/result/result.js';
+import { describeCoverage } from '../lab/verdict/coverage.js';
 import { ablationReport } from './ablate.js';
 import { adviceReport } from './advise.js';
 import { benchReport } from './bench.js';
@@ -39,6 +40,7 @@ export function reportOf(given: Result): Report {
       ...failedCases(result),
       ...preparedDataNotes(result),
       ...blocks,
+      ...describeCoverage(result).map((text) => say(text)),
       ...memberExits(result),
     ]),
   };

@@ -81,7 +81,7 @@ function sweep(system: string, ...sketches: Sketch[]): CellResult[] {
 test('the headline and the table tell an exact count from a lower bound and from none', (t) => {
   for (const [sketch, headline, row] of [
     [exact(0), /^No interruptions under/u, '0 10 20 0 12 30'],
-    [{ ...exact(2), failed: 4 }, /^6 interruptions, under/u, '6 10 20 12 12 30'],
+    [{ ...exact(2), failed: 4 }, /^6 interruptions, under/mu, '6 10 20 12 12 30'],
     [polled(0), /^No interruptions seen under/u, '≥0 10 20 0 12 30'],
     [polled(1), /^At least 3 interruptions/u, '≥3 10 20 0 12 30'],
     [unknown, /^Inconclusive/u, '– 10 20 0 –'],

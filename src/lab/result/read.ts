@@ -408,6 +408,7 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
       object<Trouble>({
         type: string,
         class: oneOf({ unsafe: 0, failure: 0, divergence: 0, halt: 0, trouble: 0 }),
+        source: maybe(oneOf(['stateMachine', 'store'] as const)),
         node: orNull(string),
         count: number,
         message: multiline,
@@ -415,6 +416,8 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
     ),
   ),
   rejectedWrites: maybe(object({ count: number, applied: number, firstError: multiline })),
+  appliedWrites: maybe(number),
+  snapshots: maybe(object({ taken: number, restored: number })),
   exits: maybe(object({ count: number, last: listOf(memberExit) })),
 });
 

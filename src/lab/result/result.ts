@@ -112,6 +112,20 @@ export interface CellResult {
   readonly trouble?: readonly Trouble[] | undefined;
   /** The writes that the state machine rejected. Absent if there was none, and in results of earlier releases. */
   readonly rejectedWrites?: RejectedWrites | undefined;
+  /**
+   * The number of writes of `clientCommands` that got a result from the state machine, including those of a load or
+   * before a run. Absent without that option, and in results of earlier releases.
+   */
+  readonly appliedWrites?: number | undefined;
+  /** The snapshots of all nodes. Absent for a simulation or a system, and in results of earlier releases. */
+  readonly snapshots?:
+    | {
+        /** How often a node took and saved a snapshot. */
+        readonly taken: number;
+        /** How often a node restored a snapshot: its own at a start, or the leader's. */
+        readonly restored: number;
+      }
+    | undefined;
   /** The exits after which `restartOnExit` restarted a member. Absent if there was none, and in results of earlier releases. */
   readonly exits?:
     | {

@@ -7,6 +7,8 @@ export interface Trouble {
   readonly type: string;
   /** What the events mean, which decides their finding. */
   readonly class: TroubleClass;
+  /** For `snapshotFailed`, the `source` of the events. Absent in results of earlier releases. */
+  readonly source?: 'stateMachine' | 'store' | undefined;
   /** The node that the events concern. Null if there is none, or for all further nodes after the first ten. */
   readonly node: string | null;
   /** The number of events. */
@@ -30,7 +32,7 @@ const maxNodesPerType = 10;
 
 /** Returns the list with further trouble, in the order of first occurrence. */
 export function withTrouble(list: readonly Trouble[], added: Trouble): readonly Trouble[] {
-  const alike = list.filter(({ type }) => type === added.type);
+  const alike = list.filter(({ type, source }) => type === added.type && source === added.source);
   const hasOwnEntry = alike.length < maxNodesPerType || alike.some(({ node }) => node === added.node);
   const node = hasOwnEntry ? added.node : null;
   const known = alike.find((each) => each.node === node);

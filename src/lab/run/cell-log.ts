@@ -22,6 +22,9 @@ export interface Found {
   readonly timeline: () => Timeline | null;
 }
 
+/** What a node did with a snapshot. */
+export type SnapshotUse = 'taken' | 'restored';
+
 /** One turn of a cell: what to measure, and the callbacks that receive the measurements. */
 export interface Task {
   /** The number of the turn's first run. */
@@ -55,6 +58,8 @@ export interface Task {
   readonly recordTrouble: (trouble: Trouble) => void;
   /** Called once for each cluster, with what its state machine made of the measurement's proposals. */
   readonly recordWrites: (writes: RejectedWrites) => void;
+  /** Called when a node has taken or restored a snapshot. */
+  readonly recordSnapshot?: ((use: SnapshotUse) => void) | undefined;
   readonly found: (found: Found) => void;
   /** Called with the measurements of a contention run, after its elections. */
   readonly recordRun: (run: Run) => void;
@@ -92,6 +97,7 @@ export class CellLog {
   droppedTrials = 0;
   trouble: readonly Trouble[] = [];
   rejectedWrites: RejectedWrites = noRejectedWrites;
+  readonly snapshots: Record<SnapshotUse, number> = { taken: 0, restored: 0 };
   #exits: CellResult['exits'];
   readonly #sampled: Costs[] = [];
   readonly #timelines: number;
@@ -220,6 +226,7 @@ export class CellLog {
     const [runs, throughput] = [[...this.runs], [...this.throughput]];
     const stability = isFinal ? this.stability?.() : undefined;
     const faultTiming = faultTimingOf(this.cell);
+    const { clientCommands, engine, system } = this.cell;
     const found = {
       cell: this.cell,
       elections,
@@ -234,6 +241,8 @@ export class CellLog {
       ...(this.includesSuspensions && { includesSuspensions: true }),
       ...(this.trouble.length > 0 && { trouble: this.trouble }),
       ...(this.rejectedWrites.count > 0 && { rejectedWrites: this.rejectedWrites }),
+      ...(clientCommands && { appliedWrites: this.rejectedWrites.applied }),
+      ...(engine === 'threads' && system === undefined && { snapshots: { ...this.snapshots } }),
       ...(this.#exits && { exits: this.#exits }),
     };
     const failure = this.#failure && {

@@ -69,7 +69,7 @@ export interface SentElection {
  * The parent process, which applies the kinds of contention that only work from outside, such as CPU quotas
  * and SIGSTOP.
  */
-export interface ParentProcess extends Pick<Task, 'recordTrouble' | 'recordWrites'> {
+export interface ParentProcess extends Pick<Task, 'recordTrouble' | 'recordWrites' | 'recordSnapshot'> {
   /** Called with each warning about a node, which the script must get. */
   readonly warn: (message: string) => void;
   /** Reports the nodes' processes, before `exert` and after each change, if a load acts on them. */
@@ -131,7 +131,7 @@ export async function runUnderContention(
   };
   await using cluster = await startMeasured(
     optionsToStart(cell.cluster, seed),
-    { signal, onEvent, recordTrouble, onWarning: parent.warn },
+    { signal, onEvent, recordTrouble, recordSnapshot: parent.recordSnapshot, onWarning: parent.warn },
     monitor !== null && mayReuseThreads(cell.cluster),
   );
   abortOnStoreFailure(cluster, broken);

@@ -169,7 +169,7 @@ class RunProcess {
   async measure(
     task: ContendedTask,
     { generators }: Contention,
-    { signal, dropped, recordTrouble, recordWrites }: Task,
+    { signal, dropped, recordTrouble, recordWrites, recordSnapshot }: Task,
     onFound: (found: SentElection) => void,
   ): Promise<ContendedReport> {
     const loads = (this.#loads = new ExternalLoads(generators, this.#watchdog, task.seed));
@@ -211,6 +211,7 @@ class RunProcess {
         else if (message.type === 'trouble') recordTrouble(message.trouble);
         else if (message.type === 'warning') warn(message.text);
         else if (message.type === 'writes') recordWrites(message.writes);
+        else if (message.type === 'snapshot') recordSnapshot?.(message.use);
         else if (message.type === 'found' || message.type === 'dropped') {
           if (!signal.aborted) leftMs = limitMs;
           if (message.type === 'found') onFound(message.found);

@@ -233,6 +233,7 @@ export async function runCells(
           exited: (exit) => log.exited(exit),
           recordTrouble: (trouble) => void (log.trouble = withTrouble(log.trouble, trouble)),
           recordWrites: (writes) => void (log.rejectedWrites = addRejectedWrites(log.rejectedWrites, writes)),
+          recordSnapshot: (use) => void (log.snapshots[use] += 1),
           recordRun: (run) => void log.runs.push(run),
           wrote: (throughput) => void log.throughput.push(throughput),
           giveUp: (error) => log.fail(error),

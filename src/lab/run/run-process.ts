@@ -8,6 +8,7 @@ import { sendSignal, treeOf } from '../../base/process/process-tree.js';
 import type { NodeProcesses } from '../contention/containers/node-containers.js';
 import { invariant } from '../../raft/invariant.js';
 import type { RejectedWrites, Trouble } from '../result/trouble.js';
+import type { SnapshotUse } from './cell-log.js';
 import {
   runUnderContention,
   type ContendedReport,
@@ -41,6 +42,7 @@ export type FromRun =
   | { readonly type: 'trouble'; readonly trouble: Trouble }
   | { readonly type: 'warning'; readonly text: string }
   | { readonly type: 'writes'; readonly writes: RejectedWrites }
+  | { readonly type: 'snapshot'; readonly use: SnapshotUse }
   /**
    * The duration has passed and the in-process contention has ended, so the parent can end the external one.
    */
@@ -81,6 +83,7 @@ export async function serveRun(): Promise<void> {
     dropped: () => send({ type: 'dropped' }),
     recordTrouble: (trouble) => send({ type: 'trouble', trouble }),
     recordWrites: (writes) => send({ type: 'writes', writes }),
+    recordSnapshot: (use) => send({ type: 'snapshot', use }),
     warn: (text) => send({ type: 'warning', text }),
     relieve: async () => {
       send({ type: 'measured' });

@@ -58,5 +58,6 @@ function mustBeKept(run: Run): boolean {
 
 /** A pause can make a call look stuck, or end the connection to a host and thereby its nodes. */
 function mayFollowPause(trouble: Trouble): boolean {
+  if (trouble.type === 'snapshotFailed') return false;
   return trouble.class === 'trouble' || trouble.class === 'failure';
 }

@@ -47,6 +47,7 @@ export async function measureElections(cell: Cell, task: Task): Promise<void> {
     {
       signal: task.signal,
       recordTrouble: task.recordTrouble,
+      recordSnapshot: task.recordSnapshot,
       onEvent: (event) => recording.recorder.see(event),
     },
     mayReuseThreads(cell.cluster),
@@ -67,7 +68,7 @@ export function mayReuseThreads({ placement, rules, stateMachine }: ResolvedClus
 
 type MeasuredStart = Pick<StartOptions, 'signal' | 'onEvent'> &
   Pick<Internals, 'onWarning'> &
-  Pick<Task, 'recordTrouble'>;
+  Pick<Task, 'recordTrouble' | 'recordSnapshot'>;
 
 /**
  * Starts a cluster whose nodes warm up before they start, so that no measurement has cold code or a warm-up in it.
@@ -76,7 +77,7 @@ type MeasuredStart = Pick<StartOptions, 'signal' | 'onEvent'> &
  */
 export async function startMeasured(
   options: ClusterOptions,
-  { signal, onEvent, onWarning, recordTrouble }: MeasuredStart,
+  { signal, onEvent, onWarning, recordTrouble, recordSnapshot }: MeasuredStart,
   reusesThreads = false,
 ): Promise<Cluster> {
   const dataDir =
@@ -84,6 +85,12 @@ export async function startMeasured(
   const watch = new TroubleWatch(recordTrouble);
   const see = (event: ClusterEvent): void => {
     watch.see(event);
+    if (event.type === 'snapshotTaken') recordSnapshot?.('taken');
+    else if (
+      event.type === 'snapshotInstalled' ||
+      (event.type === 'started' && event.snapshotIndex !== undefined)
+    )
+      recordSnapshot?.('restored');
     onEvent?.(event);
   };
   return await startWith(
@@ -121,6 +128,7 @@ async function measureStart({ cluster: options }: Cell, task: Task, monitor: Sta
   await using cluster = await startMeasured(optionsToStart(options, task.seed), {
     signal: task.signal,
     recordTrouble: task.recordTrouble,
+    recordSnapshot: task.recordSnapshot,
     // Subscribe from the very start, because the election may finish before `Cluster.start` resolves.
     onEvent: (event) => {
       if (event.type === 'nodeStarted') atMs = Math.min(atMs, event.atMs);

@@ -37,11 +37,11 @@ const maxCatchUpMs = 1000;
  */
 export async function measureThroughput(
   cell: Cell,
-  { run, seed, signal, began, wrote, recordTrouble }: Task,
+  { run, seed, signal, began, wrote, recordTrouble, recordSnapshot }: Task,
 ): Promise<void> {
   const options = { ...optionsToStart(cell.cluster, seed), stateMachine: builtInMap() };
   await using monitor = await StallMonitor.start();
-  await using cluster = await startMeasured(options, { signal, recordTrouble });
+  await using cluster = await startMeasured(options, { signal, recordTrouble, recordSnapshot });
   using settings = new InjectedSettings(cluster);
   began(cluster);
   using interruption = new Interruption(signal);

@@ -27,7 +27,8 @@ export class TroubleWatch {
     const rule = classify(event, this.#context);
     if (rule === null) return;
     const message = briefText(rule.describe(event, this.#context), maxMessageLength);
-    this.#record({ type: event.type, class: rule.class, node: event.node, count: 1, message });
+    const source = event.type === 'snapshotFailed' && event.source && { source: event.source };
+    this.#record({ type: event.type, class: rule.class, ...source, node: event.node, count: 1, message });
   }
 
   /** Takes an event of a simulated core. It copies no routine event, because that would slow the simulation. */

@@ -4,6 +4,7 @@ import { layoutOf } from '../result/layout.js';
 import { expectResult, restoreResult } from '../result/restore.js';
 import type { Result } from '../result/result.js';
 import { checkLimits, failureSentence, type Sentence } from './check-limits.js';
+import { describeCoverage } from './coverage.js';
 import { findingRules, type Check } from './finding-table.js';
 import { findingsOf, type Finding } from './findings.js';
 import { optionsOf, parseLimits, type Limit } from './limits.js';
@@ -15,7 +16,8 @@ export interface Verdict {
   readonly passed: boolean;
   /**
    * The reasons to fail, with a warning for each finding that may explain them. If the result passes, one line for each
-   * limit that is met, and a warning for each finding.
+   * limit that is met, and a warning for each finding. With `clientCommands`, a further line counts the writes, faults,
+   * snapshots and restores that the state machine had.
    */
   readonly message: string;
   /** All findings, including those that fail nothing. An exceeded limit is not a finding. */
@@ -53,7 +55,7 @@ export function checkResult(result: Result, limits?: string): Verdict {
   const warnings = findings.filter(({ type }) =>
     passed ? !sentences.some(({ covers }) => covers?.includes(type)) : findingRules[type].mayExplainFailure,
   );
-  lines.push(...warnings.map(({ message }) => `Warning: ${message}`));
+  lines.push(...describeCoverage(restored), ...warnings.map(({ message }) => `Warning: ${message}`));
   return { passed, message: lines.join('\n'), findings };
 }
 

@@ -1,6 +1,8 @@
 /** Detects what the figures of a case's clients hide. Each function returns a clause, or null. No side effects. */
 import { counted, inMs } from '../../base/text/format.js';
+import { measuredFaults } from '../result/latency.js';
 import type { CellResult } from '../result/result.js';
+import type { Run } from '../result/run.js';
 
 /** The client's lateness matters from these times on, if it is also half of the latency. A busy machine causes less. */
 const minLateMs = { p50Ms: 10, p99Ms: 100 } as const;
@@ -17,6 +19,44 @@ export function whyClusterStoppedServing({ cell, runs, trouble = [] }: CellResul
   if (cell.system !== undefined || clients?.method === undefined) return null;
   const cause = trouble.some((each) => each.class === 'halt') ? ', after a state machine had halted' : '';
   return `a run acknowledged ${clients.acknowledged.toLocaleString('en')} of ${counted(clients.sent, 'write')}, and in ${clients.method.deadlineMs / 1000} s none of those that were open at its end${cause}`;
+}
+
+/** Counts the writes that missed their deadline. A client without `method` did not retry, and lost writes in sound runs. */
+export function describeFailedWrites({ runs }: Pick<CellResult, 'runs'>): string | null {
+  const all = runs.flatMap(({ clients }) => clients ?? []);
+  const sent = all.reduce((sum, clients) => sum + clients.sent, 0);
+  const failed = sent - all.reduce((sum, { acknowledged }) => sum + acknowledged, 0);
+  const method = all[0]?.method;
+  if (failed <= 0 || method === undefined) return null;
+  return `${failed.toLocaleString('en')} of ${counted(sent, 'write')} got no acknowledgement within ${method.deadlineMs / 1000} s`;
+}
+
+/** Describes the worst run in which more than half of the writes failed, unless an injected failover explains that. */
+export function whyMostWritesFailed(measured: CellResult): string | null {
+  const [worst] = measured.runs
+    .filter((run) => failedShareOf(run) > 0.5)
+    .filter(
+      ({ run, clients }) => clients?.method && !hasLongFailover(measured, run, clients.method.deadlineMs),
+    )
+    .toSorted((a, b) => failedShareOf(b) - failedShareOf(a));
+  if (worst === undefined) return null;
+  return `${describeFailedWrites({ runs: [worst] })}. To send fewer, raise \`--client-interval\` (\`clientIntervalMs\`)`;
+}
+
+function failedShareOf({ clients }: Run): number {
+  return clients && clients.sent > 0 ? 1 - clients.acknowledged / clients.sent : 0;
+}
+
+/**
+ * The new leader of a system may wait for the old lease before it serves, so that failover ends with its first write.
+ * In a cluster, only a backlog delays the first write that long.
+ */
+function hasLongFailover(measured: CellResult, run: number, deadlineMs: number): boolean {
+  const isSystem = measured.cell.system !== undefined;
+  return measuredFaults(measured).some(
+    (fault) =>
+      fault.run === run && Math.max(fault.electedMs ?? 0, isSystem ? (fault.outageMs ?? 0) : 0) > deadlineMs,
+  );
 }
 
 /** Counts the attempts to write that ended in an error, and gives the commonest error. */

@@ -22,10 +22,12 @@ import {
 } from '../result/loads.js';
 import type { CellResult, Result } from '../result/result.js';
 import {
+  describeFailedWrites,
   describeLateClient,
   describePauses,
   describeRetries,
   whyClusterStoppedServing,
+  whyMostWritesFailed,
 } from './client-findings.js';
 import { describeDrift } from './drift.js';
 import {
@@ -46,8 +48,10 @@ import {
 } from './stability.js';
 import {
   describeRejections,
+  failedUserSnapshots,
   haltsAtPlaceholders,
   haltsAtUserCommands,
+  lesserTrouble,
   rejectedEveryCommand,
   troubleReasons,
 } from './trouble-findings.js';
@@ -60,11 +64,13 @@ export type CaseFindingType =
   | 'nodeFailed'
   | 'diverged'
   | 'halted'
+  | 'snapshotFailed'
   | 'failed'
   | 'skipped'
   | 'runFailed'
   | 'stoppedServing'
   | 'clusterStoppedServing'
+  | 'mostWritesFailed'
   | 'allRejected'
   | 'notTested'
   | 'noLeader'
@@ -85,6 +91,7 @@ export type CaseFindingType =
   | 'followersOnly'
   | 'unrecordedLoad'
   | 'nodeTrouble'
+  | 'failedWrites'
   | 'rejectedWrites'
   | 'haltedAtPlaceholder'
   | 'memberExited'
@@ -171,7 +178,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     isError: true,
     impliedBy: ['failed'],
   },
-  // The next three precede `failed`, which they can cause. The cluster itself has warned the script of each.
+  // The next four precede `failed`, which they can cause. The cluster itself has warned the script of each.
   nodeFailed: {
     what: 'had a node that failed',
     find: (measured) => troubleReasons(measured, 'failure'),
@@ -189,6 +196,13 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   halted: {
     what: 'had a state machine that halted',
     find: haltsAtUserCommands,
+    fails: ['limits', 'comparison'],
+    stress: 'broke',
+    isError: true,
+  },
+  snapshotFailed: {
+    what: 'had a state machine whose `snapshot` failed',
+    find: failedUserSnapshots,
     fails: ['limits', 'comparison'],
     stress: 'broke',
     isError: true,
@@ -222,13 +236,20 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     isError: true,
     impliedBy: ['failed'],
   },
-  // This fails no comparison, so that a series of loads may go beyond the breaking point.
+  // The next two fail no comparison, so that a series of loads may go beyond the breaking point.
   clusterStoppedServing: {
     what: 'stopped serving',
     find: whyClusterStoppedServing,
     fails: ['limits'],
     stress: 'broke',
     isError: true,
+  },
+  mostWritesFailed: {
+    what: 'had a run in which most writes failed',
+    find: whyMostWritesFailed,
+    fails: ['limits'],
+    isError: true,
+    impliedBy: ['stoppedServing', 'clusterStoppedServing'],
   },
   allRejected: {
     what: 'had a state machine that rejected every command',
@@ -390,8 +411,15 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   // The rest only qualify the figures.
   nodeTrouble: {
     what: 'had a node in trouble',
-    find: (measured) => troubleReasons(measured, 'trouble'),
+    find: lesserTrouble,
     fails: [],
+    mayExplainFailure: true,
+  },
+  failedWrites: {
+    what: 'had writes that failed',
+    find: (measured) => whyMostWritesFailed(measured) === null && describeFailedWrites(measured),
+    fails: [],
+    impliedBy: ['stoppedServing', 'clusterStoppedServing'],
     mayExplainFailure: true,
   },
   rejectedWrites: {

@@ -9,7 +9,10 @@ import type { Trouble } from '../result/trouble.js';
 const ownCommandsRemedy = 'Set `clientCommands` to send commands that your state machine knows';
 
 /** Returns one reason for each type of event of this class: its first message, and how often and where it occurred. */
-export function troubleReasons({ trouble = [] }: CellResult, wanted: TroubleClass): string[] {
+export function troubleReasons(
+  { trouble = [] }: Pick<CellResult, 'trouble'>,
+  wanted: TroubleClass,
+): string[] {
   const entries = trouble.filter((each) => each.class === wanted);
   return [...new Set(entries.map(({ type }) => type))].map((type) => {
     const alike = entries.filter((each) => each.type === type);
@@ -20,6 +23,20 @@ export function troubleReasons({ trouble = [] }: CellResult, wanted: TroubleClas
     const first = `${message.replace(/\.$/u, '')}${frame === undefined ? '' : `, at ${frame}`}`;
     return count === 1 ? first : `${first} (${counted(count, 'time')}, on ${listed(nodes)})`;
   });
+}
+
+/** Returns the failures of `snapshot` in a state that the user's own commands have built. */
+export function failedUserSnapshots({ cell, trouble = [] }: CellResult): string[] {
+  return troubleReasons({ trouble: trouble.filter((each) => isFailedUserSnapshot(cell, each)) }, 'trouble');
+}
+
+/** Returns the trouble that fails nothing. */
+export function lesserTrouble({ cell, trouble = [] }: CellResult): string[] {
+  return troubleReasons({ trouble: trouble.filter((each) => !isFailedUserSnapshot(cell, each)) }, 'trouble');
+}
+
+function isFailedUserSnapshot({ clientCommands }: Cell, { type, source }: Trouble): boolean {
+  return clientCommands !== undefined && type === 'snapshotFailed' && source === 'stateMachine';
 }
 
 /** Returns the halts that a command of the user's must have caused. */

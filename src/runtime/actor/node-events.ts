@@ -93,6 +93,8 @@ export type ActorEvent =
       readonly index: LogIndex;
       /** The message of the error. */
       readonly reason: string;
+      /** The part of the node that has failed. */
+      readonly source?: 'stateMachine' | 'store';
     }
   /**
    * The node's stored snapshot is damaged, and the node replaces it from its state machine. Or the leader's snapshot

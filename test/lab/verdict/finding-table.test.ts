@@ -10,7 +10,7 @@ import type { CellResult, Result } from '../../../src/lab/result/result.js';
 import type { RunLoad, Run } from '../../../src/lab/result/run.js';
 import { warningOfFailures } from '../../../src/lab/run/failure-warnings.js';
 import { checkResult, judgeResult } from '../../../src/lab/verdict/check-result.js';
-import { caseRules, resultRules } from '../../../src/lab/verdict/finding-table.js';
+import { findingRules } from '../../../src/lab/verdict/finding-table.js';
 import { caseFindings, stressOutcomeOf } from '../../../src/lab/verdict/findings.js';
 import { awaitsWrites } from '../../../src/lab/verdict/unanswered.js';
 import { reportOf } from '../../../src/report/report.js';
@@ -59,6 +59,9 @@ diverged              LC      LC      LC      LC      LCS     LCS     inside  in
 halted                LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
 allRejected           LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
 clusterStoppedServing runs    runs    runs    L       LS      LS      inside  inside  inside  inside
+snapshotFailed        LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
+mostWritesFailed      runs    runs    runs    L       L       L       runs    L       LC      LC
+failedWrites          runs    runs    runs    ok      ok      ok      runs    ok      C       C
 nodeTrouble           ok      ok      ok      ok      ok      ok      inside  inside  inside  inside
 rejectedWrites        ok      ok      ok      ok      ok      ok      inside  inside  inside  inside
 haltedAtPlaceholder   ok      ok      map     ok      ok      ok      inside  inside  inside  inside
@@ -138,6 +141,24 @@ const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | 
   halted: [(of) => reporting('halt')(withCommands(of)), /planted/u],
   haltedAtPlaceholder: [reporting('halt'), /planted.*`clientCommands`/u],
   nodeTrouble: [reporting('trouble'), /planted/u],
+  snapshotFailed: [
+    (of) => ({
+      ...withCommands(of),
+      trouble: [
+        {
+          type: 'snapshotFailed',
+          class: 'trouble',
+          source: 'stateMachine',
+          node: 'n2',
+          count: 1,
+          message: reason,
+        },
+      ],
+    }),
+    /`snapshot` failed.*planted/u,
+  ],
+  mostWritesFailed: [(of) => withClients(of, { sent: 304, acknowledged: 49 }), /255 of 304 writes/u],
+  failedWrites: [(of) => withClients(of, { sent: 300, acknowledged: 299 }), /2 of 600 writes/u],
   allRejected: [(of) => rejecting(withCommands(of)), /5 of 5 writes.*planted/u],
   rejectedWrites: [rejecting, /5 of 5 writes.*planted.*`clientCommands`/u],
   clusterStoppedServing: [(of) => withRuns(of, { stoppedServing: true }, 1), /Stopped serving/u],
@@ -253,10 +274,9 @@ const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | 
   adviceRefuted: [(of) => ({ ...resultWith(of), advice: { holds: false } as Result['advice'] })],
 };
 
-const rules = { ...caseRules, ...resultRules };
 const rows = outcomes.split('\n').map((line) => line.split(/ +/u));
 
-for (const type of Object.keys(rules))
+for (const type of Object.keys(findingRules))
   test.serial(`the finding ${type} has its outcome in every kind of run`, async (t) => {
     const warnings = watchWarnings(t);
     const expected = rows.find(([name]) => name === type)?.slice(1) ?? [];
@@ -295,7 +315,11 @@ test('the manual lists every finding with what it fails', (t) => {
   const listedRows = [...page.matchAll(/^\| `(\w+)` *\|[^|\n]*\|([^|\n]*)\|([^|\n]*)\|/gmu)];
   t.deepEqual(
     listedRows.map((row) => row.slice(1).map((text) => text.trim())),
-    Object.entries(rules).map(([type, { fails, warns }]) => [type, fails.join(', '), warns ? 'yes' : '']),
+    Object.entries(findingRules).map(([type, { fails, warns }]) => [
+      type,
+      fails.join(', '),
+      warns ? 'yes' : '',
+    ]),
   );
 });
 

@@ -161,7 +161,12 @@ export class Snapshotter {
     // The machine halted before reaching `base`, so the log must keep the unapplied entries.
     if (this.#applied.isHalted()) return;
     if ('failed' in parts)
-      return report({ type: 'snapshotFailed', index: base.position.index, reason: parts.failed });
+      return report({
+        type: 'snapshotFailed',
+        index: base.position.index,
+        reason: parts.failed,
+        source: 'stateMachine',
+      });
     const bytes = parts.reduce((total, { length }) => total + length, 0);
     const snapshot = { ...base, bytes, sum: await this.#sumOf(parts) };
     if (await this.#store(snapshot, parts)) saved('snapshotTaken', snapshot);
@@ -187,7 +192,12 @@ export class Snapshotter {
     } catch (error) {
       // The store of a node that stops refuses the save, which is no failure.
       if (this.#isClosed) return false;
-      this.#deps.report({ type: 'snapshotFailed', index: snapshot.position.index, reason: messageOf(error) });
+      this.#deps.report({
+        type: 'snapshotFailed',
+        index: snapshot.position.index,
+        reason: messageOf(error),
+        source: 'store',
+      });
       return false;
     }
     this.#stored = { snapshot, isDamaged: false };

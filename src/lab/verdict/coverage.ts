@@ -1,0 +1,44 @@
+/** Says what a result has exercised of the user's state machines. No side effects. */
+import { counted } from '../../base/text/format.js';
+import { plainText } from '../../base/text/plain-text.js';
+import { isFaultInduced } from '../result/election.js';
+import type { CellResult, Result } from '../result/result.js';
+import { hasFinding } from './findings.js';
+
+/** Returns one line for each state machine that got `clientCommands`, with the totals of its cases. */
+export function describeCoverage({ cells }: Result): string[] {
+  const tested = cells.filter(({ cell }) => cell.clientCommands !== undefined);
+  const modules = [...new Set(tested.map(({ cell }) => cell.cluster.stateMachine))];
+  return modules.map((module) => {
+    const subject =
+      modules.length === 1 ? 'The state machine' : `The state machine ${plainText(String(module))}`;
+    const cases = tested.filter(({ cell }) => cell.cluster.stateMachine === module);
+    return `${subject} ${describeCases(cases)}`;
+  });
+}
+
+function describeCases(cases: readonly CellResult[]): string {
+  if (cases.some(({ snapshots }) => snapshots === undefined))
+    return 'was measured by a release that counted no snapshots, so `snapshot` and `restore` may be untested. Measure again with a low `snapshotAfter`.';
+  const total = (count: (measured: CellResult) => number | undefined): number =>
+    cases.reduce((sum, measured) => sum + (count(measured) ?? 0), 0);
+  const faults = total(({ elections }) => elections.filter(isFaultInduced).length);
+  const taken = total(({ snapshots }) => snapshots?.taken);
+  const restored = total(({ snapshots }) => snapshots?.restored);
+  const ran = `had ${counted(total(writesOf), 'write')}, ${counted(faults, 'fault')}, ${counted(taken, 'snapshot')} and ${counted(restored, 'restore')}`;
+  // A call that throws is not counted, but it was tested, and has a finding of its own.
+  const mayHaveThrown = cases.some(
+    (each) => hasFinding(each, 'snapshotFailed') || (taken > 0 && hasFinding(each, 'nodeFailed')),
+  );
+  if (restored > 0 || mayHaveThrown) return `${ran}.`;
+  const untested = taken === 0 ? '`snapshot` and `restore` are' : '`restore` is';
+  return `${ran}, so ${untested} untested. Combine the fault \`crash\` with a low \`snapshotAfter\`, such as 50.`;
+}
+
+/** A stress test counts the writes that its table shows. The clients of a benchmark have no count of their own. */
+function writesOf({ runs, appliedWrites }: CellResult): number | undefined {
+  const clients = runs.flatMap((run) => run.clients ?? []);
+  return clients.length === 0
+    ? appliedWrites
+    : clients.reduce((sum, { acknowledged }) => sum + acknowledged, 0);
+}

@@ -1,0 +1,66 @@
+import test from 'ava';
+import type { CellResult } from '../../../src/lab/result/result.js';
+import { withTrouble, type Trouble } from '../../../src/lab/result/trouble.js';
+import { checkResult } from '../../../src/lab/verdict/check-result.js';
+import { renderText } from '../../../src/report/render/text.js';
+import { reportOf } from '../../../src/report/report.js';
+import { kinds, resultWith } from './kinds.js';
+
+function tested(
+  of: CellResult,
+  snapshots: CellResult['snapshots'],
+  stateMachine = 'file:///a.js',
+): CellResult {
+  const cell = { ...of.cell, clientCommands: [1], cluster: { ...of.cell.cluster, stateMachine } };
+  return { ...of, cell, snapshots, appliedWrites: 77 };
+}
+
+const none = { taken: 0, restored: 0 };
+const some = { taken: 9, restored: 1 };
+
+for (const [title, cases, line] of [
+  ['a benchmark', [tested(kinds.bench, some)], /had 77 writes, 6 faults, 9 snapshots and 1 restore\./u],
+  [
+    'a run without snapshots',
+    [tested(kinds.faultStress, none)],
+    /`snapshot` and `restore` are untested.*`snapshotAfter`/u,
+  ],
+  [
+    'a run without restarts',
+    [tested(kinds.stress, { taken: 9, restored: 0 })],
+    /0 faults.*so `restore` is untested.*`crash`/u,
+  ],
+  [
+    'two cases of one class',
+    [tested(kinds.stress, none), tested(kinds.faultStress, some)],
+    /machine had .* 1 restore\./u,
+  ],
+  [
+    'two classes',
+    [tested(kinds.stress, some), tested(kinds.stress, none, 'file:///b.js')],
+    /b\.js had .* untested/u,
+  ],
+  ['a result of 0.9.0', [tested(kinds.stress, undefined)], /counted no snapshots/u],
+] as const)
+  test(`regression: the verdict on ${title} says what the state machine went through`, (t) => {
+    const result = resultWith(...cases);
+    const verdict = checkResult(result);
+    t.deepEqual([verdict.passed, verdict.findings], [true, []]);
+    t.regex(verdict.message, line);
+    t.regex(renderText(reportOf(result)).replaceAll(/\s+/gu, ' '), line);
+  });
+
+test('a verdict without clientCommands does not mention a state machine', (t) => {
+  t.notRegex(checkResult(resultWith({ ...kinds.stress, snapshots: none })).message, /state machine/u);
+});
+
+test('only a snapshot that the state machine fails with clientCommands fails the verdict', (t) => {
+  const failure: Trouble = { type: 'snapshotFailed', class: 'trouble', node: 'n1', count: 1, message: 'no' };
+  const ofStore = withTrouble([], { ...failure, source: 'store' });
+  const ofBoth = withTrouble(ofStore, { ...failure, source: 'stateMachine' });
+  t.true(checkResult(resultWith({ ...kinds.stress, trouble: ofBoth })).passed);
+  t.true(checkResult(resultWith({ ...tested(kinds.stress, none), trouble: ofStore })).passed);
+  const { passed, message } = checkResult(resultWith({ ...tested(kinds.stress, none), trouble: ofBoth }));
+  t.false(passed);
+  t.notRegex(message, /untested/u);
+});
