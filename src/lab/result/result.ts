@@ -40,6 +40,7 @@ export interface AdviceTrial {
   readonly predicted: { readonly meanMs: number; readonly p99Ms: number; readonly splitVotes: number };
   /**
    * Whether the measured mean is within 5% of the prediction and, from 30 elections on, the p99 within 15%.
+   * A check in virtual time has no contention, which the finding `adviceUnconfirmed` reports.
    */
   readonly holds: boolean;
   /** The relative error of the mean latency: 0.01 means that it was 1% longer than predicted. */

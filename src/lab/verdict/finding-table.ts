@@ -5,7 +5,7 @@
  */
 import { counted } from '../../base/text/format.js';
 import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from '../analysis/system-figures.js';
-import { minElectionsToValidate } from '../analysis/validate-advice.js';
+import { minElectionsToValidate, whyLoadUnchecked } from '../analysis/validate-advice.js';
 import { isFaultInduced } from '../result/election.js';
 import { unforcedElections } from '../result/false-elections.js';
 import { latenciesOf } from '../result/latency.js';
@@ -518,11 +518,14 @@ export const resultRules: Readonly<Record<ResultFindingType, FindingRule<Result>
     fails: ['command'],
   },
   adviceUnconfirmed: {
-    what: 'had too few elections to confirm the recommended timeouts',
-    find: ({ advice, cells }) =>
-      Boolean(advice) &&
-      (cells.find(({ cell }) => cell.name === 'tried')?.summary.electedMs?.count ?? 0) <
-        minElectionsToValidate,
+    what: 'could not confirm the recommended timeouts',
+    find: ({ advice, cells }) => {
+      if (!advice) return false;
+      const elections = cells.find(({ cell }) => cell.name === 'tried')?.summary.electedMs?.count ?? 0;
+      return (
+        whyLoadUnchecked(cells) ?? (elections < minElectionsToValidate && 'the check had too few elections')
+      );
+    },
     fails: [],
   },
   mixedPlacement: {

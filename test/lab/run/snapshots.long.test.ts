@@ -28,10 +28,13 @@ for (const [runner, options] of Object.entries(runners))
           const stateMachine = new URL(`../../state-machines/flawed-counter.js?${flaw}`, import.meta.url)
             .href;
           const cluster = { nodes: 3, placement, stateMachine, snapshotAfter: 10 };
-          const measured = await runExperiment('bench', [
+          const measuring = runExperiment('bench', [
             { ...options, clients: 1, clientCommands: [1], cluster },
           ]);
-          const { passed, message } = checkResult(parseResult(JSON.stringify(measured), 'the result'));
+          // Without a load, a node that cannot start ends the whole experiment.
+          if (runner === 'bench' && flaw === 'restore-throws')
+            return void (await t.throwsAsync(measuring, { message: words }));
+          const { passed, message } = checkResult(parseResult(JSON.stringify(await measuring), 'the result'));
           t.is(passed, flaw === 'none', message);
           t.regex(message, words);
         },
