@@ -3,7 +3,7 @@ import type { TroubleClass } from '../../runtime/supervision/event-classes.js';
 
 /** The events of one type and one node that were not routine, and that no injected fault explains. */
 export interface Trouble {
-  /** The `type` of the events, such as `exited`. */
+  /** The `type` of the events, such as `exited`, or `nodeStuck` for a node that was stuck at the end of a run. */
   readonly type: string;
   /** What the events mean, which decides their finding. */
   readonly class: TroubleClass;
@@ -26,6 +26,9 @@ export interface RejectedWrites {
   /** The message of the first error. */
   readonly firstError: string;
 }
+
+/** The type of the trouble that the final check of a run finds. No event has it. */
+export const stuckType = 'nodeStuck';
 
 /** The bound is for each type, so that frequent trouble cannot displace a rare kind. */
 const maxNodesPerType = 10;

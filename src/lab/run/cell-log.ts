@@ -37,6 +37,8 @@ export interface Task {
   readonly isOver: () => boolean;
   readonly seed: number;
   readonly signal: AbortSignal;
+  /** Set if a suspension aborts `signal`. This one aborts for all other reasons. */
+  readonly cancelled?: AbortSignal;
   /** Returns the longest election latency after a fault that the case has recorded so far, or 0. */
   readonly longestFailoverMs?: () => number;
   /** Called with each cluster that starts in this process. */

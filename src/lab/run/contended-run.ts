@@ -129,11 +129,12 @@ export async function runUnderContention(
     if (trouble.class === 'unsafe') violations += trouble.count;
     parent.recordTrouble(trouble);
   };
-  await using cluster = await startMeasured(
+  await using started = await startMeasured(
     optionsToStart(cell.cluster, seed),
     { signal, onEvent, recordTrouble, recordSnapshot: parent.recordSnapshot, onWarning: parent.warn },
     monitor !== null && mayReuseThreads(cell.cluster),
   );
+  const { cluster } = started;
   abortOnStoreFailure(cluster, broken);
   using commands = new Commands(cell.clientCommands, parent.recordWrites);
   const writer = new ClusterWriter(cluster, sharedNowMs, commands);
@@ -224,7 +225,7 @@ export async function runUnderContention(
     ms: span.untilMs - span.fromMs,
   }));
   const charted = { ...during, slices: withThrottledNodes(during.slices, outside.pauses) };
-  return {
+  const report: ContendedReport = {
     found: trials === null ? withTimelines(found.filter(({ isHandover }) => !isHandover)) : [],
     unsettled: trials?.unsettled ?? null,
     run: {
@@ -251,6 +252,8 @@ export async function runUnderContention(
       }),
     },
   };
+  await started.checkNodes(interrupted);
+  return report;
 }
 
 async function graceAfter(interrupted: AbortSignal): Promise<void> {

@@ -222,6 +222,8 @@ class RunProcess {
           this.#send({ type: 'exerted' });
         } else if (message.type === 'began') this.hasBegun = !signal.aborted;
         else if (message.type === 'measured') {
+          // The final check of the nodes follows. It counts running time, which passes more slowly on a busy machine.
+          if (!signal.aborted) leftMs += 2 * cluster.stateMachineTimeoutMs;
           commandQuota = withheld?.().cpuQuota;
           const evidence = await loads.end();
           this.#send({ type: 'relieved', outside: { evidence, pauses: loads.containers.pauses } });

@@ -6,7 +6,7 @@
 import { ElectorateError } from '../../base/errors.js';
 import { heldEventLoop } from '../../base/time/held-timers.js';
 import type { Run } from '../result/run.js';
-import type { Trouble } from '../result/trouble.js';
+import { stuckType, type Trouble } from '../result/trouble.js';
 import type { Task } from './cell-log.js';
 import { SuspensionWatch } from './suspension-watch.js';
 
@@ -30,6 +30,7 @@ export async function runUntilSuspended(
     takeTurn({
       ...task,
       signal: AbortSignal.any([task.signal, watch.signal]),
+      cancelled: task.signal,
       found: unlessSuspended(task.found),
       lostLeaders: unlessSuspended(task.lostLeaders),
       dropped: unlessSuspended(task.dropped),
@@ -56,8 +57,11 @@ function mustBeKept(run: Run): boolean {
   return run.violations > 0 || (run.loads ?? []).some(({ died }) => died !== undefined);
 }
 
-/** A pause can make a call look stuck, or end the connection to a host and thereby its nodes. */
+/**
+ * A pause can make a call look stuck, or end the connection to a host and thereby its nodes. It cannot mislead the
+ * final check, which counts running time.
+ */
 function mayFollowPause(trouble: Trouble): boolean {
-  if (trouble.type === 'snapshotFailed') return false;
+  if (trouble.type === 'snapshotFailed' || trouble.type === stuckType) return false;
   return trouble.class === 'trouble' || trouble.class === 'failure';
 }

@@ -23,6 +23,7 @@ import { faults, defaultFault } from '../faults/faults.js';
 import { Recorder } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';
 import { nextDataDir } from './data-folders.js';
+import { FinalCheck } from './final-check.js';
 import { clocksOf, deliver, follow, messagesOf, runTrials } from './trials.js';
 import { TroubleWatch } from './trouble-watch.js';
 
@@ -42,7 +43,7 @@ export async function measureElections(cell: Cell, task: Task): Promise<void> {
   }
   const beganMs = sharedNowMs();
   const recording = { recorder: new Recorder() };
-  await using cluster = await startMeasured(
+  await using started = await startMeasured(
     optionsToStart(cell.cluster, task.seed),
     {
       signal: task.signal,
@@ -52,9 +53,11 @@ export async function measureElections(cell: Cell, task: Task): Promise<void> {
     },
     mayReuseThreads(cell.cluster),
   );
+  const { cluster } = started;
   task.began(cluster);
   using commands = new Commands(cell.clientCommands, task.recordWrites);
   await runTrials(cell, task, { cluster, monitor, commands, beganMs, recording });
+  await finishTurn(started, task);
 }
 
 /**
@@ -70,6 +73,16 @@ type MeasuredStart = Pick<StartOptions, 'signal' | 'onEvent'> &
   Pick<Internals, 'onWarning'> &
   Pick<Task, 'recordTrouble' | 'recordSnapshot'>;
 
+/** A cluster under measurement. Disposing of it stops the cluster. */
+interface StartedCluster extends AsyncDisposable {
+  readonly cluster: Cluster;
+  /**
+   * Records the nodes that are stuck, unless the signal aborts first. Every runner calls it once it has its figures.
+   * It is no part of the disposal, because a run that throws may not have undone its fault.
+   */
+  checkNodes(interrupted: AbortSignal): Promise<void>;
+}
+
 /**
  * Starts a cluster whose nodes warm up before they start, so that no measurement has cold code or a warm-up in it.
  * It runs in a new subfolder of `dataDir`, so that no cluster continues from the data of another. Every runner
@@ -79,12 +92,14 @@ export async function startMeasured(
   options: ClusterOptions,
   { signal, onEvent, onWarning, recordTrouble, recordSnapshot }: MeasuredStart,
   reusesThreads = false,
-): Promise<Cluster> {
+): Promise<StartedCluster> {
   const dataDir =
     options.dataDir && (await nextDataDir(options.dataDir, resolveClusterOptions(options), signal));
   const watch = new TroubleWatch(recordTrouble);
+  const check = new FinalCheck();
   const see = (event: ClusterEvent): void => {
     watch.see(event);
+    check.see(event);
     if (event.type === 'snapshotTaken') recordSnapshot?.('taken');
     else if (
       event.type === 'snapshotInstalled' ||
@@ -93,11 +108,31 @@ export async function startMeasured(
       recordSnapshot?.('restored');
     onEvent?.(event);
   };
-  return await startWith(
+  const cluster = await startWith(
     { ...options, dataDir },
     { isMeasured: true, reusesThreads, onWarning },
     { signal, onEvent: see },
   );
+  return {
+    cluster,
+    checkNodes: async (interrupted) => {
+      for (const trouble of await check.run(cluster, interrupted)) recordTrouble(trouble);
+    },
+    [Symbol.asyncDispose]: () => cluster.stop(),
+  };
+}
+
+/**
+ * Checks the nodes at the end of a turn in this process. The check outlasts a suspension, because the turn's samples
+ * already count.
+ * @throws The signal's reason, so that a result without the check is not complete.
+ */
+export async function finishTurn(
+  started: StartedCluster,
+  { signal, cancelled = signal }: Task,
+): Promise<void> {
+  await started.checkNodes(cancelled);
+  cancelled.throwIfAborted();
 }
 
 /** Converts resolved options back into options with which `Cluster.start` starts an equivalent cluster. */
@@ -125,7 +160,7 @@ async function measureStart({ cluster: options }: Cell, task: Task, monitor: Sta
   using recorder = new Recorder();
   await monitor.longestMs();
   let atMs = Number.POSITIVE_INFINITY;
-  await using cluster = await startMeasured(optionsToStart(options, task.seed), {
+  await using started = await startMeasured(optionsToStart(options, task.seed), {
     signal: task.signal,
     recordTrouble: task.recordTrouble,
     recordSnapshot: task.recordSnapshot,
@@ -135,6 +170,7 @@ async function measureStart({ cluster: options }: Cell, task: Task, monitor: Sta
       recorder.see(event);
     },
   });
+  const { cluster } = started;
   task.began(cluster);
   const loss: LeaderLoss = { fault: 'start', leader: null, term: asTerm(0), atMs, survivors: options.voters };
   const analysis = await follow(loss, recorder, cluster, task.signal);
@@ -147,4 +183,5 @@ async function measureStart({ cluster: options }: Cell, task: Task, monitor: Sta
   };
   const messages = messagesOf(status);
   deliver(analysis, [...recorder.events], task, { run: task.run, atMs: 0, messages, outageMs: null, lateMs });
+  await finishTurn(started, task);
 }

@@ -22,7 +22,7 @@ import { settleCase } from '../faults/settle.js';
 import { WriteOutage } from '../faults/write-outage.js';
 import { summarize } from '../result/statistics.js';
 import { builtInMap } from './data-folders.js';
-import { optionsToStart, startMeasured } from './threads.js';
+import { finishTurn, optionsToStart, startMeasured } from './threads.js';
 import { electionLimitMs, pauseUnless, within } from '../faults/waiting.js';
 
 /** The warm-up time, during which V8 still compiles the hot paths. */
@@ -35,13 +35,12 @@ const maxCatchUpMs = 1000;
  * still recorded.
  * @throws {ElectorateError} `trialTimedOut` if the cluster stops replying. Also throws the signal's reason.
  */
-export async function measureThroughput(
-  cell: Cell,
-  { run, seed, signal, began, wrote, recordTrouble, recordSnapshot }: Task,
-): Promise<void> {
+export async function measureThroughput(cell: Cell, task: Task): Promise<void> {
+  const { run, seed, signal, began, wrote, recordTrouble, recordSnapshot } = task;
   const options = { ...optionsToStart(cell.cluster, seed), stateMachine: builtInMap() };
   await using monitor = await StallMonitor.start();
-  await using cluster = await startMeasured(options, { signal, recordTrouble, recordSnapshot });
+  await using started = await startMeasured(options, { signal, recordTrouble, recordSnapshot });
+  const { cluster } = started;
   using settings = new InjectedSettings(cluster);
   began(cluster);
   using interruption = new Interruption(signal);
@@ -57,6 +56,7 @@ export async function measureThroughput(
     );
   wrote({ run, ...measured, ...(signal.aborted ? { interrupted: true } : {}) });
   signal.throwIfAborted();
+  await finishTurn(started, task);
 }
 
 async function measure(

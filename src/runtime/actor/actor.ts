@@ -481,10 +481,12 @@ class Actor {
 
   #status(): NodeStatus {
     const { lostMs, ...time } = this.#clock.peek();
+    const { progress } = this.#resources.machine;
     return statusAt(this.#state, time, this.#lastTurn, {
       appliedIndex: this.#applier.appliedIndex,
       applyLagMs: this.#applier.lagMs(time),
       isBehind: this.#state.unapplied > 0,
+      ...(progress === undefined ? {} : { machineProgress: progress }),
       ...(this.#applier.stuck === null ? {} : { waitsFor: this.#applier.stuck }),
       ...(this.#applier.waitsFor === null ? {} : { waitsFor: this.#applier.waitsFor }),
       ...(this.#differences.size === 0 ? {} : { differences: [...this.#differences.values()] }),

@@ -51,6 +51,11 @@ export interface NodeStatus {
    * that it has missed. Absent if the node runs an earlier release.
    */
   readonly isBehind?: boolean;
+  /**
+   * A number that changes whenever the state machine starts a call, whereas `appliedIndex` moves only after a whole
+   * batch. Only its changes have a meaning. Absent without a state machine, or if the node runs an earlier release.
+   */
+  readonly machineProgress?: number;
   /** If the state machine has halted or is stuck, a description of what the node waits for. Absent otherwise. */
   readonly waitsFor?: string;
   /** The latest `outcomesDiffer` finding for each peer in this incarnation. Absent if there is none. */

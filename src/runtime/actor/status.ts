@@ -21,6 +21,7 @@ type OfActor =
   | 'appliedIndex'
   | 'applyLagMs'
   | 'isBehind'
+  | 'machineProgress'
   | 'waitsFor'
   | 'differences'
   | 'mailbox'

@@ -83,6 +83,10 @@ export class MachineThread implements Machine {
     this.#worker = this.#start();
   }
 
+  get progress(): number {
+    return this.#currentCall.count;
+  }
+
   apply(entries: readonly Entry[], awaited: AwaitedRange = [0, Infinity]): Promise<readonly CommandResult[]> {
     const hasCommand = entries.some(({ payload }) => payload.type === 'command');
     return this.#call({ type: 'apply', entries: flattenEntries(entries), awaited }, hasCommand);

@@ -28,6 +28,8 @@ const steps: Readonly<Record<string, (task: Task) => unknown>> = {
   loadDied: ({ run, recordRun }) =>
     recordRun(runOf({ run, ...led('disk:1', 1, 0, { died: 'it was killed' }) })),
   wrote: ({ wrote }) => wrote(throughputOf(1000)),
+  stuck: ({ recordTrouble }) =>
+    recordTrouble({ type: 'nodeStuck', class: 'failure', node: 'n2', count: 1, message: '' }),
   lose: ({ lostLeaders }) => lostLeaders?.(1),
   giveUp: ({ giveUp }) => giveUp(timeout),
   timeOut: () => Promise.reject(timeout),
@@ -71,6 +73,10 @@ for (const [kind, options, script, elections, runs] of [
       t.is(measured.suspensionsMs?.length, script.includes('suspend') ? 1 : undefined);
     },
   );
+
+test.serial('a suspension during the final check does not hide a stuck node', async (t) => {
+  t.like(await play({ elections: 1 }, 'elect suspend stuck'), { trouble: [{ type: 'nodeStuck' }] });
+});
 
 test.serial('a suspension does not hide leftovers, and starvation does not hide a timeout', async (t) => {
   await t.throwsAsync(play(stress, 'suspend leak'), { code: 'leftBehind' });

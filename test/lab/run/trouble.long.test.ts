@@ -3,6 +3,7 @@ import test from 'ava';
 import { runExperiment } from '../../../src/lab.js';
 import { whyUnavailable } from '../../../src/lab/contention/availability.js';
 import { contentions } from '../../../src/lab/contention/kinds.js';
+import { faults } from '../../../src/lab/faults/faults.js';
 import { faultNames } from '../../../src/lab/faults/names.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { testRequiring } from '../../support/requirements.js';
@@ -53,6 +54,10 @@ for (const placement of ['threads', 'processes'] as const) {
     ...faultNames
       .filter((fault) => fault !== 'kill' || placement === 'processes')
       .map((fault) => ({ fault, elections: 2 })),
+    // A stress run ends right after its last fault, without waiting for the cluster to settle.
+    ...faultNames
+      .filter((fault) => !faults[fault].bringsNodes && (fault !== 'kill' || placement === 'processes'))
+      .map((fault) => ({ fault, contention: 'none', durationMs: 500 })),
     { logs: 'different', elections: 2 },
     ...[...sharedLoads, ...ownLoads].map((contention) => ({
       contention,
@@ -66,7 +71,7 @@ for (const placement of ['threads', 'processes'] as const) {
       isPresent: !unavailable.has(options.contention),
     });
     declare.serial(
-      `${JSON.stringify(options)} on ${placement} causes no trouble, and sends only the user's commands`,
+      `${JSON.stringify(options)} on ${placement} causes no trouble and no stuck node, and sends only the user's commands`,
       async (t) => {
         const writing = options.fault === 'start' ? {} : { clients: 1, clientCommands: ['accept'] };
         const result = await runExperiment('bench', [

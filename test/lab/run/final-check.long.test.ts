@@ -1,0 +1,70 @@
+/** Every runner finds a stuck node. `trouble.long.test.ts` shows that no fault and no load causes one. */
+import test from 'ava';
+import { clientOf, type Cluster } from '../../../src/cluster/cluster.js';
+import { checkResult, runExperiment } from '../../../src/lab.js';
+import { parseResult } from '../../../src/lab/result/read.js';
+import { renderText } from '../../../src/report/render/text.js';
+import { reportOf } from '../../../src/report/report.js';
+import { followersOf, poll, temporaryFolder } from '../../cluster/support.js';
+import { runners } from './trouble.js';
+
+const stateMachine = new URL('../../state-machines/deadlocking.js', import.meta.url).href;
+const three = { nodes: 3, electionTimeoutMs: 1000, stateMachineTimeoutMs: 1000 };
+const writes = { writes: true, runs: 1, durationMs: 500 };
+
+for (const placement of ['threads', 'processes'] as const) {
+  for (const [runner, options] of Object.entries(runners))
+    test.serial(`regression: ${runner} on ${placement} fails with a deadlocked follower`, async (t) => {
+      await using folder = await temporaryFolder();
+      // A crash could end the deadlock.
+      const fault = runner === 'stress' ? {} : { fault: 'isolate' as const, elections: 1 };
+      const cluster = { ...three, stateMachine, placement };
+      const measured = await runExperiment('bench', [
+        { ...options, ...fault, clients: 1, clientCommands: [folder.path], cluster },
+      ]);
+      const result = parseResult(JSON.stringify(measured), 'the result');
+      const { passed, message } = checkResult(result);
+      const cause = /state machine of n\d started no call .* behind/u;
+      t.false(passed);
+      t.regex(message, cause);
+      t.regex(renderText(reportOf(result)).replaceAll(/\s+/gu, ' '), cause);
+    });
+
+  test.serial(`regression: a throughput run on ${placement} fails with a frozen follower`, async (t) => {
+    let frozen: ReturnType<typeof freezeFollower> | undefined;
+    const result = await runExperiment('bench', [{ ...writes, cluster: { ...three, placement } }], {
+      onCluster: (cluster) => void (frozen = freezeFollower(cluster)),
+    });
+    const { id, pid } = (await frozen) ?? t.fail();
+    const { passed, message } = checkResult(result);
+    t.false(passed);
+    t.regex(message, new RegExp(`${id} did not reply .* entries behind`, 'u'));
+    if (pid !== null) t.throws(() => process.kill(pid, 0), { code: 'ESRCH' });
+  });
+}
+
+for (const runner of ['bench', 'stress'] as const)
+  test.serial(
+    `an abort ends the wait for a stuck node in ${runner}, and the result is incomplete`,
+    async (t) => {
+      await using folder = await temporaryFolder();
+      const fault = runner === 'stress' ? {} : { fault: 'isolate' as const, elections: 1 };
+      const cluster = { ...three, stateMachine, stateMachineTimeoutMs: 3_600_000 };
+      // An abort before the check has the same outcome, so a slow machine cannot fail this test.
+      const result = await runExperiment(
+        'bench',
+        [{ ...runners[runner], ...fault, clients: 1, clientCommands: [folder.path], cluster }],
+        { signal: AbortSignal.timeout(8000) },
+      );
+      t.like(result, { complete: false, cells: [{ trouble: undefined }] });
+    },
+  );
+
+/** Freezes a follower once the writes have begun. A process gets SIGSTOP. */
+async function freezeFollower(cluster: Cluster): Promise<{ id: string; pid: number | null }> {
+  const [id] = await followersOf(cluster, (await cluster.waitForLeader()).id);
+  await poll(cluster, async () => (await cluster.node(id).status()).commitIndex > 10);
+  const pids = new Map(await clientOf(cluster).call((supervisor) => supervisor.processIds([id])));
+  await cluster.hang(id);
+  return { id, pid: pids.get(id) ?? null };
+}
