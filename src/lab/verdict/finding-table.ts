@@ -48,11 +48,13 @@ import {
 } from './stability.js';
 import {
   describeRejections,
+  failedNodes,
   failedUserSnapshots,
   haltsAtPlaceholders,
   haltsAtUserCommands,
   lesserTrouble,
   rejectedEveryCommand,
+  stuckNodes,
   troubleReasons,
 } from './trouble-findings.js';
 import { unansweredFailovers } from './unanswered.js';
@@ -65,6 +67,7 @@ export type CaseFindingType =
   | 'diverged'
   | 'halted'
   | 'snapshotFailed'
+  | 'nodeStuck'
   | 'failed'
   | 'skipped'
   | 'runFailed'
@@ -181,7 +184,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   // The next four precede `failed`, which they can cause. The cluster itself has warned the script of each.
   nodeFailed: {
     what: 'had a node that failed',
-    find: (measured) => troubleReasons(measured, 'failure'),
+    find: failedNodes,
     fails: ['limits', 'comparison'],
     stress: 'broke',
     isError: true,
@@ -205,6 +208,14 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     find: failedUserSnapshots,
     fails: ['limits', 'comparison'],
     stress: 'broke',
+    isError: true,
+  },
+  nodeStuck: {
+    what: 'had a stuck node',
+    find: stuckNodes,
+    fails: ['limits', 'comparison'],
+    stress: 'broke',
+    warns: true,
     isError: true,
   },
   // The next three leave the outcome of `stress` to `partial`, because the other runs may show that the case broke.

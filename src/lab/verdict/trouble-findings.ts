@@ -4,7 +4,7 @@ import type { TroubleClass } from '../../runtime/supervision/event-classes.js';
 import { declaredLoads } from '../contention/contentions.js';
 import type { Cell } from '../result/cell.js';
 import type { CellResult } from '../result/result.js';
-import type { Trouble } from '../result/trouble.js';
+import { stuckType, type Trouble } from '../result/trouble.js';
 
 const ownCommandsRemedy = 'Set `clientCommands` to send commands that your state machine knows';
 
@@ -23,6 +23,18 @@ export function troubleReasons(
     const first = `${message.replace(/\.$/u, '')}${frame === undefined ? '' : `, at ${frame}`}`;
     return count === 1 ? first : `${first} (${counted(count, 'time')}, on ${listed(nodes)})`;
   });
+}
+
+/** Returns the failures that the nodes or their supervisor reported. */
+export function failedNodes({ trouble = [] }: CellResult): string[] {
+  return troubleReasons({ trouble: trouble.filter(({ type }) => type !== stuckType) }, 'failure');
+}
+
+/** Returns one reason for each node that was stuck at the end of a run, because each has its own lag. */
+export function stuckNodes({ trouble = [] }: CellResult): string[] {
+  return trouble
+    .filter(({ type }) => type === stuckType)
+    .flatMap((each) => troubleReasons({ trouble: [each] }, 'failure'));
 }
 
 /** Returns the failures of `snapshot` in a state that the user's own commands have built. */

@@ -23,7 +23,9 @@ for (const placement of ['threads', 'processes'] as const) {
         { ...options, ...fault, clients: 1, clientCommands: [folder.path], cluster },
       ]);
       const result = parseResult(JSON.stringify(measured), 'the result');
-      const { passed, message } = checkResult(result);
+      const { passed, message, findings } = checkResult(result);
+      t.true(findings.some(({ type }) => type === 'nodeStuck'));
+      t.false(findings.some(({ type }) => type === 'nodeFailed'));
       const cause = /state machine of n\d started no call .* behind/u;
       t.false(passed);
       t.regex(message, cause);

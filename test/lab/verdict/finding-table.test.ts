@@ -55,6 +55,7 @@ noCases               ELC     ELC     ELC     ELC     ELC     ELC     ELC     EL
 noLatency             ELC     ELC     faults  ELC     faults  search  ELC     ELC     faults  search
 adviceRefuted         EL      EL      advise  EL      EL      EL      advise  advise  advise  advise
 nodeFailed            LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
+nodeStuck             LCW     LCW     LCW     LCW     LCWS    LCWS    inside  inside  inside  inside
 diverged              LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
 halted                LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
 allRejected           LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
@@ -137,6 +138,13 @@ const withClients = (of: CellResult, changes: Partial<NonNullable<Run['clients']
 const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | Result, words?: RegExp]> = {
   unsafe: [reporting('unsafe'), /^SAFETY VIOLATION.*planted/u],
   nodeFailed: [reporting('failure'), /planted/u],
+  nodeStuck: [
+    (of) => ({
+      ...of,
+      trouble: [{ type: 'nodeStuck', class: 'failure', node: 'n2', count: 1, message: reason }],
+    }),
+    /planted/u,
+  ],
   diverged: [reporting('divergence'), /planted/u],
   halted: [(of) => reporting('halt')(withCommands(of)), /planted/u],
   haltedAtPlaceholder: [reporting('halt'), /planted.*`clientCommands`/u],
