@@ -20,10 +20,16 @@ export function earlierTimingIn(measured: readonly CellResult[]): CellResult | u
 
 /** Returns a measurement whose release did not spread its faults over the service's cycle, if another one's did. */
 export function unspreadIn(measured: readonly CellResult[]): CellResult | undefined {
-  if (!measured.some(isSpread)) return undefined;
+  const spreadNames = measured.filter(isSpread).map(({ cell }) => cell.system?.name);
+  if (spreadNames.length === 0) return undefined;
+  // A user's adapter may have the name of a built-in system, which only its newer result reveals.
   return measured
     .filter((each) => !isSpread(each))
-    .find(({ cell }) => cell.system !== undefined && needsCycleWaits(cell.system.name, cell));
+    .find(
+      ({ cell }) =>
+        cell.system !== undefined &&
+        (spreadNames.includes(cell.system.name) || needsCycleWaits(cell.system.name, cell)),
+    );
 }
 
 /** Returns by how much the timing of the faults alone can worsen a figure. Infinity means that no bound is known. */

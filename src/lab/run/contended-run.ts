@@ -151,7 +151,8 @@ export async function runUnderContention(
   await parent.exert();
   const exerted = await startContention(contention, cluster, { leader, seed, commands });
   parent.began();
-  const schedule = { forMs: durationMs ?? 0, seed, commands, signal, interrupted };
+  const awaitProgress = cell.clientCommands && started.awaitProgress;
+  const schedule = { forMs: durationMs ?? 0, seed, commands, signal, interrupted, awaitProgress };
   const sendFound = ({ election, costs, timeline }: Found): void =>
     parent.found({ election: { ...election, timeline: timeline() }, costs: costs() });
   const trials =

@@ -71,6 +71,11 @@ export class FinalCheck {
       }));
   }
 
+  /** Resolves once a node has shown that it works, it no longer runs, or the signal aborts. */
+  async awaitProgress(cluster: Cluster, id: NodeId, signal: AbortSignal): Promise<void> {
+    await this.#poll(cluster, id, signal);
+  }
+
   /** Polls a node until it has shown that it works, it no longer runs, or the signal aborts. */
   async #poll(cluster: Cluster, id: NodeId, signal: AbortSignal): Promise<Polled> {
     let last: NodeStatus | null = null;

@@ -13,6 +13,7 @@ import type { InjectedLeaderFault } from '../analysis/find-elections.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
 import { isLeading } from '../faults/settle.js';
 import { pause, pausePrecisely, pauseUnless, within } from '../faults/waiting.js';
+import type { StartedCluster } from './threads.js';
 
 const everyMs = 1_000;
 /** The minimum duration of each fault. */
@@ -33,6 +34,8 @@ interface FaultSchedule {
   readonly contention?: string | null;
   /** Called if a fault is left out, because the leader changed during the wait for its moment. */
   readonly dropped?: () => void;
+  /** Delays the fault of a leader whose state machine is stuck, because a restart would erase that defect. */
+  readonly awaitProgress?: StartedCluster['awaitProgress'] | undefined;
 }
 
 /**
@@ -43,7 +46,7 @@ interface FaultSchedule {
 export async function injectLeaderFaults(
   cluster: Cluster,
   fault: FaultName,
-  { forMs, seed, commands, signal, interrupted, contention = null, dropped }: FaultSchedule,
+  { forMs, seed, commands, signal, interrupted, contention = null, dropped, awaitProgress }: FaultSchedule,
 ): Promise<InjectedLeaderFault[]> {
   const { inject } = faults[fault];
   invariant(inject !== null, 'the fault can be injected into a running cluster');
@@ -60,6 +63,18 @@ export async function injectLeaderFaults(
     const beganMs = sharedNowMs();
     const leader = await leaderAfter(0);
     if (leader === null) continue;
+    if (awaitProgress !== undefined) {
+      const isWorking = await within(
+        Math.max(1, Math.min(electionTimeLimitMs, endMs - sharedNowMs())),
+        AbortSignal.any([signal, interrupted]),
+        async (limit) => {
+          await awaitProgress(leader.id, limit);
+          return !limit.aborted;
+        },
+      );
+      signal.throwIfAborted();
+      if (isWorking !== true || !isLeading(cluster, leader)) continue;
+    }
     // Only the last target and the next one forget, because records that the contention causes belong to the
     // measurement. A starved node does so late, and must not delay the schedule.
     const targets = [...injected.slice(-1).map((last) => last.leader), leader.id];

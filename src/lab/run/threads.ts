@@ -15,7 +15,7 @@ import {
   type ClusterOptions,
   type ResolvedClusterOptions,
 } from '../../base/options/cluster-options.js';
-import { asTerm } from '../../raft/brands.js';
+import { asTerm, type NodeId } from '../../raft/brands.js';
 import type { LeaderLoss } from '../analysis/analyse.js';
 import { toMicrosecond } from '../result/election.js';
 import type { Task } from './cell-log.js';
@@ -81,6 +81,8 @@ interface StartedCluster extends AsyncDisposable {
    * It is no part of the disposal, because a run that throws may not have undone its fault.
    */
   checkNodes(interrupted: AbortSignal): Promise<void>;
+  /** Resolves once a node would pass that check, or the signal aborts. */
+  readonly awaitProgress: (id: NodeId, signal: AbortSignal) => Promise<void>;
 }
 
 /**
@@ -118,6 +120,7 @@ export async function startMeasured(
     checkNodes: async (interrupted) => {
       for (const trouble of await check.run(cluster, interrupted)) recordTrouble(trouble);
     },
+    awaitProgress: (id, limit) => check.awaitProgress(cluster, id, limit),
     [Symbol.asyncDispose]: () => cluster.stop(),
   };
 }

@@ -3,18 +3,21 @@ import { counted } from '../../base/text/format.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { isFaultInduced } from '../result/election.js';
 import type { CellResult, Result } from '../result/result.js';
+import { describeCommands } from '../run/client-commands.js';
 import { hasFinding } from './findings.js';
 
-/** Returns one line for each state machine that got `clientCommands`, with the totals of its cases. */
+/** Returns one line for each state machine and list of `clientCommands`, with the totals of their cases. */
 export function describeCoverage({ cells }: Result): string[] {
   const tested = cells.filter(({ cell }) => cell.clientCommands !== undefined);
-  const modules = [...new Set(tested.map(({ cell }) => cell.cluster.stateMachine))];
-  return modules.map((module) => {
-    const subject =
-      modules.length === 1 ? 'The state machine' : `The state machine ${plainText(String(module))}`;
-    const cases = tested.filter(({ cell }) => cell.cluster.stateMachine === module);
-    return `${subject} ${describeCases(cases)}`;
-  });
+  const varying = [
+    ({ cell }: CellResult): string => plainText(String(cell.cluster.stateMachine)),
+    ({ cell }: CellResult): string => `with ${describeCommands(cell.clientCommands ?? [])}`,
+  ].filter((describe) => new Set(tested.map(describe)).size > 1);
+  const subjectOf = (measured: CellResult): string =>
+    ['The state machine', ...varying.map((describe) => describe(measured))].join(' ');
+  return [...new Set(tested.map(subjectOf))].map(
+    (subject) => `${subject} ${describeCases(tested.filter((each) => subjectOf(each) === subject))}`,
+  );
 }
 
 function describeCases(cases: readonly CellResult[]): string {
@@ -25,7 +28,9 @@ function describeCases(cases: readonly CellResult[]): string {
   const faults = total(({ elections }) => elections.filter(isFaultInduced).length);
   const taken = total(({ snapshots }) => snapshots?.taken);
   const restored = total(({ snapshots }) => snapshots?.restored);
-  const ran = `had ${counted(total(writesOf), 'write')}, ${counted(faults, 'fault')}, ${counted(taken, 'snapshot')} and ${counted(restored, 'restore')}`;
+  // A run that fails loses its elections.
+  const isPartial = cases.some((each) => hasFinding(each, 'runFailed'));
+  const ran = `had ${isPartial ? 'at least ' : ''}${counted(total(writesOf), 'write')}, ${counted(faults, 'fault')}, ${counted(taken, 'snapshot')} and ${counted(restored, 'restore')}`;
   // A call that throws is not counted, but it was tested, and has a finding of its own.
   const mayHaveThrown = cases.some(
     (each) => hasFinding(each, 'snapshotFailed') || (taken > 0 && hasFinding(each, 'nodeFailed')),

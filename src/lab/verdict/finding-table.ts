@@ -148,6 +148,8 @@ export interface FindingRule<Subject> {
   readonly fails: readonly Check[];
   /** What the finding makes of a case of `stress`. */
   readonly stress?: Exclude<StressOutcome, 'held'>;
+  /** Set if a heavy load causes the finding in sound nodes too, so that it marks a threshold and no defect. */
+  readonly isOverload?: true;
   /** Set if a script gets a process warning. A sound or aborted experiment must never have such a finding. */
   readonly warns?: true;
   /** Set if a report shows the finding as an error, and not as a warning. */
@@ -246,6 +248,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     warns: true,
     isError: true,
     impliedBy: ['failed'],
+    isOverload: true,
   },
   // The next two fail no comparison, so that a series of loads may go beyond the breaking point.
   clusterStoppedServing: {
@@ -254,6 +257,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: ['limits'],
     stress: 'broke',
     isError: true,
+    isOverload: true,
   },
   mostWritesFailed: {
     what: 'had a run in which most writes failed',

@@ -95,6 +95,12 @@ for (const [title, a, b, outcome] of [
   ['samples that miss the best point', service(1000, 1020), service(1070, 2000, spread), 'held note'],
   ['two newer results', service(1000, 1020, spread), service(1000, 2000, spread), 'regressed'],
   ['two older results', service(1000, 1020), service(1000, 2000), 'regressed'],
+  [
+    'an own adapter named etcd',
+    service(1000, 1020, { name: 'etcd' }),
+    service(1000, 2000, { ...spread, name: 'etcd' }),
+    'held note',
+  ],
   ['a built-in baseline', service(1000, 1020, { name: 'etcd' }), service(1000, 2000, spread), 'regressed'],
 ] as const)
   test(`faults over a service's cycle, with ${title}: ${outcome}`, (t) => {

@@ -16,7 +16,6 @@ for (const placement of ['threads', 'processes'] as const) {
   for (const [runner, options] of Object.entries(runners))
     test.serial(`regression: ${runner} on ${placement} fails with a deadlocked follower`, async (t) => {
       await using folder = await temporaryFolder();
-      // A crash could end the deadlock.
       const fault = runner === 'stress' ? {} : { fault: 'isolate' as const, elections: 1 };
       const cluster = { ...three, stateMachine, placement };
       const measured = await runExperiment('bench', [
@@ -31,6 +30,25 @@ for (const placement of ['threads', 'processes'] as const) {
       t.regex(message, cause);
       t.regex(renderText(reportOf(result)).replaceAll(/\s+/gu, ' '), cause);
     });
+
+  test.serial(
+    `regression: the crashes of a stress test on ${placement} do not erase a deadlock`,
+    async (t) => {
+      await using folder = await temporaryFolder();
+      const cluster = { nodes: 3, stateMachineTimeoutMs: 6000, stateMachine: `${stateMachine}?1`, placement };
+      const result = await runExperiment('stress', [
+        {
+          ...runners.stress,
+          durationMs: 4000,
+          fault: 'crash',
+          clients: 1,
+          clientCommands: [null, folder.path],
+          cluster,
+        },
+      ]);
+      t.regex(checkResult(result).message, /state machine of n\d started no call/u);
+    },
+  );
 
   test.serial(`regression: a throughput run on ${placement} fails with a frozen follower`, async (t) => {
     let frozen: ReturnType<typeof freezeFollower> | undefined;

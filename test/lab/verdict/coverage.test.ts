@@ -10,8 +10,9 @@ function tested(
   of: CellResult,
   snapshots: CellResult['snapshots'],
   stateMachine = 'file:///a.js',
+  clientCommands = [1],
 ): CellResult {
-  const cell = { ...of.cell, clientCommands: [1], cluster: { ...of.cell.cluster, stateMachine } };
+  const cell = { ...of.cell, clientCommands, cluster: { ...of.cell.cluster, stateMachine } };
   return { ...of, cell, snapshots, appliedWrites: 77 };
 }
 
@@ -39,6 +40,11 @@ for (const [title, cases, line] of [
     'two classes',
     [tested(kinds.stress, some), tested(kinds.stress, none, 'file:///b.js')],
     /b\.js had .* untested/u,
+  ],
+  [
+    'two lists of commands',
+    [tested(kinds.stress, some), tested(kinds.stress, none, undefined, [2])],
+    /with \[2\] had .* untested/u,
   ],
   ['a result of 0.9.0', [tested(kinds.stress, undefined)], /counted no snapshots/u],
 ] as const)
