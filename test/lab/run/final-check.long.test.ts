@@ -42,7 +42,8 @@ for (const placement of ['threads', 'processes'] as const) {
           durationMs: 4000,
           fault: 'crash',
           clients: 1,
-          clientCommands: [null, folder.path],
+          // The second leader deadlocks, long before its fault is due.
+          clientCommands: [...Array.from({ length: 30 }, () => null), folder.path],
           cluster,
         },
       ]);
