@@ -3,7 +3,7 @@ import type { Result } from '../lab/result/result.js';
 import { judgeResult } from '../lab/verdict/check-result.js';
 import type { Limit } from '../lab/verdict/limits.js';
 import type { Report } from '../report/blocks.js';
-import { judgement } from '../report/judgement.js';
+import { judgement } from '../report/findings/judgement.js';
 import { reportOf } from '../report/report.js';
 import { ResultOutputs } from '../report/output/result-outputs.js';
 import { print, repeatHeadline } from './output/terminal.js';

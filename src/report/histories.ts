@@ -9,7 +9,7 @@ import { situations } from '../lab/core-simulator/situations.js';
 import type { BrokenHistory, HistoriesResult } from '../lab/core-simulator/checks/histories.js';
 import { comparedProfiles, type JudgedPartition } from '../lab/core-simulator/verdicts.js';
 import { say, type Block, type Report } from './blocks.js';
-import { judgement } from './judgement.js';
+import { judgement } from './findings/judgement.js';
 import { digits } from './words.js';
 
 /**

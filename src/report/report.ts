@@ -3,20 +3,20 @@ import { withLabels } from '../lab/result/labels.js';
 import { casesOutsideLayout, layoutOf } from '../lab/result/layout.js';
 import type { Result } from '../lab/result/result.js';
 import { describeCoverage } from '../lab/verdict/coverage.js';
-import { ablationReport } from './ablate.js';
-import { adviceReport } from './advise.js';
-import { benchReport } from './bench.js';
+import { ablationReport } from './experiments/ablate.js';
+import { adviceReport } from './experiments/advise.js';
+import { benchReport } from './bench/bench.js';
 import { aboutCases, isChart, say, type Block, type Report } from './blocks.js';
-import { withOtherFindings } from './findings.js';
+import { withOtherFindings } from './findings/findings.js';
 import { endedEarly, failedCases, isMeasured } from './setup/conditions.js';
-import { dynatuneReport } from './dynatune.js';
-import { figure16Report } from './figure-16.js';
-import { memberExits } from './member-exits.js';
+import { dynatuneReport } from './experiments/dynatune.js';
+import { figure16Report } from './experiments/figure-16.js';
+import { memberExits } from './findings/member-exits.js';
 import { preparedDataNotes } from './setup/storage.js';
-import { stressReport } from './stress.js';
+import { stressReport } from './stress/stress.js';
 import { sweepReport } from './sweep/sweep.js';
-import { throughputReport } from './throughput.js';
-import { wideAreaReport } from './wide-area.js';
+import { throughputReport } from './bench/throughput.js';
+import { wideAreaReport } from './experiments/wide-area.js';
 
 /** Builds the report of a result. Cases without data are listed in a warning and otherwise left out. */
 export function reportOf(given: Result): Report {

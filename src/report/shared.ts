@@ -12,7 +12,7 @@ import { medianInterval, minSamplesForP99, type Summary } from '../lab/result/st
 import { hasFinding } from '../lab/verdict/findings.js';
 import { latencyInMs } from '../base/text/format.js';
 import { say, type Block, type Chart, type Line } from './blocks.js';
-import { noteOmittedFaults } from './omitted-faults.js';
+import { noteOmittedFaults } from './findings/omitted-faults.js';
 import { counted, digits } from './words.js';
 import { latenciesOf } from '../lab/result/latency.js';
 import { inTwoLines } from '../base/text/two-lines.js';

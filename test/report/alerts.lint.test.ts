@@ -12,6 +12,10 @@ function filesWith(pattern: RegExp): string[] {
 
 test('the report of a result gets a warning or an error only from a finding', (t) => {
   // The type of `say` admits neither tone.
-  t.deepEqual(filesWith(/\btone[:,]|\btone \}/u), ['alerts.ts', 'blocks.ts', 'judgement.ts']);
-  t.deepEqual(filesWith(/judgement\.js/u), ['compare.ts', 'histories.ts']);
+  t.deepEqual(filesWith(/\btone[:,]|\btone \}/u), [
+    'blocks.ts',
+    'findings/alerts.ts',
+    'findings/judgement.ts',
+  ]);
+  t.deepEqual(filesWith(/judgement\.js/u), ['compare/compare.ts', 'histories.ts']);
 });

@@ -3,7 +3,7 @@ import test from 'ava';
 import type { Election } from '../../src/lab/result/election.js';
 import type { CellOptions } from '../../src/lab/run/cell-options.js';
 import { asNodeId } from '../../src/raft/brands.js';
-import { benchReport } from '../../src/report/bench.js';
+import { benchReport } from '../../src/report/bench/bench.js';
 import { cellOf, electionOf, resultOf } from './fixture.js';
 
 function textOf(options: CellOptions, ...later: Election[]): string {

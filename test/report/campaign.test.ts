@@ -4,7 +4,7 @@ import { checkResult, runExperiment } from '../../src/lab.js';
 import { compareCases, hasPassed } from '../../src/lab/comparison/compare.js';
 import type { Election } from '../../src/lab/result/election.js';
 import type { Result } from '../../src/lab/result/result.js';
-import { verdictOf } from '../../src/report/compare.js';
+import { verdictOf } from '../../src/report/compare/compare.js';
 import { reportOf } from '../../src/report/report.js';
 import { cellOf, electionOf, resultOf, unwon } from './fixture.js';
 import { electionsWith, sweepOver, textOf } from './sweep-cases.js';

@@ -4,8 +4,8 @@ import { compareCases } from '../../src/lab/comparison/compare.js';
 import type { CellOptions } from '../../src/lab/run/cell-options.js';
 import type { Result } from '../../src/lab/result/result.js';
 import type { Report } from '../../src/report/blocks.js';
-import { setupDifferences } from '../../src/report/setup/setup-differences.js';
-import { comparisonReport } from '../../src/report/compare.js';
+import { setupDifferences } from '../../src/report/compare/setup-differences.js';
+import { comparisonReport } from '../../src/report/compare/compare.js';
 import { renderMarkdown } from '../../src/report/render/markdown.js';
 import { cellOf, electionOf, resultOf, unwon } from './fixture.js';
 

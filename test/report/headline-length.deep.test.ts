@@ -8,7 +8,7 @@ import type { CellResult, Result } from '../../src/lab/result/result.js';
 import { runExperiment } from '../../src/lab/run/experiment.js';
 import { headlineOf } from '../../src/report/live/browser/headline.js';
 import { say, type Report } from '../../src/report/blocks.js';
-import { comparisonReport } from '../../src/report/compare.js';
+import { comparisonReport } from '../../src/report/compare/compare.js';
 import { explanationReport } from '../../src/report/explain.js';
 import { explorationReport, historiesReport, partitionsReport } from '../../src/report/histories.js';
 import { renderText } from '../../src/report/render/text.js';

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { compareCases } from '../../src/lab/comparison/compare.js';
 import { isChart, unfolded, type Block } from '../../src/report/blocks.js';
-import { comparisonReport } from '../../src/report/compare.js';
+import { comparisonReport } from '../../src/report/compare/compare.js';
 import { reportOf } from '../../src/report/report.js';
 import { kinds, leaderless, resultWith, withElections, withRuns } from '../lab/verdict/kinds.js';
 import { cellOf, resultOf } from './fixture.js';

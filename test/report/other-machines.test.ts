@@ -7,7 +7,7 @@ import type { CellResult, Result } from '../../src/lab/result/result.js';
 import { findingsOf } from '../../src/lab/verdict/findings.js';
 import { renderPage } from '../../src/report/render/page.js';
 import { reportOf } from '../../src/report/report.js';
-import { setupDifferences } from '../../src/report/setup/setup-differences.js';
+import { setupDifferences } from '../../src/report/compare/setup-differences.js';
 import { renderText } from '../../src/report/render/text.js';
 import { cellOf, electionOf, resultOf, runOf, throughputOf } from './fixture.js';
 

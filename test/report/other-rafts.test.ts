@@ -5,7 +5,7 @@
  */
 import test from 'ava';
 import { createRandom, drawBetween } from '../../src/raft/random.js';
-import { latencyInTimeouts } from '../../src/report/advise.js';
+import { latencyInTimeouts } from '../../src/report/experiments/advise.js';
 
 /** The followers of a crashed leader. Times are in election timeouts since the crash. */
 interface Followers {

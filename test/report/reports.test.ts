@@ -7,7 +7,7 @@ import { parseResult } from '../../src/lab/result/read.js';
 import { summarize } from '../../src/lab/result/statistics.js';
 import type { CellResult, Result } from '../../src/lab/result/result.js';
 import type { Block, Report } from '../../src/report/blocks.js';
-import { comparisonReport } from '../../src/report/compare.js';
+import { comparisonReport } from '../../src/report/compare/compare.js';
 import { renderPage } from '../../src/report/render/page.js';
 import { renderPictures } from '../../src/report/render/pictures.js';
 import { reportOf } from '../../src/report/report.js';

@@ -4,7 +4,7 @@ import { compareCases } from '../../src/lab/comparison/compare.js';
 import { parseResult } from '../../src/lab/result/read.js';
 import type { CellResult, Result } from '../../src/lab/result/result.js';
 import { summarizeCell } from '../../src/lab/result/summary.js';
-import { verdictOf } from '../../src/report/compare.js';
+import { verdictOf } from '../../src/report/compare/compare.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';
 import { cellOf, electionOf, needlessOf, resultOf, throughputOf } from './fixture.js';

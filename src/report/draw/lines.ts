@@ -1,7 +1,7 @@
 /** Draws line charts with several curves on the same axes. */
 import * as Plot from '../../base/libraries/plot.cjs';
 import type { Chart, Line } from '../blocks.js';
-import { scaleOf, signOf } from '../render/text-plot.js';
+import { scaleOf, signOf } from './scale.js';
 import { digits } from '../words.js';
 import { dashes, seriesColour } from './palette.js';
 import type { Plan } from './plan.js';

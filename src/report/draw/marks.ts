@@ -5,7 +5,7 @@
 import * as Plot from '../../base/libraries/plot.cjs';
 import { isStalled, type BlameCause, type Election } from '../../lab/result/election.js';
 import type { Chart } from '../blocks.js';
-import { scaleOf } from '../render/text-plot.js';
+import { scaleOf } from './scale.js';
 import { causeWords, describeElection, outcomeWords } from '../words.js';
 import { styleOf } from './palette.js';
 import type { Plan } from './plan.js';

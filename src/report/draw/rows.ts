@@ -1,7 +1,7 @@
 /** Draws charts with one labelled row per item: stacked bars and ranges. */
 import * as Plot from '../../base/libraries/plot.cjs';
 import type { Chart } from '../blocks.js';
-import { scaleOf } from '../render/text-plot.js';
+import { scaleOf } from './scale.js';
 import { digits } from '../words.js';
 import { styleOf } from './palette.js';
 import type { Plan } from './plan.js';

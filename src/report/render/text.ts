@@ -4,7 +4,7 @@
  */
 import { styleText } from 'node:util';
 import type { Block, Report } from '../blocks.js';
-import { plotLines, plotRanges } from './text-plot.js';
+import { plotLines, plotRanges } from '../draw/scale.js';
 import { withUnits, wordsOf, wrap } from './wrap.js';
 
 type Format = Parameters<typeof styleText>[0];

@@ -11,7 +11,7 @@ import { isLoadedBench, type Cell } from '../../lab/result/cell.js';
 import { stressRunsOf } from '../../lab/result/loads.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { describeCommands } from '../../lab/run/client-commands.js';
-import { caseAlert, resultAlerts } from '../alerts.js';
+import { caseAlert, resultAlerts } from '../findings/alerts.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { areExternal, describeExternalMethod } from './external.js';
 import { describeMachine } from './machine.js';

@@ -3,7 +3,7 @@ import type { FileSystem } from '../../lab/result/file-system.js';
 import { writesLocalLogs } from '../../lab/result/machine.js';
 import type { Cell } from '../../lab/result/cell.js';
 import type { Result } from '../../lab/result/result.js';
-import { resultAlerts } from '../alerts.js';
+import { resultAlerts } from '../findings/alerts.js';
 import { say, type Block } from '../blocks.js';
 
 /** Describes where the nodes of a case kept their logs, such as `logs on disk (ext4)`. */

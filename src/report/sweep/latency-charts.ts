@@ -3,7 +3,7 @@ import { latenciesOf, latencySummary } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { medianInterval, minSamplesForP99 } from '../../lab/result/statistics.js';
 import { onPage, type Block } from '../blocks.js';
-import { noteOmittedFaults } from '../omitted-faults.js';
+import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { cellCurves, formatLatency, rangesChart } from '../shared.js';
 import { counted, digits } from '../words.js';
 import { latencyPhases } from './phase-growth.js';

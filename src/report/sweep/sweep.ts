@@ -3,11 +3,11 @@ import { latencySummary } from '../../lab/result/latency.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { minSamplesForP99 } from '../../lab/result/statistics.js';
 import { latencyInMs, listed } from '../../base/text/format.js';
-import { caseAlert } from '../alerts.js';
-import { caseDetails } from '../bench.js';
+import { caseAlert } from '../findings/alerts.js';
+import { caseDetails } from '../bench/bench.js';
 import { isChart, onPage, say, type Block, type Chart, type Report } from '../blocks.js';
-import { loadWarnings } from '../load-warnings.js';
-import { noteOmittedFaults } from '../omitted-faults.js';
+import { loadWarnings } from '../findings/load-warnings.js';
+import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import {
   conditions,
   describeExitNotice,
@@ -17,7 +17,7 @@ import {
 } from '../setup/conditions.js';
 import { describeFailedLeaders } from '../setup/network.js';
 import { formatLatency, timesTable, unstableCases } from '../shared.js';
-import { loadEvidence } from '../stress-runs.js';
+import { loadEvidence } from '../stress/runs.js';
 import { counted } from '../words.js';
 import { sweepGridOf } from './grid.js';
 import { withOptionColumns } from './option-columns.js';

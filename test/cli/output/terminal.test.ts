@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import test from 'ava';
 import { repeatHeadline } from '../../../src/cli/output/terminal.js';
 import { say, type Report } from '../../../src/report/blocks.js';
-import { judgement } from '../../../src/report/judgement.js';
+import { judgement } from '../../../src/report/findings/judgement.js';
 
 /** Returns what is repeated after a report of this many lines on a screen of ten lines. */
 function repeated(lines: number, screen: object = { isTTY: true }): string {

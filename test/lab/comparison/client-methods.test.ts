@@ -4,10 +4,10 @@ import { compareCases } from '../../../src/lab/comparison/compare.js';
 import { parseResult } from '../../../src/lab/result/read.js';
 import type { Result } from '../../../src/lab/result/result.js';
 import type { Run } from '../../../src/lab/result/run.js';
-import { comparisonReport } from '../../../src/report/compare.js';
+import { comparisonReport } from '../../../src/report/compare/compare.js';
 import { csvOf } from '../../../src/report/render/csv.js';
 import { renderText } from '../../../src/report/render/text.js';
-import { setupDifferences } from '../../../src/report/setup/setup-differences.js';
+import { setupDifferences } from '../../../src/report/compare/setup-differences.js';
 import { readReleased } from '../../released/files.js';
 
 const released = parseResult(readReleased('45807b49/stress.json'), 'stress.json');

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { compareCases } from '../../../src/lab/comparison/compare.js';
 import type { Election } from '../../../src/lab/result/election.js';
-import { comparisonReport } from '../../../src/report/compare.js';
+import { comparisonReport } from '../../../src/report/compare/compare.js';
 import { renderText } from '../../../src/report/render/text.js';
 import { cellOf, electionOf, resultOf } from '../../report/fixture.js';
 

@@ -5,7 +5,7 @@ import type { Result } from '../../../src/lab/result/result.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { resolveCells } from '../../../src/lab/run/experiment.js';
 import { checkResult } from '../../../src/lab/verdict/check-result.js';
-import { comparisonReport } from '../../../src/report/compare.js';
+import { comparisonReport } from '../../../src/report/compare/compare.js';
 import { csvOf } from '../../../src/report/render/csv.js';
 import { renderText } from '../../../src/report/render/text.js';
 import { reportOf } from '../../../src/report/report.js';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { ElectorateError } from '../../../src/base/errors.js';
 import { parseResult, readResult } from '../../../src/lab/result/read.js';
-import { setupDifferences } from '../../../src/report/setup/setup-differences.js';
+import { setupDifferences } from '../../../src/report/compare/setup-differences.js';
 import { temporaryFolder } from '../../cluster/support.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { cellOf, resultOf, runOf } from '../../report/fixture.js';

@@ -6,7 +6,7 @@ import { parseResult } from '../../../src/lab/result/read.js';
 import type { Result } from '../../../src/lab/result/result.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
-import { setupDifferences } from '../../../src/report/setup/setup-differences.js';
+import { setupDifferences } from '../../../src/report/compare/setup-differences.js';
 import type { Committed } from '../../../src/runtime/client/call-results.js';
 import { cellOf, electionOf, resultOf } from '../../report/fixture.js';
 import { testRequiring } from '../../support/requirements.js';

@@ -3,7 +3,7 @@ import { getPriority } from 'node:os';
 import type { Cluster } from '../../../src/index.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 import type { ClusterOptions } from '../../../src/base/options/cluster-options.js';
-import { setupDifferences } from '../../../src/report/setup/setup-differences.js';
+import { setupDifferences } from '../../../src/report/compare/setup-differences.js';
 import type { ClusterEvent } from '../../../src/runtime/supervision/events.js';
 import { temporaryFolder } from '../../cluster/support.js';
 import { testRequiring } from '../../support/requirements.js';

@@ -7,7 +7,7 @@ import { checkResult, readResult, runExperiment } from '../../../src/lab.js';
 import { compareCases } from '../../../src/lab/comparison/compare.js';
 import type { CellResult } from '../../../src/lab/result/result.js';
 import { judgeResult } from '../../../src/lab/verdict/check-result.js';
-import { comparisonReport } from '../../../src/report/compare.js';
+import { comparisonReport } from '../../../src/report/compare/compare.js';
 import { renderText } from '../../../src/report/render/text.js';
 import { reportOf } from '../../../src/report/report.js';
 import { kinds, leaderless, resultWith, withElections, withRuns } from './kinds.js';

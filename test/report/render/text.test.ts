@@ -1,6 +1,6 @@
 import test from 'ava';
 import { say, type Block } from '../../../src/report/blocks.js';
-import { judgement } from '../../../src/report/judgement.js';
+import { judgement } from '../../../src/report/findings/judgement.js';
 import { renderText } from '../../../src/report/render/text.js';
 
 const lines = (blocks: readonly Block[], columns?: number): string[] =>

@@ -1,0 +1,274 @@
+/** The report for a single benchmark case: election latency and its breakdown by phase. */
+import { describeSurvivorStalls } from '../../lab/analysis/election-delays.js';
+import { firstPhaseName } from '../../lab/faults/losses.js';
+import {
+  isFaultInduced,
+  isWon,
+  type Election,
+  type Mark,
+  type Phases,
+  type TimedElection,
+  type WonElection,
+} from '../../lab/result/election.js';
+import { summarizedFigures } from '../../lab/result/election-figures.js';
+import { explain } from '../../lab/analysis/explain.js';
+import { faults } from '../../lab/faults/faults.js';
+import { idealCdf } from '../../lab/result/ideal.js';
+import { campaignsOf, latencySummary, measuredFaults } from '../../lab/result/latency.js';
+import { disturbedFaults, expectsIdleMachine } from '../../lab/result/machine-stalls.js';
+import type { CellResult, Result } from '../../lab/result/result.js';
+import { summarize } from '../../lab/result/statistics.js';
+import { idealInput } from '../../lab/result/summary.js';
+import { hasFinding } from '../../lab/verdict/findings.js';
+import { inMs } from '../../base/text/format.js';
+import { onPage, say, type Block, type Line, type Report } from '../blocks.js';
+import { noteOmittedFaults } from '../findings/omitted-faults.js';
+import { conditions, describeFault, titleOf, unelectedAlert } from '../setup/conditions.js';
+import { loadWarnings } from '../findings/load-warnings.js';
+import { loadEvidence } from '../stress/runs.js';
+import {
+  timedInOrder,
+  cellCurves,
+  formatLatency,
+  timesTable,
+  describeFalseElections,
+  formatMedianInterval,
+  withoutLatency,
+} from '../shared.js';
+import { counted, digits, markWords, percent, phaseName, phaseWords } from '../words.js';
+import { inTwoLines } from '../../base/text/two-lines.js';
+
+export function benchReport(result: Result, measured: CellResult): Report {
+  const { cell, elections } = measured;
+  const { system } = cell;
+  const won = timedInOrder(elections);
+  return {
+    title: `${titleOf(cell.fault)}${system === undefined ? '' : `: ${system.name}`}`,
+    cells: [measured],
+    blocks: [
+      ...unelectedAlert(result),
+      say(headline(measured), 'answer'),
+      ...latencyParts(measured),
+      ...loadWarnings(result),
+      ...(expectsIdleMachine(measured) ? excludingStalls(measured) : []),
+      say(describeFault([measured])),
+      ...slowestElection(measured, won),
+      ...caseDetails(measured, won),
+      ...loadEvidence(measured),
+      ...conditions(result),
+    ],
+  };
+}
+
+/** Says how much of the latency passes before the campaign, and how much the nodes need for the campaign itself. */
+function latencyParts(measured: CellResult): Block[] {
+  const { cell, summary } = measured;
+  const campaignMs = summary.phases === null ? Infinity : summarize(campaignsOf(measured)).p50;
+  if (summary.phases === null || campaignMs === Infinity) return [];
+  const first = firstPhaseName(cell.fault);
+  const subject = first === 'failure detection' ? 'Failure detection' : `The ${first}`;
+  return [
+    say(
+      `${subject} takes ${inMs(summary.phases.detect.p50)} of that, and the campaign ${inMs(campaignMs)} (each a p50).`,
+    ),
+  ];
+}
+
+/** Explains the last of `won`, under the number that `explain --election` takes. */
+function slowestElection(measured: CellResult, won: readonly TimedElection[]): Block[] {
+  const { cell, elections } = measured;
+  const [fastest, slowest] = [won[0], won.at(-1)];
+  if (fastest === undefined || slowest === undefined || won.length < 2) return [];
+  const among = elections.every(isFaultInduced) ? '' : ` of ${elections.length}, counting false elections`;
+  // The main cause of an explanation names no stalled voter.
+  const [stall] = describeSurvivorStalls(slowest, (slowest.electedMs - fastest.electedMs) / 2);
+  const pause =
+    stall === undefined || (cell.contention ?? 'none') === 'none'
+      ? ''
+      : ` Under ${cell.contention}, ${stall}.`;
+  const { sentence } = explain(slowest, measured);
+  return [say(`Slowest election (no. ${elections.indexOf(slowest) + 1}${among}): ${sentence}${pause}`)];
+}
+
+/** Returns the phases, the distribution and the slowest elections of one case. */
+export function caseDetails(
+  measured: CellResult,
+  won: readonly TimedElection[] = timedInOrder(measured.elections),
+): Block[] {
+  const {
+    cell: { system, engine, fault },
+    elections,
+    summary,
+  } = measured;
+  const { phases, ideal } = summary;
+  if (won.length === 0) return [];
+  const slowest = won.slice(-10).toReversed();
+  const figures = summarizedFigures('ms');
+  // The first total is the election latency, which ends with the vote.
+  const totals = figures.map(
+    ({ field, label, expected }) =>
+      [`= ${label}`, summary[field] ?? null, expected && ideal?.[expected]] as const,
+  );
+  const times =
+    system === undefined
+      ? timesTable(
+          'Phase, ms',
+          [
+            [phaseName('detect', fault), phases?.detect ?? null],
+            [phaseWords.lostRounds, phases?.lostRounds ?? null],
+            [phaseWords.preVote, phases?.preVote ?? null],
+            [phaseWords.vote, phases?.vote ?? null],
+            ...totals.slice(0, 1),
+            [phaseWords.establish, phases?.establish ?? null],
+            [phaseWords.ready, phases?.ready ?? null],
+            ...totals.slice(1),
+          ],
+          notesOf(measured),
+        )
+      : timesTable(
+          `${system.name}, ms`,
+          figures
+            .filter(({ needsPhases }) => !needsPhases)
+            .map(({ field, label }) => [label, summary[field] ?? null]),
+        );
+  const singleElections = onPage(
+    {
+      type: 'marks',
+      title: 'Every election',
+      note: `In chronological order.${engine === 'simulation' ? '' : ' A burst of slow elections suggests a busy machine.'}`,
+      x: 'election',
+      y: 'election latency, ms',
+      marks: marksOf(elections),
+    },
+    ...(system === undefined ? [phasesChart(won.filter(isWon))] : []),
+    {
+      type: 'table',
+      head: ['Slowest elections', 'ms', system === undefined ? 'explanation' : 'winner'],
+      rows: slowest.map((election) => [
+        `Election ${elections.indexOf(election) + 1}`,
+        digits(election.electedMs),
+        system === undefined ? explain(election, measured).sentence : String(election.winner),
+      ]),
+      opens: slowest,
+    },
+  );
+  return [
+    ...noteOmittedFaults(noteOmittedFaults(times, [measured]), [measured], 'outageMs'),
+    // The curve sorts the elections, which takes little time if they are in order already.
+    ...cellCurves(
+      [{ ...measured, elections: [...won, ...elections.filter(({ electedMs }) => electedMs === null)] }],
+      expectedCurve(measured),
+    ),
+    ...noteOmittedFaults(singleElections, [measured]),
+  ];
+}
+
+/** Returns the first line of the report, with the election latency percentiles. */
+function headline(measured: CellResult): string {
+  const { cell, summary } = measured;
+  const latency = latencySummary(measured);
+  const losses = hasFinding(measured, 'unstable') ? describeFalseElections(measured) : null;
+  if (latency === null || summary.electedMs === null)
+    return `${withoutLatency([measured])}${losses === null ? '' : ` The leadership was unstable: ${losses}.`}`;
+  const isNew = cell.fault !== null && faults[cell.fault].leader === 'none';
+  const load = (cell.contention ?? 'none') === 'none' ? '' : ` under ${cell.contention}`;
+  const subject = `Election latency${isNew ? ' at cold start' : ''}`;
+  const unstable = losses === null ? '' : `, but unstable: ${losses}`;
+  return inTwoLines(
+    `${subject}${load}: ${formatLatency(latency, formatMedianInterval(measured))}${unstable}`,
+    `${subject}: ${formatLatency(latency, formatMedianInterval(measured))}${unstable}`,
+    `${subject}: ${formatLatency(latency)}${unstable}`,
+  );
+}
+
+/**
+ * Reports the latency of the elections that no machine stall affected. This supplements the overall figures
+ * and never replaces them.
+ */
+function excludingStalls(measured: CellResult): Block[] {
+  const stalled = new Set(disturbedFaults(measured));
+  if (stalled.size === 0) return [];
+  const quietMs = measuredFaults(measured).flatMap((each) =>
+    stalled.has(each) ? [] : (each.electedMs ?? []),
+  );
+  if (quietMs.length === 0) return [say('A machine stall affected every election.')];
+  return [say(`Excluding machine stalls: ${formatLatency(summarize(quietMs))}`)];
+}
+
+/** Builds the note under the phase table, which explains the `expected` column and counts anomalies. */
+function notesOf({ elections, summary }: CellResult): string {
+  const { ideal, splitVotes, marks, lateMs } = summary;
+  const injected = elections.filter(isFaultInduced);
+  // `rounds` would also count the rivals that campaigned in the winning term.
+  const again = injected.filter(({ termSteps }) => termSteps > 1).length;
+  const anomalies = (Object.keys(markWords) as Mark[]).flatMap((mark) =>
+    marks[mark] === undefined ? [] : [`${markWords[mark]}: ${counted(marks[mark], 'time')}.`],
+  );
+  if (lateMs.clocks !== undefined)
+    anomalies.push(`Times measured across two machines are accurate to ${inMs(lateMs.clocks.max)}.`);
+  return [
+    ...(ideal === null
+      ? []
+      : [
+          'Expected: the theoretical mean without failed rounds, given the message and write latencies of this run.',
+        ]),
+    `${again} of ${counted(injected.length, 'election')} needed more than one term; ${counted(splitVotes, 'split vote')}.`,
+    ...anomalies,
+  ].join(' ');
+}
+
+/**
+ * Returns one chart point per election. Large samples are thinned to about 1,500 points, plus the slowest
+ * elections, which have a timeline.
+ */
+function marksOf(elections: readonly Election[]): { x: number; y: number; election: Election }[] {
+  const every = Math.ceil(elections.length / 1500);
+  return elections
+    .map((election, at) => ({ x: at + 1, y: election.electedMs ?? 0, election }))
+    .filter(
+      ({ election }, at) => election.electedMs !== null && (at % every === 0 || election.timeline !== null),
+    );
+}
+
+/**
+ * Returns the theoretical latency distribution without failed rounds, or nothing if no formula covers this
+ * case.
+ */
+function expectedCurve({ cell, costs, summary: { ideal } }: CellResult): Line[] {
+  if (ideal === null) return [];
+  const input = idealInput(cell, costs);
+  const points = Array.from({ length: 121 }, (_, i): [number, number] => {
+    const ms = ideal.minMs + ((ideal.maxMs - ideal.minMs) * i) / 120;
+    return [ms, 100 * idealCdf(input, ms)];
+  });
+  return [{ label: 'expected without failed rounds', series: 1, origin: 'computed', points }];
+}
+
+/**
+ * Charts the phases of individual elections from fastest to slowest. Averaging several elections would hide
+ * the slowest.
+ */
+function phasesChart(won: readonly WonElection[]): Block {
+  const sorted = won.toSorted((a, b) => a.readyMs - b.readyMs);
+  const shares = [0, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 1];
+  const ranks = new Set(shares.map((share) => Math.round(share * (sorted.length - 1))));
+  const shown = sorted.filter((_, rank) => ranks.has(rank));
+  const parts = Object.keys(phaseWords) as (keyof Phases)[];
+  return {
+    type: 'bars',
+    title: 'Latency by phase',
+    note: 'Each bar is one election, up to the first commit of the new leader, from fastest to slowest.',
+    x: 'ms',
+    parts,
+    bars: shown.map((election, at) => ({
+      label:
+        at === 0
+          ? 'fastest'
+          : at === shown.length - 1
+            ? 'slowest'
+            : `slower than ${percent(sorted.indexOf(election) / sorted.length)}`,
+      sizes: parts.map((part) => election.phases[part]),
+      election,
+    })),
+  };
+}

@@ -1,0 +1,189 @@
+/**
+ * The ablation report: compares election latency with all protocol features against runs with one feature
+ * toggled.
+ */
+import { isFaultInduced } from '../../lab/result/election.js';
+import type { CellResult, JudgedSituation, Result } from '../../lab/result/result.js';
+import { differenceOf, type Difference } from '../../lab/result/difference.js';
+import { caseFindings } from '../../lab/verdict/findings.js';
+import { inMs, listed } from '../../base/text/format.js';
+import { resultAlerts } from '../findings/alerts.js';
+import { say, type Block, type Report } from '../blocks.js';
+import { noteOmittedFaults } from '../findings/omitted-faults.js';
+import { conditions, describeFault, unelectedAlert } from '../setup/conditions.js';
+import { missingQuality } from '../sweep/exclusions.js';
+import { byTime, unstableCases } from '../shared.js';
+import { counted, formatDifference, digits } from '../words.js';
+import { inTwoLines } from '../../base/text/two-lines.js';
+
+export function ablationReport(result: Result): Report {
+  const { cells, complete } = result;
+  const title = 'Ablation: effect of each protocol feature on election latency';
+  const [full, ...others] = cells;
+  const incomplete = complete ? [] : cells.filter(isIncomplete);
+  const finished = others.filter((side) => !incomplete.includes(side));
+  const parts =
+    incomplete.length === 0 ? '' : `Incomplete: ${listed(incomplete.map(({ cell }) => cell.name))}. `;
+  const missing = resultAlerts(
+    result,
+    ['endedEarly'],
+    `${parts}Not every feature was tested under partial partitions.`,
+  );
+  if (full === undefined || incomplete.includes(full) || finished.length === 0)
+    return {
+      title,
+      cells,
+      blocks: [...missing, say('Ended before any feature was fully measured.', 'answer')],
+    };
+  const sides = finished.map((side): Variant => ({ side, difference: differenceOfMean(full, side) }));
+  const shown = sides.filter(isSignificant);
+  return {
+    title,
+    cells,
+    blocks: [
+      ...missing,
+      ...unelectedAlert(result),
+      say(headline(sides, complete), 'answer'),
+      ...unstableCases(cells),
+      say(describeFault(cells)),
+      ...noteOmittedFaults(
+        [
+          {
+            type: 'table',
+            head: ['Election latency, ms', 'p50', 'max', 'mean', 'difference'],
+            rows: [
+              rowOf(full, ''),
+              ...shown.map(({ side, difference }) => rowOf(side, formatDifference(difference))),
+            ],
+            note: notesOf(sides),
+          },
+        ],
+        cells,
+      ),
+      ...situationsTable(full, others),
+      ...conditions(result),
+    ],
+  };
+}
+
+/** Whether a case of an interrupted experiment has, or may have, fewer elections than were requested. */
+function isIncomplete({ cell, elections }: CellResult): boolean {
+  return elections.filter(isFaultInduced).length < (cell.elections ?? Infinity);
+}
+
+interface Variant {
+  readonly side: CellResult;
+  /**
+   * The difference between this variant's mean latency and the baseline's. Null if there are too few
+   * elections.
+   */
+  readonly difference: KnownDifference | null;
+}
+
+type KnownDifference = Difference & { readonly interval: NonNullable<Difference['interval']> };
+
+function differenceOfMean(full: CellResult, side: CellResult): KnownDifference | null {
+  const [a = [], b = []] = [full, side].map(({ elections }) =>
+    byTime(elections).map(({ electedMs }) => electedMs),
+  );
+  if (a.length === 0 || b.length === 0) return null;
+  const { interval, ...difference } = differenceOf(a, b, 'mean', 0.95);
+  return interval === null ? null : { ...difference, interval };
+}
+
+/** Whether the confidence interval of the difference excludes 0. */
+function isSignificant(side: Variant): side is Variant & { readonly difference: KnownDifference } {
+  return side.difference !== null && side.difference.interval[0] * side.difference.interval[1] > 0;
+}
+
+function headline(sides: readonly Variant[], complete: boolean): string {
+  if (sides.every(({ difference }) => difference === null))
+    return 'There are too few elections to measure the effect of any feature.';
+  const largest = sides
+    .filter(isSignificant)
+    .toSorted((a, b) => Math.abs(b.difference.difference) - Math.abs(a.difference.difference))
+    .slice(0, 3)
+    .map(
+      ({ side, difference: { difference: ms } }) =>
+        `${inMs(Math.abs(ms))} ${ms < 0 ? 'lower' : 'higher'} ${side.cell.name}${rankingMark(side)}`,
+    );
+  if (largest.length === 0)
+    return `No feature${complete ? '' : ' that was fully measured'} changed election latency significantly.`;
+  return inTwoLines(
+    ...[3, 2, 1].map((count) => `Mean election latency is ${listed(largest.slice(0, count))}.`),
+  );
+}
+
+function rankingMark(side: CellResult): string {
+  const findings = caseFindings(side, 'ranking');
+  return findings.length === 0 ? '' : ` (un${missingQuality(findings)})`;
+}
+
+/**
+ * Builds the table note, which separates features with no significant effect from features with too few
+ * samples.
+ */
+function notesOf(sides: readonly Variant[]): string {
+  const namesOf = (some: readonly Variant[]): string => listed(some.map(({ side }) => side.cell.name));
+  const same = sides.filter((side) => side.difference !== null && !isSignificant(side));
+  const open = sides.filter(({ difference }) => difference === null);
+  const maxMs = Math.max(...same.flatMap(({ difference }) => difference?.interval.map(Math.abs) ?? []));
+  return [
+    'Differences are between means, with 95 % confidence intervals.',
+    ...(same.length === 0 ? [] : [`No significant difference (likely under ${inMs(maxMs)}): ${namesOf(same)}.`]), // prettier-ignore
+    ...(open.length === 0 ? [] : [`Too few elections to tell: ${namesOf(open)}.`]),
+  ].join(' ');
+}
+
+function rowOf({ cell, summary: { electedMs } }: CellResult, difference: string): string[] {
+  return [cell.name, ...[electedMs?.p50, electedMs?.max, electedMs?.mean].map(digits), difference];
+}
+
+/**
+ * Lists the partial-partition scenarios whose outcome differs from the baseline. Most features matter in only
+ * one or two.
+ */
+function situationsTable(full: CellResult, others: readonly CellResult[]): Block[] {
+  const baseline = new Map(full.summary.situations.map((situation) => [situation.name, situation]));
+  const [judged, open] = [true, false].map((isJudged) =>
+    others.filter(({ summary }) => summary.situations.length > 0 === isJudged),
+  ) as [CellResult[], CellResult[]];
+  const rows = judged.flatMap(({ cell, summary }) =>
+    summary.situations.flatMap((situation) => {
+      const change = describeChange(situation, baseline.get(situation.name));
+      return change === null ? [] : [[cell.name, situation.name, change, situation.termSteps.toFixed(0)]];
+    }),
+  );
+  if (rows.length === 0) return [];
+  const kept = full.summary.situations.filter(({ outcome }) => outcome === 'recover').length;
+  return [
+    {
+      type: 'table',
+      head: ['Under partial partitions', 'scenario', 'outcome', 'new terms'],
+      rows,
+      note:
+        (kept === baseline.size
+          ? 'With all features, the cluster reaches a stable leader in every scenario.'
+          : `With all features, the cluster reaches a stable leader in ${kept} of ${counted(baseline.size, 'scenario')}.`) +
+        (open.length === 0 ? '' : ` Not tested: ${listed(open.map(({ cell }) => cell.name))}.`),
+    },
+  ];
+}
+
+/** A scenario has few runs, so only a recovery that takes this many times as long counts as slower. */
+const slowerFactor = 1.5;
+
+/** Describes how a scenario ends differently from the baseline, or returns null if it does not. */
+function describeChange(situation: JudgedSituation, baseline: JudgedSituation | undefined): string | null {
+  const outcome = describeOutcome(situation);
+  if (baseline === undefined || outcome !== describeOutcome(baseline)) return outcome;
+  const [ms, baselineMs] = [situation.stableAfterMs ?? 0, baseline.stableAfterMs ?? 0];
+  const isSlower = baseline.elections >= 1 && ms > slowerFactor * baselineMs;
+  return isSlower ? `new leader ${inMs(ms - baselineMs)} later` : null;
+}
+
+function describeOutcome({ outcome, elections }: JudgedSituation): string {
+  if (outcome === 'deadlock') return 'no node can commit';
+  if (outcome === 'livelock') return 'leaders keep changing';
+  return elections < 0.5 ? 'the leader stays' : 'one leader change';
+}

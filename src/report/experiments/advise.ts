@@ -1,0 +1,199 @@
+/** The `advise` report: the recommended timeouts, a snippet to paste, and the measurements behind them. */
+import type { Advice } from '../../lab/result/advice.js';
+import { advisedLoad, minElectionsToValidate, whyLoadUnchecked } from '../../lab/analysis/validate-advice.js';
+import type { Result } from '../../lab/result/result.js';
+import { inMs } from '../../base/text/format.js';
+import { inTwoLines } from '../../base/text/two-lines.js';
+import { caseAlert, resultAlerts } from '../findings/alerts.js';
+import { aboutCases, onPage, say, type Block, type Report } from '../blocks.js';
+import { conditions, unelectedAlert } from '../setup/conditions.js';
+import { cellCurves } from '../shared.js';
+import { judge } from '../stress/cases.js';
+import { perNodeForms, slowLeaderNote } from '../stress/loads.js';
+import { counted, percent } from '../words.js';
+
+type Facts = Extract<Block, { type: 'facts' }>['facts'];
+
+export function adviceReport(result: Result): Report {
+  const { advice, cells } = result;
+  const title = 'Recommended timeouts';
+  if (advice === null)
+    return {
+      title,
+      cells,
+      blocks: [say('Ended before a recommendation was ready.', 'answer')],
+    };
+  const { electionTimeoutMs, heartbeatMs, predicted } = advice;
+  // Leave out the cases that measured message and write latency, because they ran with other timeouts.
+  const advised = cells.filter(({ cell }) => cell.cluster.electionTimeoutMs === electionTimeoutMs);
+  const contention = whyLoadUnchecked(cells) === null ? advisedLoad(cells) : undefined;
+  const subject = advice.given.length === 0 ? 'this machine' : 'the given values';
+  const values = `election timeout ${electionTimeoutMs} ms, heartbeat ${heartbeatMs} ms, for an expected election latency of ${inMs(predicted.meanMs)}`;
+  const places = contention === undefined ? [''] : [` under ${contention}`, ' under load'];
+  return {
+    title,
+    cells,
+    blocks: [
+      ...unelectedAlert(result),
+      ...idleLoadWarning(cells),
+      say(inTwoLines(...places.map((place) => `Recommended for ${subject}${place}: ${values}.`)), 'answer'),
+      verdictOf(advice, result),
+      { type: 'paste', text: configSnippet(advice) },
+      ...stressNotes(result),
+      {
+        type: 'heading',
+        text: 'Settings for other Raft implementations (latency computed, not measured)',
+      },
+      { type: 'facts', facts: settingsForOtherRafts(advice) },
+      { type: 'heading', text: 'Basis of the recommendation' },
+      { type: 'facts', facts: reasonsOf(advice, cells) },
+      ...onPage(...aboutCases(advised, cellCurves(advised))),
+      ...conditions(result),
+    ],
+  };
+}
+
+/** Warns if the load did not take effect while the stalls were measured, so that the advice may not cover it. */
+function idleLoadWarning(cells: Result['cells']): Block[] {
+  const { cell, runs = [] } = cells.find((each) => each.cell.name === 'stalls') ?? {};
+  const idle = runs.find(({ exerted }) => !exerted);
+  if (idle === undefined) return [];
+  const text = `The contention ${cell?.contention} did not fully take effect, so these timeouts may be too short for a load that does: ${idle.evidence}.`;
+  return caseAlert(cells, ['idleRun', 'unusedQuota'], text);
+}
+
+/** Says why `stress` can name a shorter timeout under the same load, and what the advice costs with a slow leader. */
+function stressNotes({ cells }: Result): Block[] {
+  const sampled = cells.filter(({ cell }) => cell.name === 'stalls').map(judge);
+  if (sampled.length === 0) return [];
+  const shared = sampled.filter((each) => each.limitation === 'sharedPause');
+  const text =
+    shared.length === 0
+      ? 'The advice lets a leader survive stalls that are too rare for a short run, so `stress` may name a shorter timeout.'
+      : `The load paused all nodes together, which does not test the timeout, so \`stress\` may see no false election with a much shorter one. The advice covers such a pause of the leader alone, as in separate containers. To test that, run \`stress --contention ${perNodeForms(shared)}\`.`;
+  return [say(text), ...slowLeaderNote(sampled)];
+}
+
+function verdictOf({ holds, meanError, reasons }: NonNullable<Result['advice']>, result: Result): Block {
+  const error = `${percent(Math.abs(meanError))} ${meanError < 0 ? 'lower' : 'higher'}`;
+  const deviation = [`Mean election latency was ${error} than predicted.`, ...reasons].join(' ');
+  const doubt = (text: string): Block | undefined =>
+    resultAlerts(result, ['adviceRefuted', 'adviceUnconfirmed'], text)[0];
+  const why = whyLoadUnchecked(result.cells);
+  if (why !== null) {
+    const rest = holds
+      ? 'Test these timeouts with `stress`.'
+      : `Even so, the prediction did not hold. ${deviation}`;
+    const text = `Not confirmed under ${advisedLoad(result.cells)}: ${why}. ${rest}`;
+    return doubt(text) ?? say(text);
+  }
+  const trial = result.cells.find(({ cell }) => cell.name === 'tried');
+  const count = trial?.summary.electedMs?.count ?? 0;
+  const load = trial?.cell.contention ?? null;
+  const where =
+    trial?.cell.engine === 'simulation'
+      ? 'in virtual time'
+      : load === null
+        ? 'on this machine'
+        : `under ${load}`;
+  const pace = load === null ? '' : ' (a slow restart lowers the number of crashes under load)';
+  const tried = `Tested ${where} with ${counted(count, 'election')}${count < minElectionsToValidate ? pace : ''}`;
+  const verdict =
+    count < minElectionsToValidate ? 'too few to confirm the prediction' : 'the prediction did not hold';
+  return (
+    doubt(`${tried}: ${verdict}. ${deviation}`) ??
+    say(`${tried}: the prediction held, within ${percent(Math.max(0.001, Math.abs(meanError)))}.`, 'good')
+  );
+}
+
+function configSnippet({ basis: { wishes }, ...advice }: Advice): string {
+  const { electionTimeoutMs, electionJitterMs, heartbeatMs, retryJitterMs, successorSlotMs } = advice;
+  const shared = { nodes: wishes.nodes, electionTimeoutMs, electionJitterMs, heartbeatMs };
+  const options =
+    wishes.profile === 'vanilla'
+      ? { profile: "'vanilla'", ...shared }
+      : { ...shared, retryJitterMs, successorSlotMs };
+  const lines = Object.entries(options).map(([name, value]) => `  ${name}: ${value},`);
+  return ['const cluster = await Cluster.start({', ...lines, '});'].join('\n');
+}
+
+/**
+ * The mean election latency of other Raft implementations, in election timeouts, excluding message and write
+ * latency. `test/report/other-rafts.test.ts` derives these factors from each implementation's timer rules and
+ * cites the sources.
+ */
+export const latencyInTimeouts = { etcd: 1, 'hashicorp/raft': 1.85, SOFAJRaft: 1.15 } as const;
+
+/**
+ * Translates the recommendation into each implementation's options and limits, with the expected election
+ * latency. All of them take whole milliseconds.
+ */
+function settingsForOtherRafts({ electionTimeoutMs, electionJitterMs, heartbeatMs, basis }: Advice): Facts {
+  const { costs, wishes } = basis;
+  // hashicorp/raft rejects a timeout below 5 ms, and etcd rejects one below five heartbeat intervals.
+  const timeout = Math.max(5, Math.ceil(electionTimeoutMs));
+  const heartbeat = Math.max(1, Math.min(Math.round(heartbeatMs), Math.floor(timeout / 5)));
+  // SOFAJRaft sends heartbeats at most every 10 ms, and the timeout must still tolerate the same number of
+  // lost heartbeats.
+  const longer = Math.max(timeout, 10 * (wishes.lostHeartbeats + 2));
+  const factor = Math.max(1, Math.min(Math.round(timeout / heartbeatMs), Math.floor(longer / 10)));
+  const jitter = Math.max(1, Math.ceil(electionJitterMs));
+  const expected = (name: keyof typeof latencyInTimeouts, ofMs: number): string => {
+    // Add the pre-vote and vote messages, plus one disk write each on the candidate and the voter.
+    const ms = latencyInTimeouts[name] * ofMs + 5 * costs.delayMs + 2 * costs.writeMs;
+    return `: election latency about ${Number(ms.toPrecision(2))} ms`;
+  };
+  return [
+    [
+      'etcd',
+      timeout > 50_000
+        ? 'does not accept an election timeout above 50 s'
+        : `--heartbeat-interval=${heartbeat} --election-timeout=${timeout}${expected('etcd', timeout)}`,
+    ],
+    [
+      'hashicorp/raft',
+      `HeartbeatTimeout ${timeout} ms, ElectionTimeout ${timeout} ms, LeaderLeaseTimeout ${timeout} ms${expected('hashicorp/raft', timeout)}`,
+    ],
+    [
+      'SOFAJRaft',
+      `electionTimeoutMs ${longer}, maxElectionDelayMs ${jitter}, electionHeartbeatFactor ${factor}${expected('SOFAJRaft', longer)}`,
+    ],
+  ];
+}
+
+function reasonsOf(advice: NonNullable<Result['advice']>, cells: Result['cells']): Facts {
+  const watchedMs = cells.find(({ cell }) => cell.name === 'stalls')?.runs[0]?.durationMs;
+  const { expected, given, predicted, electionTimeoutMs, heartbeatMs } = advice;
+  const { costs, wishes, leastTimeoutMs } = advice.basis;
+  const { delayMs, writeMs, stalls } = costs;
+  const origin = (what: (typeof given)[number]): string => (given.includes(what) ? 'given' : 'measured');
+  const falsePerHour = expected.falseElectionsPerHour;
+  return [
+    ['round-trip time', `${inMs(2 * delayMs)}, ${origin('roundTripMs')}`],
+    ['disk write', `${inMs(writeMs)}, ${origin('flushMs')}`],
+    [
+      'thread stalls',
+      stalls === null
+        ? `up to ${inMs(wishes.toleratedStallMs)}, given`
+        : `${stalls.lengthsMs.length === 0 ? `none above ${inMs(stalls.leastMs)}` : `up to ${inMs(Math.max(...stalls.lengthsMs))}`} in ${Number(((watchedMs ?? stalls.watchedMs / wishes.nodes) / 1000).toFixed(1))} s, measured`,
+    ],
+    [
+      'election timeout',
+      `at least ${inMs(leastTimeoutMs)}, to cover 10 × (round trip + disk write)${stalls === null ? ' and the stalls' : ''}` +
+        (stalls !== null && electionTimeoutMs > 1.01 * leastTimeoutMs
+          ? `; raised to ${inMs(electionTimeoutMs)} for the longer stalls that the measured ones predict`
+          : '') +
+        (falsePerHour === null
+          ? ''
+          : `; expect ${counted(Number(falsePerHour.toPrecision(2)), 'false election')} per hour`),
+    ],
+    [
+      'heartbeat',
+      `tolerates ${wishes.lostHeartbeats} lost in a row: a heartbeat can be ${inMs(electionTimeoutMs - heartbeatMs)} late without causing an election`,
+    ],
+    [
+      'election latency',
+      `mean ${inMs(predicted.meanMs)}, p99 ${inMs(predicted.p99Ms)}, when followers detect a crash by timeout (no exit notice)`,
+    ],
+  ];
+}

@@ -1,0 +1,149 @@
+/**
+ * Reproduces Figure 16 of the Raft paper: compares ten election timeout ranges with the paper's own samples.
+ */
+import { raftFigure16 } from '../../lab/result/published.js';
+import type { Cell } from '../../lab/result/cell.js';
+import type { CellResult, Result } from '../../lab/result/result.js';
+import { differenceOf } from '../../lab/result/difference.js';
+import { kolmogorovSmirnov, summarize } from '../../lab/result/statistics.js';
+import { figure16 } from '../../lab/core-simulator/figure-16.js';
+import { aboutCases, onPage, say, type Block, type Line, type Report } from '../blocks.js';
+import { noteOmittedFaults } from '../findings/omitted-faults.js';
+import { conditions, unelectedAlert } from '../setup/conditions.js';
+import { byTime, curveOf, curvesChart } from '../shared.js';
+import { counted, digits } from '../words.js';
+
+/**
+ * The tolerances for matching the paper: the relative error of the mean, and the Kolmogorov–Smirnov distance.
+ */
+const bounds = { mean: 0.05, distance: 0.1 };
+
+interface Row {
+  readonly measured: CellResult;
+  /** The election timeout range, e.g. `150–300`. */
+  readonly range: string;
+  readonly paper: readonly number[];
+  readonly times: readonly number[];
+  readonly verdict: 'as in the paper' | 'too few to tell' | 'differs, as expected' | 'DIFFERS';
+}
+
+export function figure16Report(result: Result): Report {
+  const rows = result.cells.map(rowOf);
+  const own = rows.filter(({ measured }) => measured.cell.cluster.profile === 'vanilla');
+  const others = rows.filter((row) => !own.includes(row));
+  // Without jitter, candidates are expected to split the vote forever. The table shows that, so it needs no
+  // warning.
+  const withJitter = result.cells.filter(({ cell }) => cell.cluster.electionJitterMs > 0);
+  return {
+    title: 'Reproduction of Figure 16 of the Raft paper',
+    cells: result.cells,
+    blocks: [
+      ...unelectedAlert({ ...result, cells: withJitter }),
+      say(headline(own), 'answer'),
+      say(
+        'Five servers, one of which has crashed. Two of the four survivors have a complete log and can win. Writes take 1 to 9 ms.',
+      ),
+      ...noteOmittedFaults([paperTable(own, others)], result.cells),
+      ...onPage(...chartsOf(own, 'Plain Raft'), ...chartsOf(others, 'All electorate rules')),
+      ...conditions(result),
+    ],
+  };
+}
+
+function rowOf(measured: CellResult): Row {
+  const { electionTimeoutMs, electionJitterMs } = measured.cell.cluster;
+  const key = `${electionTimeoutMs}-${electionTimeoutMs + electionJitterMs}`;
+  const paper = raftFigure16().get(key) ?? [];
+  const times = byTime(measured.elections).map(({ firstElectedMs }) => firstElectedMs);
+  return { measured, range: key.replace('-', '–'), paper, times, verdict: verdictOf(key, times, paper) };
+}
+
+/** Whether this timeout range is expected to match the distribution in the paper. */
+function isExpected(range: string): boolean {
+  return figure16.find((row) => row.range === range)?.departure === null;
+}
+
+function verdictOf(range: string, times: readonly number[], paper: readonly number[]): Row['verdict'] {
+  const differs = isExpected(range) ? 'DIFFERS' : 'differs, as expected';
+  if (times.length === 0 || paper.length === 0) return differs;
+  const { a, difference, interval } = differenceOf(paper, times, 'mean', 0.95);
+  const distance = kolmogorovSmirnov(times, paper);
+  if (Math.abs(difference / a) < bounds.mean && distance < bounds.distance) return 'as in the paper';
+  // The Kolmogorov–Smirnov critical value at the 5 % significance level.
+  const criticalDistance = 1.358 * Math.sqrt(1 / times.length + 1 / paper.length);
+  const error = interval === null ? Number.POSITIVE_INFINITY : (interval[1] - interval[0]) / 2;
+  const isNear =
+    (Math.abs(difference) - error) / a < bounds.mean && distance - criticalDistance < bounds.distance;
+  return isNear ? 'too few to tell' : differs;
+}
+
+function headline(all: readonly Row[]): string {
+  const rows = all.filter(({ range }) => isExpected(range.replace('–', '-')));
+  const count = (verdict: Row['verdict']): number => rows.filter((row) => row.verdict === verdict).length;
+  const [missed, open] = [count('DIFFERS'), count('too few to tell')];
+  if (rows.length === 0) return 'None of these timeout ranges is expected to match the paper.';
+  if (open === rows.length) return 'There are too few elections to compare with the paper.';
+  const others = [
+    ...(missed === 0 ? [] : [`${missed} ${missed === 1 ? 'differs' : 'differ'}`]),
+    ...(open === 0 ? [] : [`${open} with too few elections to tell`]),
+  ];
+  const matching = count('as in the paper');
+  const answer = `${matching} of ${counted(rows.length, 'comparable timeout range')} ${matching === 1 ? 'matches' : 'match'} the paper`;
+  return `${[answer, ...others].join('; ')}.`;
+}
+
+function paperTable(rows: readonly Row[], others: readonly Row[]): Block {
+  return {
+    type: 'table',
+    head: ['Range, ms', 'p50', 'mean', 'paper: p50', 'mean', 'verdict', 'mean with all rules'],
+    rows: rows.map(({ range, times, paper, verdict }) => [
+      range,
+      ...figures(times),
+      ...figures(paper),
+      verdict,
+      figures(others.find((row) => row.range === range)?.times ?? [])[1],
+    ]),
+    note:
+      'Not expected to match: the first rows, where disk and timer noise in the original testbed exceeds the timeout jitter, and rows ' +
+      'with many split votes, where a candidate in the paper kept its old timer but electorate draws a new timeout.',
+  };
+}
+
+function figures(times: readonly number[]): [median: string, mean: string] {
+  if (times.length === 0) return ['no leader', ''];
+  const { p50, mean } = summarize(times);
+  return [digits(p50), digits(mean)];
+}
+
+/**
+ * Builds the paper's two plots: one varies only the jitter, the other varies the timeout and the jitter
+ * together.
+ */
+function chartsOf(rows: readonly Row[], title: string): Block[] {
+  const plots: readonly (readonly [string, (cluster: Cell['cluster']) => boolean])[] = [
+    ['minimum timeout 150 ms', ({ electionTimeoutMs }) => electionTimeoutMs === 150],
+    ['timeouts from T to 2T', (cluster) => cluster.electionTimeoutMs === cluster.electionJitterMs],
+  ];
+  return plots.flatMap(([which, isShown]) => {
+    const shown = rows.filter(({ measured }) => isShown(measured.cell.cluster));
+    const lines = shown.flatMap(({ measured, range, paper }, series): Line[] => [
+      curveOf(
+        measured.elections.map((election) => ({ ...election, electedMs: election.firstElectedMs })),
+        `${range} ms`,
+        series,
+      ),
+      {
+        label: '',
+        series,
+        origin: 'published',
+        points: paper
+          .map((ms, at) => [ms, (100 * (at + 1)) / paper.length] as const)
+          // Thin the curve to about 200 points, because more would not be visible.
+          .filter((_, at) => (at + 1) % Math.ceil(paper.length / 200) === 0),
+      },
+    ]);
+    const cells = shown.map(({ measured }) => measured);
+    const chart = curvesChart(lines, `${title}, ${which}`, 'Dotted lines show the samples from the paper.');
+    return lines.length === 0 ? [] : noteOmittedFaults(aboutCases(cells, [chart]), cells);
+  });
+}

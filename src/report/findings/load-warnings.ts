@@ -1,0 +1,145 @@
+/** Warns of what a run under contention cannot vouch for, in the reports of `stress` and `bench`. */
+import { isFaultInduced } from '../../lab/result/election.js';
+import { stressRunsOf, whyNotTested } from '../../lab/result/loads.js';
+import type { CellResult, Result } from '../../lab/result/result.js';
+import type { Run } from '../../lab/result/run.js';
+import type { CaseFindingType } from '../../lab/verdict/finding-table.js';
+import { caseAlert } from './alerts.js';
+import type { Block } from '../blocks.js';
+import { judge, type Contended } from '../stress/cases.js';
+import { leftLeaderNote } from '../stress/loads.js';
+import { counted } from '../words.js';
+
+/** The number of different reasons for missing runs that a warning names. */
+const maxReasons = 3;
+
+/** Returns the warnings about the loads of a benchmark: those that were skipped, had no effect or left the leader. */
+export function loadWarnings({ cells, complete }: Result): Block[] {
+  const cases = cells.filter(({ runs }) => runs.length > 0).map(judge);
+  return [
+    ...severalLeadersWarnings(cases),
+    // The failure of a benchmark says the same.
+    ...stoppedWarnings(cases.filter(({ of }) => of.failure === undefined)),
+    ...untestedWarnings(cases, complete),
+    ...leftLeaderNote(cases),
+  ];
+}
+
+/** Names the members of each system that led at the same time. The failure of a benchmark says the same. */
+export function severalLeadersWarnings(cases: readonly Contended[]): Block[] {
+  return cases
+    .filter(({ of }) => of.failure === undefined)
+    .flatMap(({ name, severalLeaders, of }) =>
+      caseAlert([of], ['severalLeaders'], `Several leaders: ${severalLeaders} (case: ${name}).`),
+    );
+}
+
+/**
+ * Warns about runs that failed or whose contention did not take effect, so that they do not look like runs
+ * that the cluster withstood. The cases of one contention share their warnings.
+ */
+export function untestedWarnings(cells: readonly Contended[], isComplete: boolean): Block[] {
+  const hasSystems = new Set(cells.map(({ system }) => system)).size > 1;
+  // A load can take effect on one system and not on another, but it is skipped for all.
+  const groupOf = ({ contention, system, runs }: Contended): string =>
+    hasSystems && runs.length > 0 ? `${contention}, ${system}` : contention;
+  return [...new Map(cells.map((each) => [groupOf(each), each.contention]))].flatMap(
+    ([group, contention]) => {
+      const own = cells.filter((each) => groupOf(each) === group);
+      const runs = own.flatMap(({ of }) => of.runs);
+      const name = own.length === 1 ? own[0]?.name : group;
+      const warn = (
+        types: readonly CaseFindingType[],
+        what: string,
+        reasons: readonly string[],
+        remedy = '',
+      ): Block[] =>
+        reasons.length === 0
+          ? []
+          : caseAlert(
+              own,
+              types,
+              `${name}: ${what} in ${reasons.length} of ${counted(runs.length, 'run')}: ${reasons[0]}.${remedy}`,
+            );
+      const missing = runs.flatMap((run) => run.missing?.reason ?? []);
+      const isSkipped = runs.every((run) => run.missing?.type === 'skipped');
+      const idle = runs.filter(
+        (run) =>
+          contention !== 'none' && run.missing === null && !run.exerted && whyNotTested(run) === undefined,
+      );
+      const cutShort = own.flatMap(({ of }) =>
+        of.runs.filter((run) => !isComplete && idle.includes(run) && isCutShort(of, run)),
+      );
+      return [
+        ...[...new Set(missing)].slice(0, maxReasons).flatMap((reason) =>
+          warn(
+            ['skipped', 'runFailed'],
+            'nothing was measured',
+            missing.filter((each) => each === reason),
+          ).map((block) => (isSkipped ? { ...block, reminder: `${name} was skipped.` } : block)),
+        ),
+        ...warn(
+          // A run that was not tested is also an idle run.
+          ['notTested', 'idleRun'],
+          `the ${own[0]?.system === null ? 'cluster' : 'system'} was not tested`,
+          runs.flatMap((run) => whyNotTested(run) ?? []),
+        ),
+        ...warn(
+          ['idleRun', 'unusedQuota'],
+          own.some(({ loads }) => loads.some(({ length }) => length > 1))
+            ? 'at least one part of the contention did not take effect'
+            : 'the contention stayed below its target level',
+          idle.filter((run) => !cutShort.includes(run)).map(({ evidence }) => evidence),
+          unusedQuotaRemedy(own) + shortRunRemedy(own),
+        ),
+        ...(cutShort.length === 0
+          ? []
+          : caseAlert(
+              own,
+              ['idleRun', 'unusedQuota'],
+              `${name}: a run was interrupted before the contention showed its effect.`,
+            )),
+      ];
+    },
+  );
+}
+
+/** Whether a run ended before its duration or, in a benchmark, before its first election. */
+function isCutShort({ cell, elections }: CellResult, { run, durationMs }: Run): boolean {
+  return cell.durationMs === null
+    ? !elections.some((election) => election.run === run && isFaultInduced(election))
+    : durationMs < cell.durationMs;
+}
+
+/** If the only load of these cases is a quota, names the CPU load that uses it up. */
+function unusedQuotaRemedy(cases: readonly Contended[]): string {
+  const [[quota, ...others] = []] = cases.flatMap(({ loads }) => loads);
+  if (quota?.isLimit !== true || others.length > 0) return '';
+  const contention = `${quota.perNodeForm}+burners:1@${quota.followsLeader ? 'current-leader' : 'all'}`;
+  return ` The cluster alone needs less CPU than the quota allows. If your service uses the quota up, test that with \`--contention ${contention}\`.`;
+}
+
+/** A periodic load begins with its rest, and random rests vary, so a run should hold several periods. */
+const minPeriods = 3;
+
+/** Names a longer `--duration` if a periodic load had too little time to take effect. */
+function shortRunRemedy(cases: readonly Contended[]): string {
+  const idle = cases.flatMap(({ loads }) => loads.flat()).filter(({ exerted }) => !exerted);
+  const neededMs = minPeriods * Math.max(0, ...idle.map(({ periodMs = 0 }) => periodMs));
+  return cases.some(({ of }) =>
+    stressRunsOf(of).some((run) => run.missing === null && run.durationMs < neededMs),
+  )
+    ? ` The run is too short for the load's period: use \`--duration ${Math.ceil(neededMs / 1000)}s\` or more.`
+    : '';
+}
+
+/** Says why each system or cluster stopped serving. */
+export function stoppedWarnings(cells: readonly Contended[]): Block[] {
+  return cells.flatMap(({ name, stoppedServing, of }) =>
+    caseAlert(
+      [of],
+      ['stoppedServing', 'clusterStoppedServing'],
+      `Stopped serving (${name}): ${stoppedServing}.`,
+    ),
+  );
+}

@@ -1,0 +1,178 @@
+/** Collects the figures and the outcome of each case of a stress test, and words their counts. */
+import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from '../../lab/analysis/system-figures.js';
+import type { Election } from '../../lab/result/election.js';
+import { recoveryTest, unforcedElections } from '../../lab/result/false-elections.js';
+import { completedRuns, loadsByRun } from '../../lab/result/loads.js';
+import type { CellResult } from '../../lab/result/result.js';
+import type { Run, RunLoad } from '../../lab/result/run.js';
+import { whyClusterStoppedServing } from '../../lab/verdict/client-findings.js';
+import type { CaseFindingType, StressOutcome } from '../../lab/verdict/finding-table.js';
+import { caseFindings, hasFinding, stressOutcomeOf, type MatchedRule } from '../../lab/verdict/findings.js';
+import { lossNoun } from '../../lab/verdict/words.js';
+import { counted, outcomeWords } from '../words.js';
+
+/** One benchmark case with its completed runs. */
+export interface Contended {
+  readonly name: string;
+  readonly contention: string;
+  /** The external system, or null for the instrumented cluster. */
+  readonly system: string | null;
+  /** The false elections that were seen under the load. Of an external system, these are the interruptions of its leadership. */
+  readonly falseElections: number;
+  /** The false elections after the load had ended. */
+  readonly inRecovery: number;
+  /** Whether the count is complete, may lack what happened between two polls, or lacks whole runs. */
+  readonly counting: 'exact' | 'polled' | 'unknown';
+  /** Why the system or cluster stopped serving, or null. */
+  readonly stoppedServing: string | null;
+  /** Which members of an external system kept claiming to lead at the same time, or null. */
+  readonly severalLeaders: string | null;
+  readonly of: CellResult;
+  readonly runs: readonly Run[];
+  /** Each load of each completed run. */
+  readonly loads: readonly (readonly RunLoad[])[];
+  /** The first finding that keeps the case from confirming an election timeout, or null. */
+  readonly limitation: CaseFindingType | null;
+  /** The findings that broke the case, other than its false elections. The timeout is not blamed for them. */
+  readonly failures: readonly MatchedRule[];
+  /** The longest heartbeat gap as a fraction of the election timeout. Null if the gaps are unknown. */
+  readonly gapShare: number | null;
+  /** The total duration of the completed runs. */
+  readonly minutes: number;
+  /** The elections that started under the load without an injected fault, including those that pre-vote averted. */
+  readonly suspicions: readonly Election[];
+  readonly verdict: StressOutcome;
+}
+
+export function judge(of: CellResult): Contended {
+  const runs = completedRuns(of.runs);
+  const gaps = runs.flatMap(({ heartbeatGaps }) => heartbeatGaps?.max ?? []);
+  const isInRecovery = recoveryTest(of);
+  const { underLoad, inRecovery } = unforcedElections(of);
+  return {
+    ...(of.cell.system === undefined
+      ? { falseElections: underLoad.length, counting: 'exact' as const }
+      : countOf(runs)),
+    inRecovery: inRecovery.length,
+    system: of.cell.system?.name ?? null,
+    stoppedServing: whyStoppedServing(runs) ?? whyClusterStoppedServing(of),
+    severalLeaders: whySeveralLeaders(runs),
+    name: of.cell.name || (of.cell.contention ?? ''),
+    contention: of.cell.contention ?? 'none',
+    of,
+    runs,
+    loads: loadsByRun(runs),
+    limitation: caseFindings(of, 'timeout')[0]?.type ?? null,
+    failures: caseFindings(of).filter(({ type, stress }) => stress === 'broke' && type !== 'unstable'),
+    gapShare: gaps.length === 0 ? null : Math.max(...gaps),
+    minutes: runs.reduce((sum, { durationMs }) => sum + durationMs, 0) / 60_000,
+    suspicions: of.elections.filter((election) => election.fault === null && !isInRecovery(election)),
+    verdict: stressOutcomeOf(of),
+  };
+}
+
+/** Counts the interruptions of an external system. */
+function countOf(runs: readonly Run[]): Pick<Contended, 'falseElections' | 'counting'> {
+  const falseElections = runs.reduce((sum, { system }) => sum + (system?.interruptions?.count ?? 0), 0);
+  const all = interruptionsOf(runs);
+  if (all === null) return { falseElections, counting: 'unknown' };
+  return { falseElections, counting: all.exact ? 'exact' : 'polled' };
+}
+
+/** Whether a case broke, or ran in full under its load. */
+export function isTested({ verdict }: Contended): boolean {
+  return verdict === 'held' || verdict === 'broke';
+}
+
+/** Returns the cases with a load, or all cases if none has one. */
+export function withoutControls(cases: readonly Contended[]): readonly Contended[] {
+  const loaded = cases.filter(({ contention }) => contention !== 'none');
+  return loaded.length > 0 ? loaded : cases;
+}
+
+/** Returns the distinct contentions of these cases. */
+export function contentionsOf(cases: readonly Contended[]): string[] {
+  return [...new Set(cases.map(({ contention }) => contention))];
+}
+
+/** Adds up the false elections of these cases. */
+export function falseElectionsOf(cases: readonly Contended[]): number {
+  return cases.reduce((sum, { falseElections }) => sum + falseElections, 0);
+}
+
+/** Whether these cases are of external systems. An experiment never mixes them with the instrumented cluster. */
+export function areSystems(cases: readonly Contended[]): boolean {
+  return cases.some(({ system }) => system !== null);
+}
+
+/** Names what these cases count. */
+export function eventOf(cases: readonly Contended[]): string {
+  return lossNoun(cases.map(({ of }) => of));
+}
+
+/** Whether the count of these cases can have missed nothing. A case without a run adds nothing to it. */
+export function isExact(cases: readonly Contended[]): boolean {
+  return cases.every(({ counting, runs }) => counting === 'exact' || runs.length === 0);
+}
+
+/** Words the count of these cases, such as `2 false elections` or `at least 1 interruption`. */
+export function describeCount(cases: readonly Contended[]): string {
+  const count = falseElectionsOf(cases);
+  const text = counted(count, eventOf(cases));
+  if (isExact(cases)) return text;
+  if (count > 0) return `at least ${text}`;
+  return cases.some(({ counting }) => counting === 'polled')
+    ? 'no interruption seen'
+    : 'interruptions unknown';
+}
+
+/** Like {@link describeCount}, and names the exit of a member, which is an interruption at any timeout. */
+export function describeLosses(cases: readonly Contended[]): string {
+  const hasExit = cases.some(({ of }) => hasFinding(of, 'memberExited'));
+  return `${describeCount(cases)}${hasExit ? ', and a member exited' : ''}`;
+}
+
+/** Formats the count of these cases for a table: `2`, `≥2` for a lower bound, or a dash if nothing is known. */
+export function formatCount(cases: readonly Contended[]): string {
+  const count = falseElectionsOf(cases);
+  if (isExact(cases)) return String(count);
+  return count === 0 && cases.every(({ counting }) => counting === 'unknown') ? '–' : `≥${count}`;
+}
+
+/** Returns the longest gap that exceeded the timeout without counting, because the follower was stalled, or 0. */
+export function hiddenGapMs({ of, runs }: Contended): number {
+  const hidden = runs.map(({ series }) => {
+    const [ms = 0, countedMs = 0] = [series?.sharedGapMs, series?.gapMs].map((all = []) =>
+      Math.max(0, ...all.map((each) => each ?? 0)),
+    );
+    return ms > Math.max(of.cell.cluster.electionTimeoutMs, 1.1 * countedMs) ? ms : 0;
+  });
+  return Math.max(0, ...hidden);
+}
+
+/** Orders false elections from the worst: leader changes first, then by how long the cause lasted. */
+export function worstFirst(a: Election, b: Election): number {
+  return rankOf(a) - rankOf(b);
+}
+
+function rankOf({ outcome, blame }: Election): number {
+  return 1e9 * Object.keys(outcomeWords).indexOf(outcome) - (blame?.forMs ?? 0);
+}
+
+/** The share of the election timeout from which a heartbeat gap is a near miss, and the timeout has no margin. */
+const nearMissShare = 0.8;
+
+/**
+ * Finds the case whose longest heartbeat gap came closest to its election timeout.
+ * @returns The case and a clause that describes the gap, or null if no gap was a near miss.
+ */
+export function closestCall(cases: readonly Contended[]): { of: Contended; text: string } | null {
+  const [closest] = cases
+    .map((of) => ({ of, share: of.gapShare ?? 0 }))
+    .toSorted((a, b) => b.share - a.share);
+  if (closest === undefined || closest.share < nearMissShare) return null;
+  return {
+    of: closest.of,
+    text: `a heartbeat gap reached ${Math.round(100 * closest.share)} % of the timeout`,
+  };
+}

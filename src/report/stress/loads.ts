@@ -1,0 +1,121 @@
+/**
+ * Words the effects of a load that a count of false elections hides: a pause of all nodes together, a load that
+ * is not on the leader, and a slow leader that keeps its role.
+ */
+import { perNodeContention } from '../../lab/contention/declared-load.js';
+import { hasLeftLeader } from '../../lab/result/loads.js';
+import type { Run } from '../../lab/result/run.js';
+import { hasFinding } from '../../lab/verdict/findings.js';
+import { listed } from '../../base/text/format.js';
+import { caseAlert } from '../findings/alerts.js';
+import { say, type Block } from '../blocks.js';
+import { areSystems, contentionsOf, withoutControls, type Contended } from './cases.js';
+import { percent } from '../words.js';
+
+/** A leader is slow if clients wait this long on average, and this many times as long as without contention. */
+const slow = { ms: 15, factor: 2 };
+/** The number of election timeouts after which `slowLeaderHandover` acts. */
+const handoverTimeouts = 10;
+
+/** Whether a load or the command's own quota paused all nodes at the same moments. */
+export function hadSharedPause({ of }: Contended): boolean {
+  return hasFinding(of, 'sharedPause') || hasFinding(of, 'commandQuota');
+}
+
+/** Returns the value of `--contention` that applies the loads of these cases to single nodes, and to every leader. */
+export function perNodeForms(cases: readonly Contended[]): string {
+  return [...new Set(cases.flatMap(({ loads }) => loads.map(perNodeContention)))].join(',');
+}
+
+/** Says that a shared pause proves nothing about the timeout, and names the load that does. */
+export function sharedPauseNotes(cases: readonly Contended[]): Block[] {
+  const paused = cases.filter(({ of }) => hasFinding(of, 'sharedPause'));
+  const reason = `does not test the election timeout, because a paused follower ${areSystems(cases) ? 'may' : 'does'} not count that time`;
+  const hasSelector = paused.some(({ loads }) =>
+    loads.flat().some(({ pauses, selector }) => pauses === 'together' && selector !== null),
+  );
+  const byLoad =
+    `Pausing all nodes together (${listed(contentionsOf(paused))}) ${reason}. ` +
+    (hasSelector ? 'The pauses of the selected nodes overlap. ' : '') +
+    `To pause single nodes, use \`--contention ${perNodeForms(paused)}\`.` +
+    (areSystems(cases) ? '' : ' `advise` assumes that case, and recommends a timeout longer than the pause.');
+  const byQuota =
+    `The CPU quota around this command paused all nodes together. That ${reason}. ` +
+    'Raise the quota until it no longer throttles the run, and pause single nodes instead, as with `--contention stop:90/100@current-leader`.';
+  return [
+    ...caseAlert(cases, ['sharedPause'], byLoad),
+    ...caseAlert(withoutControls(cases), ['commandQuota'], byQuota),
+  ];
+}
+
+/** Says that a load stayed on a former leader, and names the load that reaches every leader. */
+export function leftLeaderNote(cases: readonly Contended[]): Block[] {
+  const left = cases.filter(({ of }) => hasFinding(of, 'leftLeader'));
+  if (left.length === 0) return [];
+  const shares = left
+    .flatMap(({ loads }) => loads.flat().filter(hasLeftLeader))
+    .map(({ ledMs, othersLedMs }) => Number(othersLedMs) / (Number(ledMs) + Number(othersLedMs)));
+  const led = `: in one run, a node without the load led for ${percent(Math.max(...shares))} of the time`;
+  const text =
+    `The load left the leader (${listed(contentionsOf(left))})${led}. ` +
+    `The figures therefore do not show what happens if every leader has that load. To test that, use \`--contention ${perNodeForms(left)}\`.`;
+  return caseAlert(left, ['leftLeader'], text);
+}
+
+/** Says why a sweep of timeouts does not judge by a load on followers. */
+export function followersOnlyNote(cases: readonly Contended[]): Block[] {
+  const spared = cases.filter((each) => each.limitation === 'followersOnly');
+  const text = `A load on followers (${listed(contentionsOf(spared))}) confirms no timeout, because a loaded node can become the leader. To test that, use \`--contention ${perNodeForms(spared)}\`.`;
+  return spared.length === 0 ? [] : [say(text)];
+}
+
+/** Suggests `slowLeaderHandover` if a loaded leader kept its role while writes were slow, and no case has the rule. */
+export function slowLeaderNote(cases: readonly Contended[]): Block[] {
+  if (areSystems(cases)) return [];
+  if (cases.some(({ of }) => of.cell.cluster.rules.slowLeaderHandover === true)) return [];
+  const controls = cases.filter(({ contention }) => contention === 'none').flatMap(({ runs }) => runs);
+  // The fastest control is the one that the machine disturbed least.
+  const [idleMs = 0] = controls.map(({ series }) => meanOf(series?.clientMs ?? [])).toSorted((a, b) => a - b);
+  const slowMs = Math.max(slow.ms, slow.factor * idleMs);
+  const found = cases.filter(
+    (each) => !hadSharedPause(each) && each.runs.some((run) => hadSlowLeader(each, run, slowMs)),
+  );
+  if (found.length === 0) return [];
+  const where = found.length === 1 ? found[0]?.name : listed(contentionsOf(found));
+  return [
+    say(
+      `A slow leader kept its role and delayed writes (${where}). To see whether a leadership transfer helps, run \`stress\` with \`--rule slowLeaderHandover=off,on\`.`,
+    ),
+  ];
+}
+
+function hadSlowLeader({ of }: Contended, run: Run, slowMs: number): boolean {
+  const { series, durationMs } = run;
+  if (series === undefined) return false;
+  const { voters, electionTimeoutMs } = of.cell.cluster;
+  // A handover cannot escape a load that hits every node or follows the leader.
+  const loaded = new Set(
+    (run.loads ?? []).flatMap(({ nodes, followsLeader }) =>
+      followsLeader || voters.every((id) => nodes.includes(id)) ? [] : nodes,
+    ),
+  );
+  const led = series.leader.flatMap((id, at) =>
+    id !== null && loaded.has(id) ? [series.clientMs[at] ?? null] : [],
+  );
+  return (
+    2 * voters.filter((id) => loaded.has(id)).length < voters.length &&
+    led.length * series.stepMs >= Math.min(handoverTimeouts * electionTimeoutMs, durationMs / 2) &&
+    meanOf(led) >= slowMs
+  );
+}
+
+function meanOf(values: readonly (number | null)[]): number {
+  const known = values.filter((value) => value !== null);
+  return known.reduce((sum, value) => sum + value, 0) / Math.max(1, known.length);
+}
+
+/** Qualifies the claim that these cases had no false election. */
+export function loadCaveat(quiet: readonly Contended[]): string {
+  if (quiet.every(hadSharedPause)) return ', but all nodes paused together';
+  return quiet.some((each) => each.limitation === 'leftLeader') ? ', but a load left the leader' : '';
+}

@@ -1,0 +1,92 @@
+/** Groups the cases of a `stress` sweep by the setting of the nodes, and finds what speaks against each setting. */
+import { closestCall, describeLosses, eventOf, falseElectionsOf, isTested, type Contended } from './cases.js';
+import { serviceOf, type Service } from './clients.js';
+import { describeValue, timeoutOption, type Grid } from './grid.js';
+
+/** One combination of the swept cluster options. */
+export interface Setting {
+  readonly name: string;
+  /** The swept options other than that of the grid's columns. */
+  readonly variant: string;
+  /** The election timeout, if it is swept and fixed. */
+  readonly timeoutMs: number | null;
+  /** The cases under the loads that the verdict names. */
+  readonly cases: readonly Contended[];
+  /** The control and the cases under other loads. They cannot confirm the setting, but they can rule it out. */
+  readonly others: readonly Contended[];
+  readonly isComplete: boolean;
+  readonly service: Service | null;
+}
+
+/**
+ * Returns the settings in the order of the grid's columns.
+ * @param isComplete Whether a case that is absent was never planned.
+ */
+export function settingsOf(
+  { option, values, rows }: Grid,
+  loads: readonly string[],
+  isComplete: boolean,
+): Setting[] {
+  const variants = [...new Set(rows.map(({ variant }) => variant))];
+  return values.flatMap((value, at) =>
+    variants.flatMap((variant) => {
+      const own = rows.filter((row) => row.variant === variant);
+      const planned = own.filter((row) => loads.includes(row.contention)).map((row) => row.cases[at]);
+      const cases = planned.filter((each) => each !== undefined);
+      if ((isComplete ? cases : planned).length === 0) return [];
+      const timeoutMs = option === timeoutOption && typeof value === 'number' ? value : null;
+      const name = timeoutMs === null ? describeValue(option, value) : `${timeoutMs} ms`;
+      return {
+        name: variant === '' ? name : `${name} with ${variant}`,
+        variant,
+        timeoutMs,
+        cases,
+        others: own.flatMap((row) => row.cases[at] ?? []).filter((each) => !cases.includes(each)),
+        isComplete: cases.every(isTested) && (isComplete || cases.length === planned.length),
+        service: serviceOf(cases),
+      };
+    }),
+  );
+}
+
+/** Treats the cases of one external system as a setting, so that it can be ranked against other systems. */
+export function systemSetting(name: string, cases: readonly Contended[]): Setting {
+  const isComplete = cases.length > 0 && cases.every(isTested);
+  return { name, variant: '', timeoutMs: null, cases, others: [], isComplete, service: serviceOf(cases) };
+}
+
+/** Says why a setting is not stable, as a predicate, or returns null. */
+export function instabilityOf(setting: Setting): string | null {
+  const count = falseElectionsOf(setting.cases);
+  return (
+    failureOf(setting) ??
+    (count > 0 ? `still had ${describeLosses(setting.cases)}` : missingMarginOf(setting))
+  );
+}
+
+/** Says what rules a setting out whatever its clients got, or returns null. */
+export function failureOf({ cases, others, isComplete }: Setting): string | null {
+  const failed = [...cases, ...others].find(({ failures }) => failures.length > 0);
+  if (failed !== undefined)
+    return `cannot be judged, as ${failed.system ?? 'the cluster'} ${failed.failures[0]?.what}`;
+  return isComplete ? null : 'was not fully tested';
+}
+
+/** Says why a longer run would have false elections that the count under the loads does not show, or returns null. */
+export function missingMarginOf({ cases, others }: Setting): string | null {
+  const broken = others.find((each) => falseElectionsOf([each]) > 0);
+  if (broken !== undefined) return `had ${eventOf(others)}s ${placeOf(broken)}`;
+  if ([...cases, ...others].some(({ inRecovery }) => inRecovery > 0))
+    return 'had false elections in the recovery';
+  const where = (each: Contended): string => (cases.includes(each) ? '' : ` ${placeOf(each)}`);
+  const quiet = [...cases, ...others].filter(({ verdict }) => verdict !== 'broke');
+  const call = closestCall(quiet);
+  if (call !== null) return `had no margin${where(call.of)}, as ${call.text}`;
+  const averted = quiet.find(({ of }) => of.summary.saved > 0);
+  return averted === undefined ? null : `had no margin${where(averted)}, as a follower timed out`;
+}
+
+/** Names a case that is not under the loads of the verdict. */
+function placeOf({ contention }: Contended): string {
+  return contention === 'none' ? 'without contention' : 'under another load';
+}
