@@ -1,6 +1,6 @@
 /**
  * The data model of a report: a list of blocks in reading order. `text.ts` renders them for a terminal and
- * `page.ts` as HTML. Charts hold only numbers until a renderer draws them.
+ * `page.ts` as HTML. Charts hold only numbers until they are drawn, for the page or an SVG file.
  */
 import type { BlameCause, Election, Phases } from '../lab/result/election.js';
 import type { CellResult, Result } from '../lab/result/result.js';
@@ -8,7 +8,7 @@ import type { Run, RunSeries } from '../lab/result/run.js';
 import type { Interval, Summary } from '../lab/result/statistics.js';
 import type { Finding } from '../lab/verdict/findings.js';
 
-/** A report. The headline is the first block, unless a warning must be read before it. */
+/** A report. Its order is: warnings, the headline, one table, a small picture and the setup. The rest is `pageOnly`. */
 export interface Report {
   /** What was measured, in a few words. */
   readonly title: string;
@@ -46,6 +46,8 @@ export type Block = { readonly pageOnly?: boolean } & (
       readonly note?: string;
       /** Further text below the table, which only the page shows. */
       readonly glossary?: string;
+      /** The heads of the columns, and the first cells of the rows, that only the page shows. */
+      readonly pageOnlyParts?: readonly string[];
       /** The election that each row describes, if the rows are elections. */
       readonly opens?: readonly Election[];
     }
@@ -53,6 +55,8 @@ export type Block = { readonly pageOnly?: boolean } & (
   | { readonly type: 'facts'; readonly facts: readonly (readonly [name: string, value: string])[] }
   /** Preformatted text for the user to copy. */
   | { readonly type: 'paste'; readonly text: string }
+  /** The distribution of these sorted times, in one line. The page has charts instead. */
+  | { readonly type: 'histogram'; readonly timesMs: readonly number[] }
   /** A timeline drawing of one election. */
   | { readonly type: 'course'; readonly election: Election }
   /** Details that the HTML report shows when the reader opens them. Other formats omit them. */

@@ -1,7 +1,7 @@
 /** Draws line charts with several curves on the same axes. */
 import * as Plot from '../../base/libraries/plot.cjs';
 import type { Chart, Line } from '../blocks.js';
-import { scaleOf, signOf } from './scale.js';
+import { scaleOf } from './scale.js';
 import { digits } from '../words.js';
 import { dashes, seriesColour } from './palette.js';
 import type { Plan } from './plan.js';
@@ -12,7 +12,7 @@ export function drawLines({ lines, x, y }: Extract<Chart, { readonly type: 'line
   const signs = lines.flatMap((line, at) => {
     const sign = signOf(line, lines);
     const place = line.points[Math.floor(line.points.length * (0.25 + (0.5 * at) / lines.length))];
-    return /[A-Z]/u.test(sign) && place !== undefined
+    return sign !== null && place !== undefined
       ? [{ sign, x: place[0], y: place[1], colour: colourOf(line) }]
       : [];
   });
@@ -21,9 +21,10 @@ export function drawLines({ lines, x, y }: Extract<Chart, { readonly type: 'line
       .filter(({ label }) => label !== '')
       .map((line) => {
         const sign = signOf(line, lines);
-        const letter = /[A-Z]/u.test(sign)
-          ? `<text x="14" y="10" text-anchor="middle" style="font-size:12px;font-weight:700;fill:${colourOf(line)};stroke:var(--paper);stroke-width:5;paint-order:stroke">${sign}</text>`
-          : '';
+        const letter =
+          sign !== null
+            ? `<text x="14" y="10" text-anchor="middle" style="font-size:12px;font-weight:700;fill:${colourOf(line)};stroke:var(--paper);stroke-width:5;paint-order:stroke">${sign}</text>`
+            : '';
         return {
           label: line.label,
           swatch: `<path d="M0 6H28" style="stroke:${colourOf(line)};stroke-width:2.2;stroke-dasharray:${dashes[line.origin]}"/>${letter}`,
@@ -68,6 +69,12 @@ export function drawLines({ lines, x, y }: Extract<Chart, { readonly type: 'line
       ],
     },
   };
+}
+
+/** Returns the letter of a measured curve, or null if no other series was measured. */
+function signOf(line: Line, lines: readonly Line[]): string | null {
+  const isAlone = lines.every(({ origin, series }) => origin !== 'measured' || series === line.series);
+  return line.origin !== 'measured' || isAlone ? null : String.fromCharCode(65 + line.series);
 }
 
 function colourOf({ series, colour = series }: Pick<Line, 'series' | 'colour'>): string {

@@ -102,6 +102,8 @@ function blockMarkup(block: Block, { drawn, numbers }: Context): Markup {
       const isLong = block.facts.some(([, value]) => value.length > 40);
       return markup`<dl class="facts ${isLong ? 'long' : ''}">${block.facts.map(([name, value]) => markup`<div><dt>${name}</dt><dd>${textMarkup(value)}</dd></div>`)}</dl>`;
     }
+    case 'histogram':
+      return markup``;
     case 'paste':
       return markup`<pre tabindex="0">${block.text}</pre>`;
     case 'fold':

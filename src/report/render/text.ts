@@ -3,8 +3,9 @@
  * own.
  */
 import { styleText } from 'node:util';
+import { inMs } from '../../base/text/format.js';
 import type { Block, Report } from '../blocks.js';
-import { plotLines, plotRanges } from '../draw/scale.js';
+import { scaleOf } from '../draw/scale.js';
 import { withUnits, wordsOf, wrap } from './wrap.js';
 
 type Format = Parameters<typeof styleText>[0];
@@ -34,9 +35,15 @@ export function renderText(
   let before: Block | null = null;
   for (const block of blocks) {
     if (block.pageOnly === true) continue;
-    const lines = linesOf(block, columns || 80, paint);
+    const lines = linesOf(block.type === 'table' ? withoutPageParts(block) : block, columns || 80, paint);
     if (lines.length === 0) continue;
-    if (before !== null) text += before.type === 'heading' ? '\n' : '\n\n';
+    // A quiet sentence after the headline is its subtitle.
+    const isAttached =
+      before?.type === 'sentence' &&
+      before.tone === 'answer' &&
+      block.type === 'sentence' &&
+      block.tone === 'quiet';
+    if (before !== null) text += before.type === 'heading' || isAttached ? '\n' : '\n\n';
     text += lines.map((line) => line.trimEnd()).join('\n');
     before = block;
   }
@@ -80,27 +87,43 @@ function linesOf(
       const title = caption === '' ? [] : wrap(caption, columns).map((line) => paint('bold', line));
       return [...title, ...quiet([...head, rule]), ...rows.flat(), ...quiet(note)];
     }
-    case 'grid':
-    case 'run':
-    case 'course':
-    case 'fold':
-    case 'trend':
-    case 'panels':
-    case 'marks':
-    case 'bars':
-      return [];
-    case 'lines':
-    case 'ranges': {
-      const drawn = block.type === 'lines' ? plotLines(block, columns) : plotRanges(block, columns);
-      return [...wrap(block.title, columns).map((line) => paint('bold', line)), ...drawn];
-    }
+    case 'histogram':
+      return wrap(histogramOf(block.timesMs), columns);
     case 'facts':
       return layTable([['', ''], ...block.facts], columns)
         .slice(1)
         .flat();
     case 'paste':
       return block.text.split('\n');
+    default:
+      return [];
   }
+}
+
+function withoutPageParts(table: Extract<Block, { type: 'table' }>): Block {
+  const { head, rows, pageOnlyParts = [] } = table;
+  const shown = (row: readonly string[]): string[] =>
+    row.filter((_, at) => !pageOnlyParts.includes(head[at] ?? ''));
+  return {
+    ...table,
+    head: shown(head),
+    rows: rows.filter(([name = '']) => !pageOnlyParts.includes(name)).map(shown),
+  };
+}
+
+/** An empty bin is a dot, so that a single outlier stands out. */
+function histogramOf(timesMs: readonly number[]): string {
+  const { type, domain } = scaleOf(timesMs);
+  const along = (ms: number): number => (type === 'log' ? Math.log(Math.max(ms, domain[0])) : ms);
+  const [min = 0, max = 0] = [timesMs[0], timesMs.at(-1)];
+  const counts = Array.from({ length: Math.min(32, Math.ceil(2 * Math.sqrt(timesMs.length))) }, () => 0);
+  for (const ms of timesMs) {
+    const share = (along(ms) - along(min)) / (along(max) - along(min) || 1);
+    const bin = Math.min(counts.length - 1, Math.floor(share * counts.length));
+    counts[bin] = (counts[bin] ?? 0) + 1;
+  }
+  const bars = counts.map((count) => '·▁▂▃▄▅▆▇█'[Math.ceil((8 * count) / Math.max(...counts))]);
+  return `${inMs(min)} ${bars.join('')} ${inMs(max)}${type === 'log' ? ' (log scale)' : ''}`;
 }
 
 /** Counts the leading columns that fit without splitting a word. */
