@@ -43,10 +43,15 @@ export async function presentResult(
     print(withReminders(report), screen);
     await outputs.writePages(report, verdictBlocks);
   } finally {
-    screen.write(`\n${outputs.written.map((line) => `${line}\n`).join('')}`);
+    screen.write(outputs.written.map((line) => `${line}\n`).join(''));
   }
+  if (html === null && report.cells.length > 0)
+    screen.write('For the charts and all figures, add `--report FILE.html`.\n');
   repeatHeadline(report, screen);
-  if (limits.length > 0) print({ ...report, blocks: verdictBlocks }, screen);
+  if (limits.length > 0) {
+    screen.write('\n');
+    print({ ...report, blocks: verdictBlocks }, screen);
+  }
   outputs.throwIfFailed();
   if (!result.complete) signal?.throwIfAborted();
   if (!verdict.passed) process.exitCode = 1;

@@ -22,8 +22,8 @@ export interface Report {
   readonly result?: Result;
 }
 
-/** One element of a report. Terminal output omits blocks with `pageOnly`, which would be too long there. */
-export type Block = { readonly pageOnly?: boolean } & (
+/** One element of a report. A terminal omits blocks with `pageOnly`, and with `needsRoom` if its screen is full. */
+export type Block = { readonly pageOnly?: boolean; readonly needsRoom?: true } & (
   | { readonly type: 'heading'; readonly text: string }
   | {
       readonly type: 'sentence';

@@ -6,13 +6,13 @@ import { describeCoverage } from '../lab/verdict/coverage.js';
 import { ablationReport } from './experiments/ablate.js';
 import { adviceReport } from './experiments/advise.js';
 import { benchReport } from './bench/bench.js';
-import { aboutCases, isChart, say, type Block, type Report } from './blocks.js';
-import { withOtherFindings } from './findings/findings.js';
+import { aboutCases, isChart, onPage, say, type Block, type Report } from './blocks.js';
+import { isAlert, withFindingsFirst } from './findings/findings.js';
 import { endedEarly, failedCases, isMeasured } from './setup/conditions.js';
 import { dynatuneReport } from './experiments/dynatune.js';
 import { figure16Report } from './experiments/figure-16.js';
 import { memberExits } from './findings/member-exits.js';
-import { preparedDataNotes } from './setup/storage.js';
+import { renderText } from './render/text.js';
 import { stressReport } from './stress/stress.js';
 import { sweepReport } from './sweep/sweep.js';
 import { throughputReport } from './bench/throughput.js';
@@ -27,23 +27,30 @@ export function reportOf(given: Result): Report {
     return {
       title: result.complete ? 'No measurements' : 'Ended early',
       cells,
-      blocks: withOtherFindings(result, blocks),
+      blocks: withFindingsFirst(result, blocks),
     };
   }
   const { title, blocks } = measuredReport(result);
-  return {
-    title,
-    cells,
-    result,
-    blocks: withOtherFindings(result, [
-      ...endedEarly(result),
-      ...failedCases(result),
-      ...preparedDataNotes(result),
-      ...blocks,
-      ...describeCoverage(result).map((text) => say(text)),
-      ...memberExits(result),
-    ]),
-  };
+  const setup = blocks.findLastIndex((block) => block.type === 'heading' && block.text === 'Setup');
+  const coverage = describeCoverage(result).map((text) => say(text));
+  const all = withFindingsFirst(result, [
+    ...endedEarly(result),
+    ...failedCases(result),
+    ...blocks.toSpliced(setup === -1 ? blocks.length : setup, 0, ...coverage),
+    ...memberExits(result),
+  ]);
+  return { title, cells, result, blocks: fitToScreen(all) };
+}
+
+/** Of a screen of 24 lines, four are left for the paths. Warnings do not count. */
+const maxLines = 20;
+
+/** Leaves blocks with `needsRoom` to the page, from the first one on, until the rest fits a screen. */
+function fitToScreen(blocks: readonly Block[]): readonly Block[] {
+  const spare = blocks.find(({ needsRoom, pageOnly }) => needsRoom && !pageOnly);
+  const text = spare && renderText({ blocks: blocks.filter((block) => !isAlert(block)) });
+  if (text === undefined || text.split('\n').length <= maxLines) return blocks;
+  return fitToScreen(blocks.flatMap((block) => (block === spare ? onPage(block) : block)));
 }
 
 /** Reports the cases that have data. Those of another kind than the rest get a section of their own. */

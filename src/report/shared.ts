@@ -33,42 +33,43 @@ export function timesTable(
     summary === null || summary.max === 0 ? [] : [{ ...summary, label, expected }],
   );
   const count = Math.min(...known.map((row) => row.count));
-  const columns: (readonly [head: string, of: (row: (typeof known)[number]) => number | undefined])[] = [
-    ['p50', ({ p50 }) => p50],
-    ['max', ({ max }) => max],
-    ['mean', ({ mean }) => mean],
-  ];
-  if (count >= minSamplesForP99) columns.splice(1, 0, ['p99', ({ p99 }) => p99]);
-  if (count >= minSamplesForP90) columns.splice(1, 0, ['p90', ({ p90 }) => p90]);
-  if (known.some(({ expected }) => expected !== undefined))
-    columns.push(['expected', ({ expected }) => expected]);
+  const columns = ([...percentilesOf(count), 'max', 'mean', 'expected'] as const).filter((key) =>
+    known.some((row) => row[key] !== undefined),
+  );
   if (known.length === 0) return [];
   return [
     {
       type: 'table',
-      head: [name, ...columns.map(([head]) => head)],
-      rows: known.map((row) => [row.label, ...columns.map(([, of]) => digits(of(row)))]),
+      head: [name, ...columns],
+      rows: known.map((row) => [row.label, ...columns.map((key) => digits(row[key]))]),
       ...(note === undefined ? {} : { note }),
     },
   ];
 }
 
-/** The p90 of a smaller sample is too noisy to report. */
-const minSamplesForP90 = 30;
+/** Returns the percentiles that a sample of this size supports. The others would be noise, or repeat the maximum. */
+export function percentilesOf(count: number): ('p50' | 'p90' | 'p99')[] {
+  if (count >= minSamplesForP99) return ['p50', 'p90', 'p99'];
+  return count >= 30 ? ['p50', 'p90'] : ['p50'];
+}
 
 /**
- * Formats a latency summary, e.g. `p50 137 ms, p90 150 ms, max 152 ms (60 elections)`. Small samples omit p90 and p99.
+ * Formats a latency summary, e.g. `p50 137 ms, p90 150 ms, max 152 ms`.
  * @param interval The result of {@link formatMedianInterval}.
  */
-export function formatLatency({ count, p50, p90, p99, max }: Summary, interval = ''): string {
-  if (count === 1) return `${latencyInMs(p50)} (1 election)`;
-  const figures = [
-    `p50 ${latencyInMs(p50)}${interval && ` (95 % CI ${interval})`}`,
-    ...(count >= minSamplesForP90 ? [`p90 ${latencyInMs(p90)}`] : []),
-    ...(count >= minSamplesForP99 ? [`p99 ${latencyInMs(p99)}`] : []),
-    `max ${latencyInMs(max)}`,
-  ];
-  return `${figures.join(', ')} (${counted(count, 'election')})`;
+export function formatPercentiles(summary: Summary, interval = ''): string {
+  if (summary.count === 1) return latencyInMs(summary.p50);
+  return [...percentilesOf(summary.count), 'max' as const]
+    .map(
+      (key) =>
+        `${key} ${latencyInMs(summary[key])}${key === 'p50' && interval ? ` (95 % CI ${interval})` : ''}`,
+    )
+    .join(', ');
+}
+
+/** Like {@link formatPercentiles}, with the number of elections. */
+export function formatLatency(summary: Summary, interval = ''): string {
+  return `${formatPercentiles(summary, interval)} (${counted(summary.count, 'election')})`;
 }
 
 /** Formats the 95 % confidence interval of a case's p50 latency. It is empty if the elections are too few. */

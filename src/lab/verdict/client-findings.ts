@@ -43,7 +43,8 @@ export function whyMostWritesFailed(measured: CellResult): string | null {
   return `${describeFailedWrites({ runs: [worst] })}. To send fewer, raise \`--client-interval\` (\`clientIntervalMs\`)`;
 }
 
-function failedShareOf({ clients }: Run): number {
+/** Returns the fraction of a run's writes that were never acknowledged. */
+export function failedShareOf({ clients }: Run): number {
   return clients && clients.sent > 0 ? 1 - clients.acknowledged / clients.sent : 0;
 }
 

@@ -12,8 +12,8 @@ const maxP = 0.001;
 /** In a long run, even a change that is too small to matter is significant. */
 const minRatio = 1.25;
 
-/** Returns a clause if pre-vote and vote differ between the first and the last third of the elections, or else null. */
-export function describeDrift(measured: CellResult): string | null {
+/** Says by which factor pre-vote and vote differ between the first and the last third of the elections, or returns null. */
+export function driftOf(measured: CellResult): { ratio: number; text: string } | null {
   if (!expectsIdleMachine(measured)) return null;
   const times = measured.elections
     .filter(isFaultInduced)
@@ -25,5 +25,6 @@ export function describeDrift(measured: CellResult): string | null {
   const [firstMs, lastMs] = [median(first), median(last)];
   if (Math.max(firstMs, lastMs) <= minRatio * Math.min(firstMs, lastMs)) return null;
   if (kolmogorovSmirnovP(kolmogorovSmirnov(first, last), third, third) > maxP) return null;
-  return `p50 ${inMs(firstMs)} in the first ${third} elections, and ${inMs(lastMs)} in the last ${third}`;
+  const text = `p50 ${inMs(firstMs)} in the first ${third} elections, and ${inMs(lastMs)} in the last ${third}`;
+  return { ratio: Math.max(firstMs / lastMs, lastMs / firstMs), text };
 }

@@ -26,10 +26,11 @@ import {
   describeLateClient,
   describePauses,
   describeRetries,
+  failedShareOf,
   whyClusterStoppedServing,
   whyMostWritesFailed,
 } from './client-findings.js';
-import { describeDrift } from './drift.js';
+import { driftOf } from './drift.js';
 import {
   describeOtherPrograms,
   describeStalls,
@@ -47,6 +48,7 @@ import {
   unplannedTerms,
 } from './stability.js';
 import {
+  countTrouble,
   describeRejections,
   failedNodes,
   failedUserSnapshots,
@@ -146,6 +148,10 @@ export interface FindingRule<Subject> {
   /** Set if each reason is a whole message, which needs no subject and no `what`. */
   readonly isSelfContained?: true;
   readonly fails: readonly Check[];
+  /** Grows with the figures of the reason. Of several cases with the finding, a report shows the worst. */
+  readonly severity?: (subject: Subject) => number;
+  /** A sentence that says what to do, unless the reason does. */
+  readonly remedy?: string;
   /** What the finding makes of a case of `stress`. */
   readonly stress?: Exclude<StressOutcome, 'held'>;
   /** Set if a heavy load causes the finding in sound nodes too, so that it marks a threshold and no defect. */
@@ -173,6 +179,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     stress: 'broke',
     warns: true,
     isError: true,
+    severity: (measured) => countTrouble(measured, 'unsafe'),
   },
   severalLeaders: {
     what: 'had several leaders',
@@ -190,6 +197,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: ['limits', 'comparison'],
     stress: 'broke',
     isError: true,
+    severity: (measured) => countTrouble(measured, 'failure'),
   },
   diverged: {
     what: 'had diverging state machines',
@@ -197,6 +205,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: ['limits', 'comparison'],
     stress: 'broke',
     isError: true,
+    severity: (measured) => countTrouble(measured, 'divergence'),
   },
   halted: {
     what: 'had a state machine that halted',
@@ -204,6 +213,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: ['limits', 'comparison'],
     stress: 'broke',
     isError: true,
+    severity: (measured) => countTrouble(measured, 'halt'),
   },
   snapshotFailed: {
     what: 'had a state machine whose `snapshot` failed',
@@ -211,6 +221,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: ['limits', 'comparison'],
     stress: 'broke',
     isError: true,
+    severity: (measured) => countTrouble(measured, 'trouble'),
   },
   nodeStuck: {
     what: 'had a stuck node',
@@ -219,6 +230,8 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     stress: 'broke',
     warns: true,
     isError: true,
+    severity: (measured) => countTrouble(measured, 'failure'),
+    remedy: 'Look for a deadlock.',
   },
   // The next three leave the outcome of `stress` to `partial`, because the other runs may show that the case broke.
   failed: {
@@ -265,6 +278,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: ['limits'],
     isError: true,
     impliedBy: ['stoppedServing', 'clusterStoppedServing'],
+    severity: ({ runs }) => Math.max(...runs.map(failedShareOf)),
   },
   allRejected: {
     what: 'had a state machine that rejected every command',
@@ -272,6 +286,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: ['limits', 'comparison'],
     stress: 'ineffective',
     isError: true,
+    severity: ({ rejectedWrites }) => rejectedWrites?.count ?? 0,
   },
   // This precedes `unstable`, because pauses that were too long can cause interruptions of their own.
   notTested: {
@@ -309,6 +324,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     },
     fails: [],
     stress: 'broke',
+    severity: (measured) => unansweredFailovers(measured).length / latenciesOf(measured).length,
   },
   unstable: {
     what: 'lost a leader without an injected fault',
@@ -325,6 +341,8 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
       `the leader changed before the fault in ${droppedTrials} of ${counted(droppedTrials + elections.filter(isFaultInduced).length, 'trial')}` +
         (summary.electedMs === null ? '' : ', so the latency covers only the leaders that lasted'),
     fails: [],
+    severity: ({ droppedTrials = 0 }) => droppedTrials,
+    remedy: 'Try a longer election timeout.',
   },
   missedFault: {
     what: 'ended before its first fault',
@@ -364,6 +382,8 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
       );
     },
     fails: [],
+    severity: ({ suspensionsMs = [], includesSuspensions }) =>
+      includesSuspensions ? Number.MAX_VALUE : suspensionsMs.reduce((sum, ms) => sum + ms, 0),
   },
   // The next two fail a comparison only if its sides differ in them: see `caseProblems`.
   noEffect: {
@@ -429,6 +449,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     find: lesserTrouble,
     fails: [],
     mayExplainFailure: true,
+    severity: (measured) => countTrouble(measured, 'trouble'),
   },
   failedWrites: {
     what: 'had writes that failed',
@@ -436,27 +457,33 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: [],
     impliedBy: ['stoppedServing', 'clusterStoppedServing'],
     mayExplainFailure: true,
+    severity: ({ runs }) => Math.max(...runs.map(failedShareOf)),
+    remedy: 'Try a lighter load or a longer `--client-interval`.',
   },
   rejectedWrites: {
     what: 'had writes that its state machine rejected',
     find: (measured) => !rejectedEveryCommand(measured) && describeRejections(measured),
     fails: [],
+    severity: ({ rejectedWrites: writes }) => (writes ? writes.count / writes.applied : 0),
   },
   haltedAtPlaceholder: {
     what: 'proposed a placeholder that its state machine does not know',
     find: haltsAtPlaceholders,
     fails: [],
     mayExplainFailure: true,
+    severity: (measured) => countTrouble(measured, 'halt'),
   },
   memberExited: {
     what: 'lost a member',
     find: describeMemberExits,
     fails: [],
+    severity: ({ exits }) => exits?.count ?? 0,
   },
   interrupted: {
     what: 'was interrupted between its faults',
     find: describeOlderInterruptions,
     fails: [],
+    severity: ({ runs }) => interruptionsOf(runs)?.count ?? 0,
   },
   unstableRecovery: {
     what: 'had false elections in its recovery',
@@ -479,22 +506,28 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'had write errors',
     find: (measured) => measured.cell.fault === null && describeRetries(measured),
     fails: [],
+    severity: ({ runs }) => runs.reduce((sum, { clients }) => sum + (clients?.failedAttempts ?? 0), 0),
   },
   lateClient: {
     what: 'had a client that fell behind',
     find: describeLateClient,
     fails: [],
     mayExplainFailure: true,
+    severity: ({ runs }) => Math.max(...runs.map(({ clients }) => clients?.lateness?.p99Ms ?? 0)),
   },
   pausedRun: {
     what: 'was disturbed',
     find: describePauses,
     fails: [],
+    severity: ({ throughput }) => Math.max(...throughput.map(({ longestStallMs = 0 }) => longestStallMs)),
+    remedy: 'Measure again.',
   },
   drifted: {
     what: 'drifted in the time for pre-vote and vote',
-    find: describeDrift,
+    find: (measured) => driftOf(measured)?.text ?? null,
     fails: [],
+    severity: (measured) => driftOf(measured)?.ratio ?? 0,
+    remedy: 'Measure again on an idle machine.',
   },
 };
 
@@ -566,6 +599,7 @@ export const resultRules: Readonly<Record<ResultFindingType, FindingRule<Result>
     fails: [],
     isSelfContained: true,
     mayExplainFailure: true,
+    remedy: 'Raise the quota to measure without it.',
   },
   stolenCpu: {
     what: 'lost CPU time to the hypervisor',

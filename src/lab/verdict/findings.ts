@@ -18,7 +18,7 @@ export interface Finding {
   readonly type: CaseFindingType | ResultFindingType;
   /** The index of the case in `result.cells`, or null if the finding concerns the whole result. */
   readonly cellIndex: number | null;
-  /** A sentence that names the case, the defect and its reason. */
+  /** Names the case, the defect and its reason, and may add a remedy. */
   readonly message: string;
   /** What the finding fails. It is empty if the finding only qualifies the figures. */
   readonly fails: readonly Check[];
@@ -76,12 +76,12 @@ export function stressOutcomeOf(measured: CellResult): StressOutcome {
 }
 
 function findingOf(
-  { type, what, reason, fails, isSelfContained }: MatchedRule<Finding['type']>,
+  { type, what, reason, fails, isSelfContained, remedy }: MatchedRule<Finding['type']>,
   subject: string,
   cellIndex: number | null,
 ): Finding {
-  const message = isSelfContained && reason !== null ? reason : withReason(`${subject} ${what}`, reason);
-  return { type, cellIndex, message, fails: [...fails] };
+  const fact = isSelfContained && reason !== null ? reason : withReason(`${subject} ${what}`, reason);
+  return { type, cellIndex, message: remedy === undefined ? fact : `${fact} ${remedy}`, fails: [...fails] };
 }
 
 /** Selects rules before they run, because some read every election. */

@@ -89,3 +89,8 @@ export function describeRejections({ cell, rejectedWrites }: CellResult): string
     ? `${text}. The measurement proposes placeholders such as \`null\`. ${ownCommandsRemedy}`
     : text;
 }
+
+/** Counts the events of one class of trouble. */
+export function countTrouble({ trouble = [] }: CellResult, wanted: TroubleClass): number {
+  return trouble.reduce((sum, each) => sum + (each.class === wanted ? each.count : 0), 0);
+}

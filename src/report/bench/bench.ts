@@ -14,7 +14,7 @@ import { summarizedFigures } from '../../lab/result/election-figures.js';
 import { explain } from '../../lab/analysis/explain.js';
 import { faults } from '../../lab/faults/faults.js';
 import { idealCdf } from '../../lab/result/ideal.js';
-import { campaignsOf, latencySummary, measuredFaults } from '../../lab/result/latency.js';
+import { campaignOf, campaignsOf, latencySummary, measuredFaults } from '../../lab/result/latency.js';
 import { disturbedFaults, expectsIdleMachine } from '../../lab/result/machine-stalls.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { summarize } from '../../lab/result/statistics.js';
@@ -30,6 +30,8 @@ import {
   timedInOrder,
   cellCurves,
   formatLatency,
+  formatPercentiles,
+  percentilesOf,
   timesTable,
   describeFalseElections,
   formatMedianInterval,
@@ -37,6 +39,10 @@ import {
 } from '../shared.js';
 import { counted, digits, markWords, percent, phaseName, phaseWords } from '../words.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
+
+const minHistogramSamples = 20;
+/** A smaller delay than this share of an election's latency is not worth a sentence in the terminal. */
+const notableShare = 0.05;
 
 export function benchReport(result: Result, measured: CellResult): Report {
   const { cell, elections } = measured;
@@ -48,16 +54,27 @@ export function benchReport(result: Result, measured: CellResult): Report {
     blocks: [
       ...unelectedAlert(result),
       say(headline(measured), 'answer'),
-      ...latencyParts(measured),
+      say(describeFault([measured]), 'quiet'),
+      ...onPage(...latencyParts(measured)),
       ...loadWarnings(result),
-      ...(expectsIdleMachine(measured) ? excludingStalls(measured) : []),
-      say(describeFault([measured])),
-      ...slowestElection(measured, won),
-      ...caseDetails(measured, won),
+      ...caseDetails(measured, won, [
+        ...(won.length < minHistogramSamples
+          ? []
+          : [
+              { type: 'histogram', timesMs: won.map(({ electedMs }) => electedMs), needsRoom: true } as const,
+            ]),
+        ...(expectsIdleMachine(measured) ? excludingStalls(measured) : []),
+        ...slowestElection(measured, won),
+      ]),
       ...loadEvidence(measured),
       ...conditions(result),
     ],
   };
+}
+
+/** Returns a sentence for the page, which a terminal also gets if it is notable and has room. */
+function remark(text: string, isNotable: boolean): Block[] {
+  return [{ ...say(text), needsRoom: true, pageOnly: !isNotable }];
 }
 
 /** Says how much of the latency passes before the campaign, and how much the nodes need for the campaign itself. */
@@ -86,14 +103,20 @@ function slowestElection(measured: CellResult, won: readonly TimedElection[]): B
     stall === undefined || (cell.contention ?? 'none') === 'none'
       ? ''
       : ` Under ${cell.contention}, ${stall}.`;
-  const { sentence } = explain(slowest, measured);
-  return [say(`Slowest election (no. ${elections.indexOf(slowest) + 1}${among}): ${sentence}${pause}`)];
+  const { sentence, findings } = explain(slowest, measured);
+  const longerCampaignMs = (campaignOf(slowest) ?? 0) - summarize(campaignsOf(measured)).p50;
+  const delayMs = Math.max(longerCampaignMs, ...findings.map(({ lostMs }) => lostMs ?? 0));
+  return remark(
+    `Slowest election (no. ${elections.indexOf(slowest) + 1}${among}): ${sentence}${pause}`,
+    pause !== '' || delayMs > notableShare * slowest.electedMs,
+  );
 }
 
-/** Returns the phases, the distribution and the slowest elections of one case. */
+/** Returns the phases, the distribution and the slowest elections of one case. `remarks` follow the phases. */
 export function caseDetails(
   measured: CellResult,
   won: readonly TimedElection[] = timedInOrder(measured.elections),
+  remarks: readonly Block[] = [],
 ): Block[] {
   const {
     cell: { system, engine, fault },
@@ -111,20 +134,16 @@ export function caseDetails(
   );
   const times =
     system === undefined
-      ? timesTable(
-          'Phase, ms',
-          [
-            [phaseName('detect', fault), phases?.detect ?? null],
-            [phaseWords.lostRounds, phases?.lostRounds ?? null],
-            [phaseWords.preVote, phases?.preVote ?? null],
-            [phaseWords.vote, phases?.vote ?? null],
-            ...totals.slice(0, 1),
-            [phaseWords.establish, phases?.establish ?? null],
-            [phaseWords.ready, phases?.ready ?? null],
-            ...totals.slice(1),
-          ],
-          notesOf(measured),
-        )
+      ? timesTable('Phase, ms', [
+          [phaseName('detect', fault), phases?.detect ?? null],
+          [phaseWords.lostRounds, phases?.lostRounds ?? null],
+          [phaseWords.preVote, phases?.preVote ?? null],
+          [phaseWords.vote, phases?.vote ?? null],
+          ...totals.slice(0, 1),
+          [phaseWords.establish, phases?.establish ?? null],
+          [phaseWords.ready, phases?.ready ?? null],
+          ...totals.slice(1),
+        ])
       : timesTable(
           `${system.name}, ms`,
           figures
@@ -152,8 +171,22 @@ export function caseDetails(
       opens: slowest,
     },
   );
+  const pageOnlyParts = [
+    'mean',
+    'expected',
+    phaseWords.establish,
+    phaseWords.ready,
+    '= until known to all nodes',
+  ];
+  const glossary =
+    ideal === null
+      ? ''
+      : 'Expected: the theoretical mean without failed rounds, given the message and write latencies of this run.';
+  const table = times.map((block) => ({ ...block, pageOnlyParts, glossary }));
   return [
-    ...noteOmittedFaults(noteOmittedFaults(times, [measured]), [measured], 'outageMs'),
+    ...noteOmittedFaults(noteOmittedFaults(table, [measured]), [measured], 'outageMs'),
+    ...remarks,
+    ...(system === undefined ? anomaliesOf(measured) : []),
     // The curve sorts the elections, which takes little time if they are in order already.
     ...cellCurves(
       [{ ...measured, elections: [...won, ...elections.filter(({ electedMs }) => electedMs === null)] }],
@@ -175,9 +208,9 @@ function headline(measured: CellResult): string {
   const subject = `Election latency${isNew ? ' at cold start' : ''}`;
   const unstable = losses === null ? '' : `, but unstable: ${losses}`;
   return inTwoLines(
-    `${subject}${load}: ${formatLatency(latency, formatMedianInterval(measured))}${unstable}`,
-    `${subject}: ${formatLatency(latency, formatMedianInterval(measured))}${unstable}`,
-    `${subject}: ${formatLatency(latency)}${unstable}`,
+    `${subject}${load}: ${formatPercentiles(latency, formatMedianInterval(measured))}${unstable}`,
+    `${subject}: ${formatPercentiles(latency, formatMedianInterval(measured))}${unstable}`,
+    `${subject}: ${formatPercentiles(latency)}${unstable}`,
   );
 }
 
@@ -191,13 +224,15 @@ function excludingStalls(measured: CellResult): Block[] {
   const quietMs = measuredFaults(measured).flatMap((each) =>
     stalled.has(each) ? [] : (each.electedMs ?? []),
   );
-  if (quietMs.length === 0) return [say('A machine stall affected every election.')];
-  return [say(`Excluding machine stalls: ${formatLatency(summarize(quietMs))}`)];
+  if (quietMs.length === 0) return remark('A machine stall affected every election.', false);
+  const [quiet, all] = [summarize(quietMs), latencySummary(measured)];
+  const hasMoved = percentilesOf(quiet.count).some((key) => digits(quiet[key]) !== digits(all?.[key]));
+  return remark(`Excluding machine stalls: ${formatLatency(quiet)}`, hasMoved);
 }
 
-/** Builds the note under the phase table, which explains the `expected` column and counts anomalies. */
-function notesOf({ elections, summary }: CellResult): string {
-  const { ideal, splitVotes, marks, lateMs } = summary;
+/** Counts the elections that did not take the usual course. */
+function anomaliesOf({ elections, summary }: CellResult): Block[] {
+  const { splitVotes, marks, lateMs } = summary;
   const injected = elections.filter(isFaultInduced);
   // `rounds` would also count the rivals that campaigned in the winning term.
   const again = injected.filter(({ termSteps }) => termSteps > 1).length;
@@ -206,15 +241,8 @@ function notesOf({ elections, summary }: CellResult): string {
   );
   if (lateMs.clocks !== undefined)
     anomalies.push(`Times measured across two machines are accurate to ${inMs(lateMs.clocks.max)}.`);
-  return [
-    ...(ideal === null
-      ? []
-      : [
-          'Expected: the theoretical mean without failed rounds, given the message and write latencies of this run.',
-        ]),
-    `${again} of ${counted(injected.length, 'election')} needed more than one term; ${counted(splitVotes, 'split vote')}.`,
-    ...anomalies,
-  ].join(' ');
+  const terms = `${again} of ${counted(injected.length, 'election')} needed more than one term; ${counted(splitVotes, 'split vote')}.`;
+  return remark([terms, ...anomalies].join(' '), again + splitVotes + anomalies.length > 0);
 }
 
 /**

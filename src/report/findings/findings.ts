@@ -1,13 +1,18 @@
-/** Adds the findings for which a report has no words of its own, so that none can go unmentioned. */
-import { listed } from '../../base/text/format.js';
+/** Opens a report with its findings, including those for which it has no words of its own. */
+import { counted, listed } from '../../base/text/format.js';
 import type { Result } from '../../lab/result/result.js';
-import { findingRules } from '../../lab/verdict/finding-table.js';
+import { caseRules, findingRules, type CaseFindingType } from '../../lab/verdict/finding-table.js';
 import { findingsOf, type Finding } from '../../lab/verdict/findings.js';
 import { findingAlert } from './alerts.js';
-import type { Block } from '../blocks.js';
+import { onPage, type Block } from '../blocks.js';
 
-/** Returns the blocks of a report, with a sentence for each finding that they leave out. */
-export function withOtherFindings(result: Result, blocks: readonly Block[]): Block[] {
+/** Whether a block is a warning or an error. */
+export function isAlert(block: Block): boolean {
+  return block.type === 'sentence' && block.findings !== undefined;
+}
+
+/** Returns the blocks of a report with their alerts first, and with one for each finding that they leave out. */
+export function withFindingsFirst(result: Result, blocks: readonly Block[]): Block[] {
   const worded = new Set(
     blocks.flatMap((block) => (block.type === 'sentence' ? (block.findings ?? []) : [])),
   );
@@ -23,44 +28,42 @@ export function withOtherFindings(result: Result, blocks: readonly Block[]): Blo
     );
   };
   const others = findings.filter((each) => !worded.has(each.type) && !isNeedless(each));
-  const alertsOf = (isWanted: (type: Finding['type']) => boolean): Block[] =>
+  const alertsOf = (wanted: Finding['type']): Block[] =>
     mergedAlerts(
       result,
-      others.filter(({ type }) => isWanted(type)),
+      others.filter(({ type }) => type === wanted),
     );
-  const headline = Math.max(
-    0,
-    blocks.findIndex((block) => block.type === 'sentence' && block.tone === 'answer'),
-  );
+  const types = [...new Set(others.map(({ type }) => type))].filter((type) => type !== 'unsafe');
   return [
-    ...alertsOf((type) => type === 'unsafe'),
-    ...blocks.slice(0, headline),
-    ...alertsOf((type) => type !== 'unsafe'),
-    ...blocks.slice(headline),
+    ...alertsOf('unsafe'),
+    ...blocks.filter(isAlert),
+    ...types.flatMap(alertsOf),
+    ...blocks.filter((block) => !isAlert(block)),
   ];
 }
 
-/** Gives one sentence to the findings that differ only in their cases, nodes and numbers. */
+/** Shows the findings of one type in the worst case, and names the other cases. The page has their figures too. */
 function mergedAlerts({ cells }: Result, findings: readonly Finding[]): Block[] {
-  const nameOf = ({ cellIndex }: Finding): string => `"${cells[cellIndex ?? -1]?.cell.name}"`;
-  const groups = new Map<string, [Finding, ...Finding[]]>();
-  for (const finding of findings) {
-    const key = finding.message
-      .replace(nameOf(finding), '')
-      .replaceAll(/ \([\d,]+ times, on [^)]*\)|\d[\d.,]*/gu, '');
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [finding]);
-    else group.push(finding);
-  }
-  return [...groups.values()].map(([first, ...rest]) => {
-    const names = [...new Set(rest.map(nameOf))].filter((name) => name !== nameOf(first));
-    const also =
-      names.length === 0
-        ? ''
-        : ` That also happened in ${names.length > 3 ? `${names.length} other cases` : listed(names)}.`;
-    return findingAlert(
-      first,
-      `${first.type === 'unsafe' ? 'SAFETY VIOLATION. ' : ''}${first.message}${also}`,
-    );
-  });
+  const severityOf = ({ type, cellIndex }: Finding): number => {
+    const measured = cells[cellIndex ?? -1];
+    return (measured && caseRules[type as CaseFindingType].severity?.(measured)) ?? 0;
+  };
+  const [worst] = findings.toSorted((a, b) => severityOf(b) - severityOf(a));
+  const shown = findings.filter(({ cellIndex }) => cellIndex === worst?.cellIndex);
+  const rest = findings.filter((each) => !shown.includes(each));
+  const names = [...new Set(rest.map(({ cellIndex }) => `"${cells[cellIndex ?? -1]?.cell.name}"`))];
+  const also =
+    rest.length === 0
+      ? ''
+      : ` Also affected: ${listed(names).length > maxNamesLength ? counted(names.length, 'other case') : listed(names)}.`;
+  const prefix = worst?.type === 'unsafe' ? 'SAFETY VIOLATION. ' : '';
+  return [
+    ...shown.map((each) =>
+      findingAlert(each, `${prefix}${each.message}${each === shown.at(-1) ? also : ''}`),
+    ),
+    ...onPage(...rest.map((each) => findingAlert(each))),
+  ];
 }
+
+/** Longer names would push a warning beyond three lines. */
+const maxNamesLength = 30;

@@ -1,14 +1,19 @@
 /** Shows why the members of a system with `restartOnExit` exited. */
 import type { CellResult, MemberExit, Result } from '../../lab/result/result.js';
-import { say, type Block } from '../blocks.js';
+import { hasFinding } from '../../lab/verdict/findings.js';
+import { onPage, say, type Block } from '../blocks.js';
 import { counted } from '../words.js';
 
-/** Returns a section with the exits of each case, or nothing if no member exited. */
+/** Returns a section with the exits of each case, which a terminal gets only if they may explain a defect. */
 export function memberExits({ cells }: Result): Block[] {
   const blocks = cells.flatMap((each) =>
     exitsOfCase(each, cells.length === 1 ? '' : ` in the case "${each.cell.name}"`),
   );
-  return blocks.length === 0 ? [] : [{ type: 'heading', text: 'Exits of members' }, ...blocks];
+  const section: Block[] =
+    blocks.length === 0 ? [] : [{ type: 'heading', text: 'Exits of members' }, ...blocks];
+  return cells.some((each) => each.failure !== undefined || hasFinding(each, 'memberExited'))
+    ? section
+    : onPage(...section);
 }
 
 function exitsOfCase({ exits }: CellResult, where: string): Block[] {

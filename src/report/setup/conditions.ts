@@ -17,7 +17,8 @@ import { areExternal, describeExternalMethod } from './external.js';
 import { describeMachine } from './machine.js';
 import { describeFailedLeaders, describeNetwork } from './network.js';
 import { describeProtocol } from './protocol-options.js';
-import { describeLogs } from './storage.js';
+import { wrap } from '../render/wrap.js';
+import { describeLogs, preparedDataNotes } from './storage.js';
 import { counted, jitterShareOf, percent } from '../words.js';
 
 /** Returns a warning that says how far an interrupted experiment got, or nothing for a complete one. */
@@ -91,26 +92,27 @@ export function titleOf(fault: FaultName | null): string {
   return `Election latency${fault === null ? '' : ` when the leader ${faults[fault].verb}`}`;
 }
 
-/** Describes each injected fault and how followers learn of it. Both determine the failure detection time. */
+/** Counts the injected faults and says how followers learn of them, which determines the failure detection time. */
 export function describeFault(cells: readonly CellResult[]): string {
-  const kinds = [...new Set(cells.map(({ cell }) => cell.fault))];
-  const sentences = kinds.map((kind) => describeOneFault(cells.filter(({ cell }) => cell.fault === kind)));
-  return [...sentences, ...describeFailedLeaders(cells)].join(' ');
+  const kinds = [...new Set(cells.flatMap(({ cell }) => cell.fault ?? []))];
+  const [fault] = kinds;
+  if (fault === undefined) return 'No fault was injected.';
+  const count = countFaults(cells);
+  const { leader, verb } = faults[fault];
+  if (kinds.length === 1 && leader === 'none') return `Cold start of ${counted(count, 'new cluster')}.`;
+  const done =
+    kinds.length > 1
+      ? `${counted(count, 'fault')} of ${kinds.length} kinds.`
+      : `The leader ${verb} ${count === 1 ? 'once' : counted(count, 'time')}.`;
+  const how = kinds.length > 1 || areExternal(cells) ? undefined : detectionWords[leader];
+  return [done, how ?? describeExitNotice(cells), ...describeFailedLeaders(cells)].filter(Boolean).join(' ');
 }
 
-function describeOneFault(cells: readonly CellResult[]): string {
-  const { fault } = (cells[0] as CellResult).cell;
-  const held = countFaults(cells);
-  if (fault === null) return 'No fault was injected.';
-  const { leader, verb } = faults[fault];
-  if (leader === 'none') return `Cold start of ${counted(held, 'new cluster')}.`;
-  const done = `Fault: the leader ${verb} (${counted(held, 'time')}).`;
-  if (areExternal(cells)) return done;
-  if (leader === 'givesWay') return `${done} It tells its successor to campaign immediately.`;
-  if (leader === 'heard') return `${done} Followers keep receiving its heartbeats for a while.`;
-  if (leader === 'silent') return `${done} Followers detect the failure by timeout.`;
-  return `${done} ${describeExitNotice(cells)}`;
-}
+const detectionWords: Partial<Record<(typeof faults)[FaultName]['leader'], string>> = {
+  givesWay: 'Its successor campaigns at once.',
+  heard: 'Its heartbeats go on for a while.',
+  silent: 'Followers detect that by timeout.',
+};
 
 /**
  * Says whether followers get an exit notice when the leader thread ends, which saves a whole election
@@ -119,11 +121,9 @@ function describeOneFault(cells: readonly CellResult[]): string {
 export function describeExitNotice(cells: readonly CellResult[]): string {
   const ended = cells.filter(({ cell }) => cell.fault !== null && faults[cell.fault].leader === 'ended');
   if (ended.length === 0 || areExternal(cells)) return '';
-  const notified = ended.filter(({ cell }) => cell.cluster.rules.exitNotice).map(({ cell }) => cell.name);
-  if (notified.length === 0) return 'Followers detect the failure by timeout (no exit notice).';
-  return notified.length === ended.length
-    ? 'Followers get an exit notice as soon as the leader thread ends. A failed machine would send no such notice.'
-    : `Followers detect the failure by timeout, except where they get an exit notice (${listed(notified)}).`;
+  const { length } = ended.filter(({ cell }) => cell.cluster.rules.exitNotice);
+  if (length === ended.length) return 'Followers get an exit notice, which a failed machine would not send.';
+  return `Followers detect its exit by timeout${length === 0 ? '' : ', unless they get an exit notice'}.`;
 }
 
 /**
@@ -137,12 +137,16 @@ export function lostHeartbeats({ cells }: Result): Block[] {
 }
 
 /**
- * Returns the footer of every report: the options and machine details needed to reproduce the measurement.
+ * Returns the footer of every report: two lines of settings and, on the page, all that is needed to repeat the run.
  */
-export function conditions({ machine, cells, version }: Result): Block[] {
+export function conditions(result: Result): Block[] {
+  const { machine, cells, version } = result;
+  const settings = sharedSettings(cells, machine);
+  const shown = fittingSettings(cells, settings);
+  const rest = settings.filter((setting) => !shown.includes(setting));
   // Simulation results do not depend on the machine, so it is not named.
-  const isReal = cells.some(({ cell }) => cell.engine === 'threads');
-  const where = isReal ? ` ${describeMachine(machine)}` : '';
+  const where = cells.some(({ cell }) => cell.engine === 'threads') ? ` ${describeMachine(machine)}` : '';
+  const further = `${rest.length === 0 ? '' : `Further settings: ${rest.join(', ')}.`}${describeJitter(cells, settings)}${where}`;
   const [first = [], ...others] = cells.map(({ cell }) =>
     flatten(
       cell.system === undefined
@@ -160,9 +164,13 @@ export function conditions({ machine, cells, version }: Result): Block[] {
   );
   return [
     ...onPage({ type: 'heading', text: 'Setup' }),
-    ...describeExternalMethod(cells),
-    ...coarseTimers(machine),
-    say(`${settingOf(cells, machine)}${where}`, 'quiet'),
+    say(setupLine(cells, shown, rest.length), 'quiet'),
+    ...onPage(
+      ...(further === '' ? [] : [say(further.trim(), 'quiet')]),
+      ...preparedDataNotes(result),
+      ...describeExternalMethod(cells),
+      ...coarseTimers(machine),
+    ),
     {
       type: 'fold',
       label: 'Options and machine',
@@ -179,19 +187,42 @@ function coarseTimers({ timerResolutionMs: ms = 1 }: Machine): Block[] {
 
 /** Lists the main settings that all benchmark cases share. */
 export function settingOf(cells: readonly CellResult[], machine: Machine): string {
-  const [first = [], ...others] = cells.map(({ cell }) => settingsOf(cell, machine));
-  const shared = first.filter((setting) => others.every((settings) => settings.includes(setting)));
-  const jitter = shared.some((setting) => setting.startsWith('jitter')) ? '' : describeJitter(cells);
-  return `${cells.length === 1 ? 'Setup' : 'Common setup'}: ${shared.join(', ')}.${jitter}`;
+  const settings = sharedSettings(cells, machine);
+  return `${setupLine(cells, settings, 0)}${describeJitter(cells, settings)}`;
+}
+
+function sharedSettings(cells: readonly CellResult[], machine: Machine): string[] {
+  const [first = [], ...others] = cells.map((each) => settingsOf(each, machine));
+  return first.filter((setting) => others.every((settings) => settings.includes(setting)));
+}
+
+function setupLine(cells: readonly CellResult[], settings: readonly string[], omitted: number): string {
+  return `${cells.length === 1 ? 'Setup' : 'Common setup'}: ${settings.join(', ')}${omitted === 0 ? '' : `, and ${omitted} more`}.`;
+}
+
+/** Leaves out settings until the rest fits two lines: first the minor timings, and then the longest. */
+function fittingSettings(
+  cells: readonly CellResult[],
+  all: readonly string[],
+  shown = all,
+): readonly string[] {
+  if (wrap(setupLine(cells, shown, all.length - shown.length), 80).length <= 2) return shown;
+  const spare =
+    shown.find((text) => /^ranked|heartbeat/u.test(text)) ?? shown.toSorted((a, b) => b.length - a.length)[0];
+  return fittingSettings(
+    cells,
+    all,
+    shown.filter((setting) => setting !== spare),
+  );
 }
 
 /** States the range from which the cases without ranked successors draw their timeouts, if they have one range. */
-function describeJitter(cells: readonly CellResult[]): string {
+function describeJitter(cells: readonly CellResult[], settings: readonly string[]): string {
   const drawing = cells
     .filter(({ cell }) => cell.system === undefined && !cell.cluster.rules.rankedSuccessors)
     .map(({ cell }) => cell.cluster);
   const [first] = drawing;
-  if (first === undefined) return '';
+  if (first === undefined || settings.some((setting) => setting.startsWith('jitter'))) return '';
   const subject = drawing.every(({ profile }) => profile === 'vanilla')
     ? 'Plain Raft'
     : 'A node without ranked successors';
@@ -205,7 +236,7 @@ function describeJitter(cells: readonly CellResult[]): string {
     : '';
 }
 
-function settingsOf(cell: Cell, { fileSystem }: Machine): string[] {
+function settingsOf({ cell, hasPreparedData }: CellResult, { fileSystem }: Machine): string[] {
   const { cluster, engine, writes, clients, linkDelay, storeDelay, system } = cell;
   const logs = describeLogs(cell, fileSystem);
   const writers =
@@ -254,6 +285,7 @@ function settingsOf(cell: Cell, { fileSystem }: Machine): string[] {
     ...describeNetwork(cell),
     ...(storeDelay === null ? [] : [`writes ${delayOf(storeDelay, engine)}`]),
     engine === 'simulation' ? 'virtual time' : logs,
+    ...(hasPreparedData === true ? ['prepared data'] : []),
     ...(cluster.placement === 'processes' ? ['one process per node'] : []),
     ...(cluster.routing === 'supervisor' ? ['messages routed by the supervisor'] : []),
     `seed ${cluster.seed}`,

@@ -13,6 +13,8 @@ import { checkResult, judgeResult } from '../../../src/lab/verdict/check-result.
 import { findingRules } from '../../../src/lab/verdict/finding-table.js';
 import { caseFindings, stressOutcomeOf } from '../../../src/lab/verdict/findings.js';
 import { awaitsWrites } from '../../../src/lab/verdict/unanswered.js';
+import { isAlert } from '../../../src/report/findings/findings.js';
+import { renderText } from '../../../src/report/render/text.js';
 import { reportOf } from '../../../src/report/report.js';
 import type { TroubleClass } from '../../../src/runtime/supervision/event-classes.js';
 import { clientsOf, needlessOf, throughputOf } from '../../report/fixture.js';
@@ -305,6 +307,10 @@ for (const type of Object.keys(findingRules))
         kind,
       );
       if (words !== undefined) t.regex(sentencesOf(result), words, kind);
+      for (const alert of reportOf(result).blocks.filter(isAlert)) {
+        const text = renderText({ blocks: [alert] });
+        t.true(text.split('\n').length <= 3, text);
+      }
       found.push(await outcomeOf(result, sound, warnings));
     }
     t.is(found.join(' '), expected.join(' '));
