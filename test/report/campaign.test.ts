@@ -8,6 +8,7 @@ import { verdictOf } from '../../src/report/compare/compare.js';
 import { reportOf } from '../../src/report/report.js';
 import { cellOf, electionOf, resultOf, unwon } from './fixture.js';
 import { electionsWith, sweepOver, textOf } from './sweep-cases.js';
+import { pageTextOf } from './page-text.js';
 
 /** Builds elections of five clusters, whose detection varies as much as a real one's. */
 function campaigning(ms: number, count = 20): Election[] {
@@ -34,7 +35,10 @@ for (const fault of ['crash', 'start', 'transfer', 'shutdown'] as const)
       elections: each.elections.map((election) => ({ ...election, fault })),
     }));
     const [single, sweep] = [textOf(resultOf('bench', cells.slice(1))), textOf(resultOf('bench', cells))];
-    t.regex(single, /^Election latency.*\n\n.* takes 135 ms of that, and the campaign 10\.0 ms/u);
+    t.regex(
+      pageTextOf(resultOf('bench', cells.slice(1))),
+      / takes 135 ms of that, and the campaign 10\.0 ms/u,
+    );
     for (const text of [single, sweep]) t.is(/failure detection/iu.test(text), fault === 'crash', text);
   });
 

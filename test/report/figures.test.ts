@@ -46,7 +46,7 @@ test('regression: a stress test with a list of faults counts each kind on its ow
   const cells = (['hang', 'crash'] as const).map((fault) =>
     cellOf({ name: fault, contention: 'none', fault }, [electionOf(140, { fault })], [runOf()]),
   );
-  t.regex(textOf(resultOf('stress', cells)), /the leader hangs \(1 time\).*the leader crashes \(1 time\)/u);
+  t.regex(textOf(resultOf('stress', cells)), /1 × hang, 1 × crash/u);
 });
 
 /** Returns the report of a run in which 40 writes were offered at 20 per second. */

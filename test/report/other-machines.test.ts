@@ -10,6 +10,7 @@ import { reportOf } from '../../src/report/report.js';
 import { setupDifferences } from '../../src/report/compare/setup-differences.js';
 import { renderText } from '../../src/report/render/text.js';
 import { cellOf, electionOf, resultOf, runOf, throughputOf } from './fixture.js';
+import { pageTextOf } from './page-text.js';
 
 const tmpfs = { type: 'tmpfs', inMemory: true };
 const ext4 = { type: 'ext4', inMemory: false };
@@ -133,6 +134,6 @@ test('the wait for a coarse timer is not blamed on the machine, and the report m
   t.true(isStalled({ lateMs: beyondSlack(lateMs, 0) }));
   t.deepEqual(beyondSlack(lateMs, 15.6), { timer: 0, observer: 0, host: 0, router: 1 });
   t.true(isStalled({ lateMs: beyondSlack({ host: 40 }, 15.6) }));
-  t.regex(textOf(on({ timerResolutionMs: 15.6 })), /tick every 15\.6 ms/u);
-  t.notRegex(textOf(on({ timerResolutionMs: 1 })), /tick every/u);
+  t.regex(pageTextOf(on({ timerResolutionMs: 15.6 })), /tick every 15\.6 ms/u);
+  t.notRegex(pageTextOf(on({ timerResolutionMs: 1 })), /tick every/u);
 });

@@ -39,10 +39,10 @@ test('the latency headline shows p90 from 30 elections and p99 from 300', (t) =>
     blocksOf(benchOf(times(count)), 'sentence')[0]?.text.replaceAll(/ \d+ ms| \(95 % CI \d+–\d+\)/gu, ''),
   );
   t.deepEqual(headlines, [
-    'Election latency: p50, max (29 elections)',
-    'Election latency: p50, p90, max (30 elections)',
-    'Election latency: p50, p90, max (299 elections)',
-    'Election latency: p50, p90, p99, max (300 elections)',
+    'Election latency: p50, max',
+    'Election latency: p50, p90, max',
+    'Election latency: p50, p90, max',
+    'Election latency: p50, p90, p99, max',
   ]);
 });
 
@@ -53,7 +53,7 @@ test('the report begins with the median and maximum election latency', (t) => {
 });
 
 test('a run disturbed by the machine warns before the summary, and quotes the undisturbed elections', (t) => {
-  const [warning, answer, , undisturbed] = blocksOf(
+  const [warning, answer, , , undisturbed] = blocksOf(
     benchOf([...times(57).map((ms) => ms + 60), 140, 141, 142], 57),
     'sentence',
   );
@@ -68,7 +68,7 @@ test('a run disturbed by the machine warns before the summary, and quotes the un
 });
 
 test('a single undisturbed election is shown as one figure, not as a median', (t) => {
-  const [, , , undisturbed] = blocksOf(benchOf([...times(9), 141], 9), 'sentence');
+  const [, , , , undisturbed] = blocksOf(benchOf([...times(9), 141], 9), 'sentence');
   t.deepEqual(undisturbed?.text.match(/\d+ ms/gu), ['141 ms']);
 });
 
@@ -109,7 +109,7 @@ test('3 elections get no curve, and 60 get a maximum instead of a p99', (t) => {
 test('the report states whether exit notices were sent', (t) => {
   const [told = '', untold = ''] = [true, false].map((exitNotice) => {
     const cell = cellOf({ cluster: { rules: { exitNotice } } }, [electionOf(140)]);
-    return blocksOf(reportOf(resultOf('bench', [cell])), 'sentence')[2]?.text;
+    return blocksOf(reportOf(resultOf('bench', [cell])), 'sentence')[1]?.text;
   });
   t.regex(untold, /by timeout/u);
   t.notRegex(told, /by timeout/u);

@@ -6,7 +6,7 @@ import type { Cell } from '../result/cell.js';
 import type { CellResult } from '../result/result.js';
 import { stuckType, type Trouble } from '../result/trouble.js';
 
-const ownCommandsRemedy = 'Set `clientCommands` to send commands that your state machine knows';
+const ownCommandsRemedy = 'Set `clientCommands` to replace the placeholders';
 
 /** Returns one reason for each type of event of this class: its first message, and how often and where it occurred. */
 export function troubleReasons(
@@ -84,10 +84,8 @@ export function rejectedEveryCommand({ cell, rejectedWrites }: CellResult): bool
 export function describeRejections({ cell, rejectedWrites }: CellResult): string | null {
   if (rejectedWrites === undefined) return null;
   const { count, applied, firstError } = rejectedWrites;
-  const text = `${count.toLocaleString('en')} of ${counted(applied, 'write')}, which still count as acknowledged. ${firstError.replace(/\.$/u, '')}`;
-  return cell.clientCommands === undefined
-    ? `${text}. The measurement proposes placeholders such as \`null\`. ${ownCommandsRemedy}`
-    : text;
+  const text = `${count.toLocaleString('en')} of ${counted(applied, 'write')}, counted as acknowledged. ${firstError.replace(/\.$/u, '')}`;
+  return cell.clientCommands === undefined ? `${text}. ${ownCommandsRemedy}` : text;
 }
 
 /** Counts the events of one class of trouble. */

@@ -116,7 +116,7 @@ function unusedQuotaRemedy(cases: readonly Contended[]): string {
   const [[quota, ...others] = []] = cases.flatMap(({ loads }) => loads);
   if (quota?.isLimit !== true || others.length > 0) return '';
   const contention = `${quota.perNodeForm}+burners:1@${quota.followsLeader ? 'current-leader' : 'all'}`;
-  return ` The cluster alone needs less CPU than the quota allows. If your service uses the quota up, test that with \`--contention ${contention}\`.`;
+  return ` To use the quota up, try \`--contention ${contention}\`.`;
 }
 
 /** A periodic load begins with its rest, and random rests vary, so a run should hold several periods. */
@@ -129,7 +129,7 @@ function shortRunRemedy(cases: readonly Contended[]): string {
   return cases.some(({ of }) =>
     stressRunsOf(of).some((run) => run.missing === null && run.durationMs < neededMs),
   )
-    ? ` The run is too short for the load's period: use \`--duration ${Math.ceil(neededMs / 1000)}s\` or more.`
+    ? ` The load's period needs \`--duration ${Math.ceil(neededMs / 1000)}s\` or more.`
     : '';
 }
 

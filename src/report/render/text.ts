@@ -5,7 +5,6 @@
 import { styleText } from 'node:util';
 import { inMs } from '../../base/text/format.js';
 import type { Block, Report } from '../blocks.js';
-import { scaleOf } from '../draw/scale.js';
 import { withUnits, wordsOf, wrap } from './wrap.js';
 
 type Format = Parameters<typeof styleText>[0];
@@ -113,17 +112,15 @@ function withoutPageParts(table: Extract<Block, { type: 'table' }>): Block {
 
 /** An empty bin is a dot, so that a single outlier stands out. */
 function histogramOf(timesMs: readonly number[]): string {
-  const { type, domain } = scaleOf(timesMs);
-  const along = (ms: number): number => (type === 'log' ? Math.log(Math.max(ms, domain[0])) : ms);
   const [min = 0, max = 0] = [timesMs[0], timesMs.at(-1)];
   const counts = Array.from({ length: Math.min(32, Math.ceil(2 * Math.sqrt(timesMs.length))) }, () => 0);
   for (const ms of timesMs) {
-    const share = (along(ms) - along(min)) / (along(max) - along(min) || 1);
+    const share = (ms - min) / (max - min || 1);
     const bin = Math.min(counts.length - 1, Math.floor(share * counts.length));
     counts[bin] = (counts[bin] ?? 0) + 1;
   }
   const bars = counts.map((count) => '·▁▂▃▄▅▆▇█'[Math.ceil((8 * count) / Math.max(...counts))]);
-  return `${inMs(min)} ${bars.join('')} ${inMs(max)}${type === 'log' ? ' (log scale)' : ''}`;
+  return `${inMs(min)} ${bars.join('')} ${inMs(max)}`;
 }
 
 /** Counts the leading columns that fit without splitting a word. */

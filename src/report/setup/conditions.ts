@@ -102,7 +102,7 @@ export function describeFault(cells: readonly CellResult[]): string {
   if (kinds.length === 1 && leader === 'none') return `Cold start of ${counted(count, 'new cluster')}.`;
   const done =
     kinds.length > 1
-      ? `${counted(count, 'fault')} of ${kinds.length} kinds.`
+      ? `Faults: ${kinds.map((kind) => `${countFaults(cells.filter(({ cell }) => cell.fault === kind))} × ${kind}`).join(', ')}.`
       : `The leader ${verb} ${count === 1 ? 'once' : counted(count, 'time')}.`;
   const how = kinds.length > 1 || areExternal(cells) ? undefined : detectionWords[leader];
   return [done, how ?? describeExitNotice(cells), ...describeFailedLeaders(cells)].filter(Boolean).join(' ');
@@ -123,7 +123,7 @@ export function describeExitNotice(cells: readonly CellResult[]): string {
   if (ended.length === 0 || areExternal(cells)) return '';
   const { length } = ended.filter(({ cell }) => cell.cluster.rules.exitNotice);
   if (length === ended.length) return 'Followers get an exit notice, which a failed machine would not send.';
-  return `Followers detect its exit by timeout${length === 0 ? '' : ', unless they get an exit notice'}.`;
+  return `Followers detect that by timeout${length === 0 ? ' (no exit notice)' : ', unless they get an exit notice'}.`;
 }
 
 /**

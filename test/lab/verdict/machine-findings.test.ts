@@ -7,6 +7,7 @@ import { renderText } from '../../../src/report/render/text.js';
 import { reportOf } from '../../../src/report/report.js';
 import { cellOf, electionOf, resultOf } from '../../report/fixture.js';
 import { kinds, resultWith, withElections } from './kinds.js';
+import { pageTextOf } from '../../report/page-text.js';
 
 /** Builds 20 elections, of which some took 300 ms with a stall of this source. */
 function stalledBy(source: Lateness, count: number, options: CellOptions = {}): Result {
@@ -37,7 +38,7 @@ for (const [source, options, counts] of [
     t.deepEqual([typesOf(few), typesOf(many)], [[], counts ? ['machineStalls'] : []]);
     t.is(many.cells[0]?.summary.stalled, 5);
     t.regex(renderText(reportOf(few)), /^Election latency/u);
-    t.is(renderText(reportOf(few)).includes('Excluding machine stalls'), counts);
+    t.is(pageTextOf(few).includes('Excluding machine stalls'), counts);
   });
 
 test('late polls of a system are a finding above a tenth of the elections', (t) => {

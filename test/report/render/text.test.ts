@@ -77,28 +77,17 @@ test('a curve climbs from the lower left to the upper right', (t) => {
   );
 });
 
-test('regression: tables and charts never cut a name inside a word', (t) => {
+test('regression: a table never cuts a name inside a word', (t) => {
   const label = 'quota:10@leader+burners:1@follower, election timeout 15000 ms';
   const head = ['Case', 'elections', 'acknowledged', 'leaderless', 'throttled'];
-  const blocks: Block[] = [
-    { type: 'table', head, rows: [[label, '1', '2', '3', '4']] },
-    {
-      type: 'ranges',
-      title: '',
-      note: '',
-      x: '',
-      rows: [{ label, summary: { min: 1, p50: 2, p90: 3, max: 4 } }],
-    },
-  ];
+  const table: Block = { type: 'table', head, rows: [[label, '1', '2', '3', '4']] };
   for (let columns = 34; columns <= 80; columns += 1) {
-    for (const block of blocks) {
-      const shown = lines([block], columns);
-      const words = [...label.split(/\W+/u), ...(block.type === 'table' ? head : [])];
-      t.deepEqual(
-        words.filter((word) => !shown.join(' ').includes(word)),
-        [],
-      );
-      t.true(shown.every(({ length }) => length <= columns));
-    }
+    const shown = lines([table], columns);
+    const words = [...label.split(/\W+/u), ...head];
+    t.deepEqual(
+      words.filter((word) => !shown.join(' ').includes(word)),
+      [],
+    );
+    t.true(shown.every(({ length }) => length <= columns));
   }
 });

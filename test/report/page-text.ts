@@ -1,0 +1,14 @@
+import type { Result } from '../../src/lab/result/result.js';
+import { unfolded } from '../../src/report/blocks.js';
+import { renderText } from '../../src/report/render/text.js';
+import { reportOf } from '../../src/report/report.js';
+
+/** Returns the sentences and tables of a result's page as text, with each sentence on one line. */
+export function pageTextOf(result: Result): string {
+  const blocks = unfolded(reportOf(result).blocks).map((block) => ({
+    ...block,
+    pageOnly: false,
+    pageOnlyParts: [],
+  }));
+  return renderText({ blocks }, { columns: 1000 });
+}
