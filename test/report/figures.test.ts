@@ -5,6 +5,7 @@ import type { Calls, Result, Throughput } from '../../src/lab/result/result.js';
 import { summarize } from '../../src/lab/result/statistics.js';
 import type { CellOptions } from '../../src/lab/run/cell-options.js';
 import { reportOf } from '../../src/report/report.js';
+import { settingOf } from '../../src/report/setup/conditions.js';
 import { unfolded } from '../../src/report/blocks.js';
 import { cellOf, electionOf, resultOf, runOf, throughputOf } from './fixture.js';
 
@@ -17,7 +18,8 @@ function textOf(result: Result): string {
 
 /** Returns the part of the setup line between the heartbeat and the store. */
 function protocolOf(options: CellOptions): string | undefined {
-  const text = textOf(resultOf('bench', [cellOf(options, [electionOf(140)])]));
+  const { cells, machine } = resultOf('bench', [cellOf(options, [electionOf(140)])]);
+  const text = settingOf(cells, machine);
   return /heartbeat every [\d.]+ ms, (.*?)(?:, )?logs (?:on|in) /u.exec(text)?.[1];
 }
 
