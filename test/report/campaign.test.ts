@@ -21,9 +21,9 @@ const sizes = (ms: number, count?: number): Result =>
 test('regression: a sweep names a difference that only the campaign shows, and calls it no tie', (t) => {
   t.regex(
     textOf(sizes(10)),
-    /^Election latency: nodes 9 takes 7\.0 ms \(CI 7 to 7\) longer than nodes 3 in the campaign, after failure detection; the vote phase grows most\.\n\n.*whole latency varies too much.*failure detection is 135 ms/u,
+    /^Election latency: the campaign takes 7\.0 ms \(CI 7 to 7\) longer with nodes=9 than with nodes=3, mostly in the vote\.\n/u,
   );
-  t.regex(textOf(sizes(3.4, 200)), /^Election latency: nodes 9 takes 0\.40 ms/u);
+  t.regex(textOf(sizes(3.4, 200)), /^Election latency: the campaign takes 0\.40 ms/u);
   t.regex(textOf(sizes(3.2, 200)), /^Election latency: p50 139 ms, a tie/u);
 });
 
@@ -90,7 +90,7 @@ test('regression: an option that follows from another makes one sweep, and one l
   );
   t.regex(
     textOf(result),
-    /^Election latency: election timeout 400 ms takes .* than election timeout 100 ms.*; heartbeat differs too\./u,
+    /^Election latency: .* with election-timeout=400 ms than with election-timeout=100 ms.*; the heartbeat differs too\./u,
   );
   t.deepEqual(
     reportOf(result).blocks.flatMap((block) =>

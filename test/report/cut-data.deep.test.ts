@@ -113,15 +113,15 @@ const answers: Readonly<Record<string, readonly string[]>> = {
   ],
   sweep: [
     'Nothing was measured.',
-    'Election latency with nodes 3: 120 ms (1 election).',
-    'Election latency: "nodes 5" takes 10.0 ms (CI 4 to 16) longer than "nodes 3" (p50 136 ms); the failure detection phase grows most.',
-    'Election latency: "nodes 9" takes 28.0 ms (CI 18 to 38) longer than "nodes 3" (p50 139 ms); the failure detection phase grows most.',
+    'Election latency: 120 ms (1 election) in the case "nodes 3".',
+    'Election latency: an election takes 10.0 ms (CI 4 to 16) longer with "nodes 5" than with "nodes 3", mostly in failure detection.',
+    'Election latency: an election takes 28.0 ms (CI 18 to 38) longer with "nodes 9" than with "nodes 3", mostly in failure detection.',
   ],
   writes: [
     'Nothing was measured.',
     'Throughput: 100 writes/s, 200 reads/s, write latency p50 640 ms.',
-    'Throughput: "clients 8" reaches 110 writes/s (CI 70 to 160) more than "clients 1" (median 110 writes/s).',
-    'Throughput: "clients 512" reaches 330 writes/s (CI 213 to 489) more than "clients 1" (median 110 writes/s).',
+    'Throughput: the cluster completes 110 writes/s (CI 70 to 160) more with "clients 8" than with "clients 1".',
+    'Throughput: the cluster completes 330 writes/s (CI 213 to 489) more with "clients 512" than with "clients 1".',
   ],
   stress: [
     'Nothing was measured.',

@@ -30,7 +30,7 @@ const limitOf = (result: Result, limit: string): ReturnType<typeof checkLimits> 
 
 test('a sweep of loads has the report of a benchmark, and a chart that explains itself', async (t) => {
   const result = bench(loaded('none', 140), loaded('burners:1x', 150), loaded('burners:4x', 200));
-  t.regex(textOf(result), /^Election latency: burners:4x takes 60\.0 ms/u);
+  t.regex(textOf(result), /^Election latency: an election takes 60\.0 ms .* with burners:4x/u);
   t.is([...csvOf(result)].join('').split('\n').length, 1 + 18 + 1);
   const chart = (await renderPictures(reportOf(result))).get('election-latency-by-load') ?? '';
   for (const text of [
@@ -154,7 +154,7 @@ test("regression: a script's result gets the layout of its cases, whatever its l
     const crashed = resultOf(label, [
       cellOf({ ...unnamed, fault: 'crash' }, electionsAround(150), [runOf()]),
     ]);
-    t.regex(textOf(crashed), /^Election latency with burners:2: p50/u);
+    t.regex(textOf(crashed), /^Election latency: p50 .* with burners:2/u);
   }
 });
 
@@ -169,7 +169,7 @@ test('regression: the headline covers the heaviest load, even if that load cause
   const unstable = { ...heavy, summary: { ...heavy.summary, falseElections: 1 } };
   t.regex(
     textOf(bench(loaded('none', 140), unstable)),
-    /^Election latency: burners:16x takes 60\.0 ms.*^burners:16x +1 false election/msu,
+    /^Election latency: an election takes 60\.0 ms .* with burners:16x.*^burners:16x +1 false election/msu,
   );
 });
 

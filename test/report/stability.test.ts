@@ -27,20 +27,17 @@ const kinds: Record<string, (name: string, ms: number, lost: number) => CellResu
       { name, writes: true },
       [],
       [],
-      [-1, 0, 1].map((more) => ({ ...throughputOf(1e6 / ms + more), newTerms })),
+      [-1, 0, 1].map((more) => ({ ...throughputOf(1e6 / ms + more), newTerms: more === 0 ? newTerms : 0 })),
     ),
 };
 
 for (const [kind, caseOf] of Object.entries(kinds)) {
-  test(`regression: the fastest ${kind} case is not the best if it is unstable`, (t) => {
+  test(`regression: the headline names the false elections of the fastest ${kind} case`, (t) => {
     const textOf = (...others: CellResult[]): string =>
       renderText(reportOf(resultOf('bench', [caseOf('a', 50, 2), ...others])), { columns: 1000 });
-    t.regex(
-      textOf(caseOf('b', 100, 0), caseOf('c', 200, 0)),
-      /than "[bc]".*; 1 unstable case is not compared/u,
-    );
-    t.regex(textOf(caseOf('b', 100, 0)), /with b; 1 unstable/u);
-    t.regex(textOf(caseOf('b', 100, 1)), /2 unstable cases are not compared/u);
+    t.regex(textOf(caseOf('b', 100, 0), caseOf('c', 200, 0)), /with "a".*; 2 false elections occurred/u);
+    t.regex(textOf(caseOf('b', 100, 0)), /with "b".*; 2 false elections/u);
+    t.regex(textOf(caseOf('b', 100, 1)), /than with .*; 3 false elections/u);
   });
 }
 

@@ -71,3 +71,9 @@ export function typicalElections({
 export function textOf(result: Result, columns = 1000): string {
   return renderText(reportOf(result), { columns });
 }
+
+/** Returns the sentences and tables of the page as text. */
+export function pageTextOf(result: Result, columns = 1000): string {
+  const blocks = reportOf(result).blocks.map((block) => ({ ...block, pageOnly: false, pageOnlyParts: [] }));
+  return renderText({ blocks }, { columns });
+}

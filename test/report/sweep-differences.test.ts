@@ -6,7 +6,7 @@ import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';
 import { formatDifference } from '../../src/report/words.js';
 import { cellOf, electionOf, needlessOf, resultOf, throughputOf, unwon } from './fixture.js';
-import { electionsWith, sweepOver, textOf, typicalElections } from './sweep-cases.js';
+import { electionsWith, pageTextOf, sweepOver, textOf, typicalElections } from './sweep-cases.js';
 
 const contention = ['none', 'burners:4x'];
 const electionTimeoutMs = [150, 300];
@@ -17,9 +17,9 @@ const headlineOf = (result: Result): string =>
   /^(?:Election latency|Throughput): (.*)\.$/mu.exec(textOf(result))?.[1] ?? '';
 
 const cost =
-  'burners:4x takes 30.0 ms to 60.0 ms longer than no load, a ratio of 1.10 to 1.40; the vote phase grows most';
+  'an election takes 30.0 ms to 60.0 ms longer with burners:4x than with no load, a ratio of 1.10 to 1.40, mostly in the vote';
 const costOfTimeout =
-  'election timeout 300 ms takes 150 ms longer than election timeout 150 ms, a ratio of 2.00; the failure detection phase grows most';
+  'an election takes 150 ms longer with election-timeout=300 ms than with election-timeout=150 ms, mostly in failure detection';
 
 for (const [what, lists, headline] of [
   ['load and timeout', { contention, electionTimeoutMs }, cost],
@@ -31,33 +31,33 @@ for (const [what, lists, headline] of [
   [
     'loads',
     { contention: [...contention, 'burners:1x'] },
-    'burners:4x takes 60.0 ms (CI) longer than no load (p50 150 ms); the vote phase grows most',
+    'an election takes 60.0 ms (CI) longer with burners:4x than with no load, mostly in the vote',
   ],
   [
     'loads without an idle case',
     { contention: ['burners:4x', 'burners:1x'] },
-    'burners:4x takes 45.0 ms (CI) longer than burners:1x (p50 165 ms); the vote phase grows most',
+    'an election takes 45.0 ms (CI) longer with burners:4x than with burners:1x, mostly in the vote',
   ],
   ['three options', { nodes: [3, 5], contention, electionTimeoutMs }, cost],
   [
     'profiles',
     { profile },
-    'profile vanilla takes 30.0 ms (CI) longer than profile standard (p50 150 ms); the failure detection phase grows most',
+    'an election takes 30.0 ms (CI) longer with profile=vanilla than with profile=standard, mostly in failure detection',
   ],
   [
     'timeouts and profiles',
     { electionTimeoutMs, profile },
-    'profile vanilla takes 30.0 ms to 60.0 ms longer than profile standard, a ratio of 1.20; the failure detection phase grows most',
+    'an election takes 30.0 ms to 60.0 ms longer with profile=vanilla than with profile=standard, mostly in failure detection',
   ],
   [
     'timeouts and systems',
     { electionTimeoutMs, system },
-    'etcd takes 30.0 ms to 60.0 ms longer than ours, a ratio of 1.20',
+    'an election takes 30.0 ms to 60.0 ms longer with etcd than with ours, a ratio of 1.20',
   ],
   [
     'systems and loads',
     { system, contention },
-    'burners:4x takes 60.0 ms longer than no load, a ratio of 1.33 to 1.40',
+    'an election takes 60.0 ms longer with burners:4x than with no load, a ratio of 1.33 to 1.40',
   ],
   ['timeouts and sizes', { electionTimeoutMs, nodes: [3, 5] }, costOfTimeout],
   ['sizes and timeouts', { nodes: [3, 5], electionTimeoutMs }, costOfTimeout],
@@ -65,13 +65,13 @@ for (const [what, lists, headline] of [
   test(`regression: the headline of a sweep of ${what} compares like with like`, (t) => {
     const result = sweepOver(lists, typicalElections);
     t.is(headlineOf(result).replace(/CI [\d.]+ to [\d.]+/u, 'CI'), headline);
-    t.regex(textOf(result, 80), /^.+(?:\n.+)?\n\n/u);
+    t.regex(textOf(result, 80), /^.+(?:\n.+)?\nThe leader crashes/u);
   });
 
 test('a sweep of systems under a load also compares the systems', (t) => {
   t.regex(
     textOf(sweepOver({ system, contention }, typicalElections)),
-    /^By system: etcd takes 30\.0 ms longer than ours, a ratio of 1\.14 to 1\.20\.$/mu,
+    /^By system: an election takes 30\.0 ms longer with etcd than with ours, a ratio of 1\.14 to 1\.20\.$/mu,
   );
 });
 
@@ -80,7 +80,7 @@ test('cases that form no grid are compared with the first, and keep their names'
   for (const some of [cells.slice(1), [...cells, ...cells]])
     t.regex(
       textOf(resultOf('bench', some)),
-      /^Election latency: .*" takes .* longer than ".*^Election latency, ms +p50/msu,
+      /^Election latency: .* longer with ".*" than with ".*^case +p50/msu,
     );
 });
 
@@ -88,18 +88,18 @@ test('a reference without data is not replaced by another case', (t) => {
   const result = sweepOver({ contention, electionTimeoutMs }, (values) =>
     values.contention === 'none' && values.electionTimeoutMs === 150 ? [] : typicalElections(values),
   );
-  t.regex(headlineOf(result), /takes 30\.0 ms .* with election timeout 300 ms/u);
+  t.regex(headlineOf(result), /takes 30\.0 ms .* given election-timeout=300 ms/u);
   t.regex(textOf(result), /^burners:4x +150 +210 +\d+–\d+ +212 /mu);
 });
 
 const unstable: typeof typicalElections = (values) => [...typicalElections(values), needlessOf('link')];
 
-test('an unstable case shows the cost of a load, but no advantage of a profile', (t) => {
-  t.is(headlineOf(sweepOver({ contention, electionTimeoutMs }, unstable)), cost);
-  t.regex(
-    headlineOf(sweepOver({ profile, electionTimeoutMs }, unstable)),
-    /^p50 150 ms to 360 ms; 4 unstable cases are not compared/u,
-  );
+test('unstable cases show the cost of a load or a profile, with their false elections', (t) => {
+  for (const lists of [{ contention }, { profile }])
+    t.regex(
+      headlineOf(sweepOver({ ...lists, electionTimeoutMs }, unstable)),
+      /takes 30\.0 ms to 60\.0 ms longer .*; 4 false elections occurred$/u,
+    );
 });
 
 test('regression: equal medians of few samples are no tie', (t) => {
@@ -117,11 +117,11 @@ test('the headline names the phase that a load lengthens, but none whose growth 
   for (const [phases, words] of [
     [{ detect: 200, vote: 9 }, 'failure detection'],
     [{ lostRounds: 50, vote: 9 }, 'failed rounds'],
-    [{ preVote: 50, establish: 500 }, 'pre-vote'],
+    [{ preVote: 50, establish: 500 }, 'the pre-vote'],
   ] as const)
-    t.true(headlineOf(withLoad(electionsWith(phases))).includes(`the ${words} phase grows most`), words);
+    t.true(headlineOf(withLoad(electionsWith(phases))).includes(`mostly in ${words}`), words);
   const outliers = [...electionsWith({ vote: 23 }), ...electionsWith({ lostRounds: 900 }, 2)];
-  t.regex(headlineOf(withLoad(outliers)), /takes 20\.\d ms .*the vote phase grows most$/u);
+  t.regex(headlineOf(withLoad(outliers)), /takes 20\.\d ms .*mostly in the vote$/u);
 });
 
 test('faults without a leader give a difference without an undefined figure', (t) => {
@@ -145,14 +145,18 @@ test('faults without a leader give a difference without an undefined figure', (t
 
 test('regression: each swept option has a column, and each case one line with the ratio to its reference', async (t) => {
   const result = sweepOver({ contention, electionTimeoutMs }, typicalElections);
-  const text = textOf(result, 80);
+  const text = pageTextOf(result);
   t.regex(text, /^Election latency, ms\ncontention +election/mu);
   t.regex(
     text,
     /─\nnone +150 .* 1\.00 .*\nnone +300 .* 1\.00 .*\nburners:4x +150 .* 1\.40 .*\nburners:4x +300 .* 1\.10 .*\n/u,
   );
   t.regex(text, /^burners:4x +300 +\+30 \(\+2\S* to \+3\S+\) +\+30 \(.*\) +vote \+30$/mu);
-  t.regex(textOf(result, 44), /^burners:4x +300 .* 332 +330$/mu, 'a table that is split repeats all options');
+  t.regex(
+    pageTextOf(result, 44),
+    /^burners:4x +300 +330 +1\.10 /mu,
+    'a table that is split repeats all options',
+  );
   const page = await renderPage(reportOf(result));
   t.regex(page, /<span class="interval">149–151<\/span>/u);
   t.regex(page, /<span class="interval">\(\+2[^<]* to [^<]*\)<\/span>/u);
@@ -174,9 +178,9 @@ test('regression: a sweep of throughput compares like with like', (t) => {
   );
   t.is(
     headlineOf(resultOf('bench', cells)),
-    'nodes 3 reaches 200 writes/s to 12,800 writes/s more than nodes 5, a ratio of 1.67',
+    'the cluster completes 200 writes/s to 12,800 writes/s more with nodes=3 than with nodes=5, a ratio of 1.67',
   );
-  t.regex(textOf(resultOf('bench', cells)), /^ *5 +64 +19,200 /mu);
+  t.regex(textOf(resultOf('bench', cells)), / 5 +64 +19,200 /mu);
 });
 
 const unstableIf = (isUnstable: boolean) => (isUnstable ? [needlessOf('link')] : []);
@@ -185,12 +189,12 @@ const misleading: Record<string, [...Parameters<typeof sweepOver>, RegExp]> = {
   'the heaviest load has few samples': [
     { contention: [...contention, 'burners:16x'] },
     (values) => typicalElections(values).slice(0, values.contention === 'burners:16x' ? 2 : 21),
-    /burners:4x takes .*; burners:16x may differ more/u,
+    /with burners:4x .*; the effect of burners:16x is uncertain/u,
   ],
   'the first value is unstable': [
     { electionTimeoutMs: [20, 150, 300], nodes: [3, 5] },
     (values) => [...typicalElections(values), ...unstableIf(values.electionTimeoutMs === 20)],
-    /150 ms longer than election timeout 150 ms.*; 2 unstable cases/u,
+    /280 ms longer .* than with election-timeout=20 ms.*; 2 false elections/u,
   ],
   'the only value that differs is unstable': [
     { nodes: [3, 5, 7], profile },
@@ -198,12 +202,12 @@ const misleading: Record<string, [...Parameters<typeof sweepOver>, RegExp]> = {
       ...electionsWith({ detect: nodes === 7 && name === 'vanilla' ? 900 : 136 }),
       ...unstableIf(nodes === 7),
     ],
-    /^p50 140 ms, with a tie in 2 of 3 comparisons; 2 unstable/u,
+    /764 ms .* given nodes=7.*; 2 false elections/u,
   ],
   'the reference lies between two systems': [
     { system: [...system, 'slow'], nodes: [3, 5] },
     (values) => electionsWith({ detect: { etcd: 66, slow: 196 }[values.system ?? ''] ?? 96 }),
-    /^slow takes 130 ms longer than etcd/u,
+    /takes 130 ms longer with slow than with etcd/u,
   ],
   'only the reference is noisy': [
     { nodes: [3, 5, 9] },
@@ -211,12 +215,12 @@ const misleading: Record<string, [...Parameters<typeof sweepOver>, RegExp]> = {
       nodes === 3
         ? electionsWith({ detect: 150 }, 21, 140)
         : electionsWith({ detect: nodes === 5 ? 120 : 180 }),
-    /^nodes 9 takes 60\.0 ms .* than nodes 5/u,
+    /takes 60\.0 ms .* with nodes=9 than with nodes=5/u,
   ],
   'the order depends on the setting': [
     { system, nodes: [3, 5] },
     (values) => electionsWith({ detect: values.system === 'ours' ? 100 : values.nodes === 3 ? 150 : 80 }),
-    /^etcd takes 50\.0 ms .* with nodes 3.*reversed with nodes 5$/u,
+    /takes 50\.0 ms .* with etcd .* given nodes=3.*reversed with nodes=5$/u,
   ],
   'one cluster of each case cannot show a slower campaign': [
     { nodes: [3, 9] },
@@ -227,12 +231,12 @@ const misleading: Record<string, [...Parameters<typeof sweepOver>, RegExp]> = {
     { contention, nodes: [3, 5] },
     (values) =>
       electionsWith(values.contention === 'none' ? {} : values.nodes === 3 ? { vote: 60 } : { detect: 180 }),
-    /the vote or failure detection phase grows most$/u,
+    /mostly in the vote or failure detection$/u,
   ],
   'two phases grow alike': [
     { contention },
     (values) => electionsWith(values.contention === 'none' ? {} : { vote: 33, detect: 165.9 }),
-    /the vote or failure detection phase grows most$/u,
+    /mostly in the vote or failure detection$/u,
   ],
   'three samples happen to be close': [{ contention }, () => electionsWith({}, 3), /too few samples/u],
 };
@@ -244,7 +248,10 @@ for (const [what, [lists, electionsOf, headline]] of Object.entries(misleading))
 
 test('regression: a sweep states the effect of each option but the seed', (t) => {
   const text = textOf(sweepOver({ seed: [1, 2], nodes: [3, 5], electionTimeoutMs }, typicalElections));
-  t.regex(text, /^Election latency: election timeout .*\n\nBy nodes: .* a tie .*\n\nFault/u);
+  t.regex(
+    text,
+    /^Election latency: .* with election-timeout=.*\n.*\n\nBy nodes: .* a tie .*\n\nElection latency, ms/u,
+  );
 });
 
 test('regression: the rounding errors of virtual time are no difference', (t) => {

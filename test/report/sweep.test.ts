@@ -37,7 +37,7 @@ test('cases that the data show to be about equal are called a tie', (t) => {
         (ms, at) => [{ name: 'abcd'.charAt(at) }, electionsWith({ detect: ms - 4 }, 41, 7)] as const,
       ),
     );
-  t.regex(textOf(faults(137, 138, 136, 256)), /"d" takes 120 ms .* longer than "c"/u);
+  t.regex(textOf(faults(137, 138, 136, 256)), /takes 120 ms .* longer with "d" than with "c"/u);
   t.regex(textOf(faults(137, 138, 136)), /p50 136 ms to 138 ms, a tie within 10 %/u);
   const noisy = [
     [100, 400, 900],
@@ -48,7 +48,7 @@ test('cases that the data show to be about equal are called a tie', (t) => {
     [{ name: 'a' }, around(137, 300)],
     [{ name: 'b' }, [...around(137, 290), ...around(700, 10)]],
   );
-  t.regex(textOf(tailed), /a tie within 10 %\.\n\nThe p99 reaches 700 ms \(b\)/u);
+  t.regex(textOf(tailed), /a tie within 10 %\..* p99 .*^b +137 +\S+ +700 /msu);
   const few = sweepOf([{ name: 'a' }, around(100, 2)], [{ name: 'b' }, around(200, 2)]);
   t.regex(textOf(few), /too few samples to show/u);
   const rates = [1000, 1010].map((rate, at) =>
@@ -67,8 +67,8 @@ test('a case that mostly elects no leader is not the best, however fast its few 
     [{ name: 'lossy' }, [...around(20, 10), ...lost(30)]],
     [{ name: 'sound' }, around(137)],
   );
-  t.regex(textOf(result), /most faults get no leader with lossy/u);
-  t.regex(textOf(result), /faults without a leader\n─+\nlossy +30\n/u);
+  t.regex(textOf(result), /most faults get no leader with "lossy"/u);
+  t.regex(textOf(result), /no leader.*\n─+\nlossy .* 30\n/u);
   t.regex(
     textOf(sweepOf([{}, [...around(20, 2), ...lost(8)]])),
     /^Election latency: p50 ∞ \(95 % CI 20–∞\), max ∞ \(10 elections\)/mu,
@@ -132,7 +132,10 @@ test('a case that failed is named above the headline, with its reason', (t) => {
     ...result,
     cells: cells.map((each, at) => (at === 0 ? { ...each, failure } : each)),
   });
-  t.regex(text, /^The case "short" failed\. The cluster did not settle\.\n\nElection latency with long/u);
+  t.regex(
+    text,
+    /^The case "short" failed\. The cluster did not settle\.\n\nElection latency: .* in the case "long"/u,
+  );
 });
 
 test('the report says why no leader was elected, and describes the network', (t) => {

@@ -9,19 +9,22 @@ import { onPage, say, type Block, type Report } from '../blocks.js';
 import { conditions, describeExitNotice } from '../setup/conditions.js';
 import { describeFailedLeaders } from '../setup/network.js';
 import { rangesChart } from '../shared.js';
-import { differencesTable } from '../sweep/differences-table.js';
 import { sweepGridOf } from '../sweep/grid.js';
 import { sweepHeadline } from '../sweep/headline.js';
-import { withOptionColumns } from '../sweep/option-columns.js';
-import type { SweepFigure } from '../sweep/medians.js';
+import type { Column } from '../sweep/option-columns.js';
+import { formatRange, type SweepFigure } from '../sweep/medians.js';
 import { compareSweep, type ComparedSweep } from '../sweep/pairs.js';
+import { sweepTables } from '../sweep/tables.js';
 import { trendCharts } from '../sweep/trends.js';
 import { counted, digits } from '../words.js';
+
+const kinds = ['writes', 'reads'] as const;
+type Kind = (typeof kinds)[number];
 
 const writeThroughput: SweepFigure = {
   name: 'Throughput',
   unit: 'writes/s',
-  excess: ['reaches', 'more'],
+  excess: ['the cluster completes', 'more'],
   format: (rate) => `${rounded(rate)} writes/s`,
   digits: rounded,
   label: 'median',
@@ -32,60 +35,31 @@ const writeThroughput: SweepFigure = {
 export function throughputReport(result: Result, planned: readonly CellResult[]): Report {
   const cells = result.cells.filter(({ throughput }) => throughput.length > 0);
   const sweep = compareSweep(cells, sweepGridOf(planned), writeThroughput);
-  const hasLost = cells.some(({ cell }) => cell.fault !== null);
-  const fewestRuns = Math.min(...cells.map(({ throughput }) => throughput.length));
+  const prefixOf = (each: CellResult): string => (cells.length > 1 ? `${nameOf(each)}: ` : '');
+  const subtitle = [describeOutage(cells), describeExitNotice(cells), ...describeFailedLeaders(cells)]
+    .join(' ')
+    .trim();
+  const remarks = cells.flatMap((each) => describeOverload(each).map((text) => say(prefixOf(each) + text)));
   return {
     title: 'Write and read throughput',
     cells: [],
     blocks: [
-      ...cells.flatMap((cell) => leaderChanges(cell, cells.length > 1)),
-      ...headline(sweep),
-      ...gapsOf(cells),
-      ...cells.flatMap((cell) => overloadOf(cell, cells.length > 1)),
-      ...differencesTable(sweep),
-      ...withOptionColumns(
-        [
-          {
-            type: 'table',
-            head: [
-              '',
-              'writes/s',
-              'write p50',
-              'write p99',
-              ...(hasLost ? ['write outage'] : []),
-              'reads/s',
-              'read p50',
-              'read p99',
-            ],
-            rows: cells.map(({ cell, throughput, summary: { writes, reads } }) => [
-              nameOf({ cell }),
-              ...figuresOf(writes),
-              ...(hasLost ? [digits(outagesOf(throughput).p50)] : []),
-              ...figuresOf(reads),
-            ]),
-            note:
-              `${fewestRuns === 1 ? 'One run' : `Medians of ${fewestRuns} runs${fewestRuns === 2 ? ', which is the lower value in each column' : ''}`}; latencies in ms. ` +
-              `${describeLoadModel(cells)} Reads are linearizable.`,
-          },
-        ],
-        cells,
-        sweep,
-      ),
+      ...cells.flatMap((each) => leaderChanges(each, prefixOf(each))),
+      ...headline(sweep).toSpliced(1, 0, ...(subtitle === '' ? [] : [say(subtitle, 'quiet')])),
+      ...throughputTables(sweep),
+      ...onPage(...remarks),
       ...throughputTrends(cells, result.machine.cores),
-      ...onPage(
-        ...rangesChart({
-          title: 'Write and read latency',
-          note: 'Time from request to reply, over all runs.',
-          x: 'ms',
-          rows: cells.flatMap(({ cell, throughput }) => [
-            {
-              label: `${nameOf({ cell })}: writes`,
-              summary: rangeOf(throughput.map(({ writes }) => writes)),
-            },
-            { label: `${nameOf({ cell })}: reads`, summary: rangeOf(throughput.map(({ reads }) => reads)) },
-          ]),
-        }),
-      ),
+      ...rangesChart({
+        title: 'Write and read latency',
+        note: 'Time from request to reply, over all runs.',
+        x: 'ms',
+        rows: cells.flatMap((each) =>
+          kinds.map((kind) => ({
+            label: `${nameOf(each)}: ${kind}`,
+            summary: rangeOf(each.throughput.map((run) => run[kind])),
+          })),
+        ),
+      }),
       ...conditions(result),
     ],
   };
@@ -105,24 +79,42 @@ function headline(sweep: ComparedSweep): Block[] {
   return sweepHeadline(sweep);
 }
 
-/** Warns of the terms that began beyond the one that an injected fault causes, and names handovers apart. */
-function leaderChanges(measured: CellResult, isNamed: boolean): Block[] {
-  const { cell, throughput } = measured;
-  const name = isNamed ? `${nameOf({ cell })}: ` : '';
-  const planned = throughput.reduce((sum, { handovers = 0 }) => sum + handovers, 0);
-  const notes =
-    planned === 0
-      ? []
-      : [say(`${name}The figures include ${counted(planned, 'handover')} to a node with a higher priority.`)];
-  const extra = unplannedTerms(measured);
-  if (extra.length === 0) return notes;
-  const terms = counted(
-    extra.reduce((sum, each) => sum + each, 0),
-    'new term',
+function throughputTables(sweep: ComparedSweep): Block[] {
+  const { cells } = sweep;
+  const runs = Math.min(...cells.map(({ throughput }) => throughput.length));
+  const columns: Column[] = [
+    ...(['write', 'read'] as const).flatMap((call): Column[] => [
+      [`${call}s/s`, ({ summary }) => rounded(rateOf(summary[`${call}s`]))],
+      [`${call} p50`, ({ summary }) => digits(summary[`${call}s`]?.p50Ms.p50)],
+      [`${call} p99`, ({ summary }) => digits(summary[`${call}s`]?.p99Ms.p50)],
+    ]),
+    ['write outage', ({ cell, throughput }) => digits(cell.fault && outagesOf(throughput).p50)],
+    ['max outage', ({ cell, throughput }) => digits(cell.fault && outagesOf(throughput).max)],
+    ['refused', (each) => String(countRefused(each, 'writes') + countRefused(each, 'reads') || '')],
+    ['handovers', (each) => String(countHandovers(each) || '')],
+  ];
+  const named = cells.map((each) =>
+    each.cell.name ? each : { ...each, cell: { ...each.cell, name: nameOf(each) } },
   );
+  return sweepTables(
+    { ...sweep, cells: named },
+    columns,
+    ['read p99', 'read p50', 'reads/s', 'write p99', 'write p50'],
+    {
+      pageOnlyParts: ['max outage'],
+      note: `${runs === 1 ? 'One run' : `Medians of ${runs} runs`}; latencies in ms. ${describeLoadModel(cells)}`,
+      glossary: `Reads are linearizable.${runs === 2 ? ' The median of two runs is the lower value.' : ''}${cells.some(countHandovers) ? ' The figures include the handovers to a node with a higher priority.' : ''}`,
+    },
+  );
+}
+
+/** Warns of the terms that began beyond the one that an injected fault causes. */
+function leaderChanges(measured: CellResult, prefix: string): Block[] {
+  const { cell, throughput } = measured;
+  const extra = unplannedTerms(measured);
   const why = cell.fault === null ? 'although no fault was injected' : 'beyond the one that the fault causes';
-  const text = `${terms} began in ${extra.length} of ${counted(throughput.length, 'run')}, ${why}. The figures include these elections.`;
-  return [...caseAlert([measured], ['unstable'], `${name}${text}`), ...notes];
+  const text = `${counted(sumOf(extra), 'new term')} began in ${extra.length} of ${counted(throughput.length, 'run')}, ${why}. The figures include these elections. Raise \`--election-timeout\` to avoid them.`;
+  return extra.length === 0 ? [] : caseAlert([measured], ['unstable'], prefix + text);
 }
 
 /** Charts write throughput and latency against each swept number. */
@@ -164,42 +156,31 @@ function outagesOf(runs: readonly Throughput[]): Summary {
   return summarize(runs.map(({ outageMs, writes }) => outageMs ?? writes.longestGapMs));
 }
 
-/** Reports the write outage after each injected fault. */
-function gapsOf(cells: readonly CellResult[]): ReturnType<typeof say>[] {
-  const gaps = cells.flatMap(({ cell, throughput }) => {
-    if (cell.fault === null) return [];
-    const { count, p50, max } = outagesOf(throughput);
-    const name = cells.length === 1 ? '' : `${nameOf({ cell })}: `;
-    const most = count === 1 ? '' : ` (p50; max ${inMs(max)})`;
-    return [
-      say(
-        `${name}When the leader ${faults[cell.fault].verb}, no write is acknowledged for ${inMs(p50)}${most}.`,
-      ),
-    ];
-  });
-  const notice = [describeExitNotice(cells), ...describeFailedLeaders(cells)].join(' ').trim();
-  return notice === '' ? gaps : [...gaps, say(notice)];
+/** Words the write outage after the injected faults, or returns an empty string. */
+function describeOutage(cells: readonly CellResult[]): string {
+  const verbs = new Set(cells.flatMap(({ cell }) => (cell.fault === null ? [] : faults[cell.fault].verb)));
+  if (verbs.size === 0) return '';
+  const outages = cells.flatMap(({ cell, throughput }) => (cell.fault === null ? [] : outagesOf(throughput)));
+  const medians = outages.map(({ p50 }) => p50);
+  const longest = ` (p50; max ${inMs(Math.max(...outages.map(({ max }) => max)))})`;
+  return `When the leader ${[...verbs].join(' or ')}, no write is acknowledged for ${formatRange(medians, inMs)}${outages.some(({ count }) => count > 1) ? longest : ''}.`;
 }
 
-/**
- * Reports what became of the writes and reads at a fixed rate that the cluster or the load generator could not
- * sustain.
- */
-function overloadOf({ cell, throughput }: CellResult, isNamed: boolean): ReturnType<typeof say>[] {
-  const name = isNamed ? `${nameOf({ cell })}: ` : '';
-  const lines = (['writes', 'reads'] as const).flatMap((kind) => {
+/** Says what became of the requests at a fixed rate that the cluster or the load generator could not sustain. */
+function describeOverload(measured: CellResult): string[] {
+  const { cell, throughput } = measured;
+  const lines = kinds.flatMap((kind) => {
     const runs = throughput.map((run) => run[kind]);
     const rate = cell.writes?.perSecond ?? 0;
-    const offered = median(runs.map(({ offeredPerSecond }) => offeredPerSecond ?? rate));
-    const isShort = offered < minAchievedRateShare * rate;
+    const [offered, refused] = [offeredRate(measured, kind), countRefused(measured, kind)];
+    const isShort = isGeneratorBehind(measured, kind);
+    if (refused === 0 && !isShort) return [];
     const refusals = runs.flatMap(({ refusedMs }) => refusedMs ?? []);
-    if (refusals.length === 0 && !isShort) return [];
-    const refused = refusals.reduce((sum, { count }) => sum + count, 0);
-    const completed = runs.reduce((sum, { ms }) => sum + ms.count, 0);
+    const completed = sumOf(runs.map(({ ms }) => ms.count));
     const within = (share: 'p50' | 'p99'): string =>
       `${share} ${inMs(median(refusals.map((ms) => ms[share])))}`;
     return [
-      `${name}Of ${whole(completed + refused)} ${kind}, offered at ${rounded(offered)} per second, ${whole(completed)} completed and ` +
+      `Of ${whole(completed + refused)} ${kind}, offered at ${rounded(offered)} per second, ${whole(completed)} completed and ` +
         (refused === 0
           ? 'none was refused.'
           : `${whole(refused)} were refused (${within('p50')}, ${within('p99')}).`) +
@@ -209,7 +190,23 @@ function overloadOf({ cell, throughput }: CellResult, isNamed: boolean): ReturnT
     ];
   });
   const hasStayed = lines.length > 0 && throughput.every(({ newTerms }) => newTerms === 0);
-  return [...lines, ...(hasStayed ? [`${name}The leader stayed.`] : [])].map((line) => say(line));
+  return hasStayed ? [...lines, 'The leader stayed.'] : lines;
+}
+
+function offeredRate({ cell, throughput }: CellResult, kind: Kind): number {
+  return median(throughput.map((run) => run[kind].offeredPerSecond ?? cell.writes?.perSecond ?? 0));
+}
+
+function isGeneratorBehind(measured: CellResult, kind: Kind): boolean {
+  return offeredRate(measured, kind) < minAchievedRateShare * (measured.cell.writes?.perSecond ?? 0);
+}
+
+function countHandovers({ throughput }: CellResult): number {
+  return sumOf(throughput.map(({ handovers = 0 }) => handovers));
+}
+
+function countRefused({ throughput }: CellResult, kind: Kind): number {
+  return sumOf(throughput.map((run) => run[kind].refusedMs?.count ?? 0));
 }
 
 /**
@@ -218,18 +215,21 @@ function overloadOf({ cell, throughput }: CellResult, isNamed: boolean): ReturnT
  */
 function describeLoadModel(cells: readonly CellResult[]): string {
   const steady = cells.filter(({ cell }) => cell.writes?.perSecond !== undefined);
-  if (steady.length === 0) return 'Closed loop: each client waits for a reply before its next request.';
+  if (steady.length === 0) return 'Closed loop: clients wait for each reply.';
   const behind = steady.filter(({ cell, throughput }) =>
-    (['writes', 'reads'] as const).some((kind) => {
+    kinds.some((kind) => {
       const shares = throughput.map((run) =>
         achievedShare(run[kind], cell.writes?.perSecond ?? 0, kind === 'writes' && cell.fault !== null),
       );
       return median(shares) < minAchievedRateShare;
     }),
   );
-  const names = cells.length === 1 ? '' : ` (${listed(behind.map(nameOf))})`;
-  const kept = behind.length === 0 ? '' : ` The cluster did not keep up with that rate${names}.`;
-  return `Open loop: requests are sent at a fixed rate, and latency counts from their scheduled time.${kept}`;
+  const short = steady.filter((each) => kinds.some((kind) => isGeneratorBehind(each, kind)));
+  const remark = (text: string, some: readonly CellResult[]): string =>
+    some.length === 0
+      ? ''
+      : ` ${text}${some.length === cells.length ? '' : ` (${listed(some.map(nameOf))})`}.`;
+  return `Open loop: latency counts from the schedule of a fixed rate.${remark('The cluster did not keep up with that rate', behind)}${remark('The load generator fell behind', short)}`;
 }
 
 /**
@@ -254,8 +254,8 @@ function nameOf({ cell: { name, writes } }: Pick<CellResult, 'cell'>): string {
   return name === '' ? counted(writes?.clients ?? 0, 'client') : name;
 }
 
-function figuresOf(calls: CellSummary['writes']): string[] {
-  return [rounded(rateOf(calls)), digits(calls?.p50Ms.p50), digits(calls?.p99Ms.p50)];
+function sumOf(counts: readonly number[]): number {
+  return counts.reduce((sum, count) => sum + count, 0);
 }
 
 function rateOf(calls: CellSummary['writes']): number {

@@ -1,26 +1,25 @@
-/** Decides which cases the headline of a sweep leaves out, and words that. */
-import { isStressCase } from '../../lab/result/cell.js';
+/** Decides which cases a sweep compares, and counts the false elections that it names beside a difference. */
+import { latencySummary } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { caseFindings, type MatchedRule } from '../../lab/verdict/findings.js';
-import { counted } from '../../base/text/format.js';
+import { lostLeadersOf, unplannedTerms } from '../../lab/verdict/stability.js';
 
-/**
- * Returns the findings that keep a case out of a headline. An unstable setting must not win. A load is no choice,
- * though, and the heaviest would be missing. A stress test is always about its load.
- */
-export function exclusionsOf(measured: CellResult, isAboutLoad: boolean): MatchedRule[] {
-  const keepsUnstable = isAboutLoad || isStressCase(measured.cell);
-  return caseFindings(measured, 'ranking').filter(({ type }) => !keepsUnstable || type !== 'unstable');
+/** Whether a finding keeps a case out of the comparison. False elections do not, because any busy machine has some. */
+export function isExcluded(measured: CellResult): boolean {
+  return caseFindings(measured, 'ranking').some(({ type }) => type !== 'unstable');
+}
+
+/** Whether a case has samples, and no finding excludes it. */
+export function isComparable(measured: CellResult): boolean {
+  return (measured.throughput.length > 0 || latencySummary(measured) !== null) && !isExcluded(measured);
+}
+
+/** Counts the elections that no injected fault caused. */
+export function countFalseElections(measured: CellResult): number {
+  return unplannedTerms(measured).reduce((sum, terms) => sum + terms, lostLeadersOf(measured));
 }
 
 /** Names what the cases with these findings are not. */
 export function missingQuality(findings: readonly MatchedRule[]): 'stable' | 'sound' {
   return findings.every(({ type }) => type === 'unstable') ? 'stable' : 'sound';
-}
-
-/** Returns a clause such as `; 1 unstable case is not compared` for the findings of each case, or an empty string. */
-export function describeExcluded(findings: readonly (readonly MatchedRule[])[]): string {
-  const count = findings.filter(({ length }) => length > 0).length;
-  if (count === 0) return '';
-  return `; ${counted(count, `un${missingQuality(findings.flat())} case`)} ${count === 1 ? 'is' : 'are'} not compared`;
 }

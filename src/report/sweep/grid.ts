@@ -1,11 +1,10 @@
 /** Decides which cases of a sweep are compared with each other: those that differ in one option. */
-import { latencySummary } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
-import { exclusionsOf } from './exclusions.js';
+import { isComparable } from './exclusions.js';
 import {
   countCombinations,
-  describeOthers,
   independentOptions,
+  phraseOf,
   sampleOptions,
   subjectOptions,
   sweptOptions,
@@ -27,7 +26,7 @@ export interface SweepGrid {
 export interface SweepComparison {
   readonly option: SweptOption;
   readonly isLoad: boolean;
-  /** The value that the others are compared with, as a phrase such as `profile standard`. */
+  /** The value that the others are compared with, as a phrase such as `profile=standard`. */
   readonly reference: string;
   /** Returns the case that has the reference value and otherwise equal options. That case may lack data. */
   readonly referenceOf: (measured: CellResult) => CellResult | undefined;
@@ -59,12 +58,6 @@ export function sweepGridOf(planned: readonly CellResult[]): SweepGrid {
   return { options: [caseName], dependent: [], comparisons: byName === null ? [] : [byName] };
 }
 
-/** Whether a case has samples, and no finding excludes it. */
-export function isComparable(measured: CellResult, isAboutLoad: boolean): boolean {
-  const hasSamples = measured.throughput.length > 0 || latencySummary(measured) !== null;
-  return hasSamples && exclusionsOf(measured, isAboutLoad).length === 0;
-}
-
 /** The option that was listed first changes least often from one case to the next. */
 function inListedOrder(options: readonly SweptOption[], cells: readonly CellResult[]): SweptOption[] {
   const changes = ({ valueIn }: SweptOption): number =>
@@ -78,25 +71,22 @@ function comparisonAlong(
   options: readonly SweptOption[],
   cells: readonly CellResult[],
 ): SweepComparison | null {
-  const settingOf = (measured: CellResult): string => describeOthers(measured, options, option.name);
+  const settingOf = (measured: CellResult): string =>
+    options.flatMap((other) => (other === option ? [] : phraseOf(other, measured))).join(', ');
   const values = valuesOf(option, cells);
   const isGrid =
     countCombinations(options, cells) === cells.length &&
     new Set(cells.map(settingOf)).size * values.length === cells.length;
   if (!isGrid || cells.length === 0) return null;
   const isLoad = option.name === 'contention';
-  const usable = valuesOf(
-    option,
-    cells.filter((each) => isComparable(each, isLoad)),
-  );
+  const usable = valuesOf(option, cells.filter(isComparable));
   const value = [...(isLoad ? ['none'] : []), ...values].find((each) => usable.includes(each)) ?? values[0];
   const references = cells.filter((each) => option.valueIn(each) === value);
   const bySetting = new Map(references.map((each) => [settingOf(each), each]));
-  const describe = isLoad ? describeLoad : option.describe;
   return {
-    option: { ...option, describe },
+    option,
     isLoad,
-    reference: describe(references[0] as CellResult),
+    reference: phraseOf(option, references[0] as CellResult),
     referenceOf: (measured) => {
       const reference = bySetting.get(settingOf(measured));
       // A load on single nodes moves them into processes, which has a cost of its own.
@@ -107,8 +97,4 @@ function comparisonAlong(
     },
     settingOf,
   };
-}
-
-function describeLoad({ cell: { contention } }: CellResult): string {
-  return contention === null || contention === 'none' ? 'no load' : contention;
 }

@@ -1,17 +1,15 @@
 /** Words what a sweep shows, whatever its options and its figure. */
-import { latencyInMs, listed, percent } from '../../base/text/format.js';
+import { counted, listed, percent } from '../../base/text/format.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
-import { firstPhaseName } from '../../lab/faults/losses.js';
 import type { Difference } from '../../lab/result/difference.js';
-import { latencySummary } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';
-import { say, type Block } from '../blocks.js';
-import { describeExcluded, exclusionsOf } from './exclusions.js';
-import { isComparable } from './grid.js';
-import { formatRange, formatRatio, tieShare, type SweepFigure } from './medians.js';
+import { onPage, say, type Block } from '../blocks.js';
+import { countFalseElections, isComparable, isExcluded } from './exclusions.js';
+import { formatRange, formatRatio, tieShare } from './medians.js';
 import {
   effectsOf,
+  isOutweighed,
   minCampaignShare,
   type ComparedSweep,
   type Effect,
@@ -19,148 +17,135 @@ import {
   type PairedComparison,
 } from './pairs.js';
 import { largestGrowth } from './phase-growth.js';
-import { valuesOf } from './swept-options.js';
+import { phraseOf, valuesOf } from './swept-options.js';
 
 /** Returns the headline for the first comparison of a sweep, and a sentence for each other one. */
 export function sweepHeadline(sweep: ComparedSweep): Block[] {
   return sweep.comparisons.flatMap((comparison, at) => {
-    const effects = effectsOf(comparison);
-    const [largest] = effects;
-    const {
-      wordings,
-      unnamed,
-      phase = '',
-    } = largest === undefined
-      ? describeNoEffect(sweep, comparison)
-      : describeEffect(sweep, comparison, largest, effects);
-    const excluded = describeExcluded(sweep.cells.map((each) => exclusionsOf(each, comparison.isLoad)));
-    const sentence = say(`By ${comparison.option.words}: ${wordings[0]}${excluded}.`);
+    const [largest] = effectsOf(comparison);
+    const { wordings, unnamed, hasCaveats } =
+      largest === undefined
+        ? describeNoEffect(sweep, comparison)
+        : describeEffect(sweep, comparison, largest);
+    const sentence = say(`By ${comparison.option.words}: ${wordings[0]}.`);
     if (at > 0) return sentence;
-    const headlines = [...wordings, unnamed].map((text) => `${sweep.figure.name}: ${text}${excluded}.`);
-    const headline = inTwoLines(...headlines);
-    const omitted = headline.includes(phase) ? [] : [say(`The ${phase}.`)];
-    return [
-      say(headline, 'answer'),
-      ...(headlines.indexOf(headline) === wordings.length ? [sentence] : omitted),
-      ...(largest !== undefined && isOfCampaign(largest)
-        ? [say(describeWholeLatency(largest, comparison))]
-        : []),
-    ];
+    const defects = describeDefects(sweep);
+    const headlines = [...wordings, unnamed].map((text) => `${sweep.figure.name}: ${text}${defects}.`);
+    const headline = say(inTwoLines(...headlines), 'answer');
+    if (headline.text === headlines[0]) return headline;
+    return [headline, ...(hasCaveats && headline.text === headlines.at(-1) ? [sentence] : onPage(sentence))];
   });
 }
 
+/** Returns the clauses on false elections and on excluded cases. The table says which cases had false elections. */
+export function describeDefects({ cells }: ComparedSweep): string {
+  const elections = cells.reduce((sum, each) => sum + countFalseElections(each), 0);
+  // Polling can miss a system's change of leader.
+  const bound = cells.some(({ cell }) => cell.system) ? 'at least ' : '';
+  const excluded = cells.filter(isExcluded).length;
+  return (
+    (elections === 0 ? '' : `; ${bound}${counted(elections, 'false election')} occurred`) +
+    (excluded === 0
+      ? ''
+      : `; ${counted(excluded, 'unsound case')} ${excluded === 1 ? 'is' : 'are'} not compared`)
+  );
+}
+
 interface Claim {
-  /** From the most detailed to the shortest. */
+  /** From the most detailed to the shortest. The page always has the first. */
   readonly wordings: readonly string[];
-  /** The headline if the names of the cases are too long for one. The first wording then follows it. */
+  /** The headline if the names of the cases are too long for one. */
   readonly unnamed: string;
-  /** The clause about the phase, without its article. It follows the headline if it does not fit. */
-  readonly phase?: string;
+  /** Whether the wordings say something that neither `unnamed` nor the table does. */
+  readonly hasCaveats?: boolean;
 }
 
 /** Describes the value with the largest effect, over the settings at which it shows. The larger case comes first. */
-function describeEffect(
-  sweep: ComparedSweep,
-  comparison: PairedComparison,
-  largest: Effect,
-  effects: readonly Effect[],
-): Claim {
+function describeEffect(sweep: ComparedSweep, comparison: PairedComparison, largest: Effect): Claim {
   const { option, settingOf } = comparison;
-  const { format, label, excess } = sweep.figure;
-  const [high, low] = largerFirst(largest);
-  if (sizeOf(largest.shown) === Infinity)
+  const { format, digits, excess } = sweep.figure;
+  const [high, low] = largerFirst(largest).map((each) => phraseOf(option, each));
+  if (sizeOf(largest.shown) === Infinity) {
+    const setting = settingOf(largest.measured);
     return {
-      wordings: [`most faults get no leader with ${high.cell.name}`],
+      wordings: [`most faults get no leader with ${high}${setting && `, ${setting}`}`],
       unnamed: 'most faults of at least one case get no leader',
     };
-  const alike = effectsBetween(high, low, effects, comparison).filter(
-    (each) => isOfCampaign(each) === isOfCampaign(largest),
-  );
-  const sizes = formatRange(
-    alike.map(({ shown }) => sizeOf(shown)),
-    format,
-  );
-  const amount = alike.length === 1 ? `${sizes}${formatInterval(largest.shown, sweep.figure)}` : sizes;
-  const claim = `${option.describe(high)} ${excess[0]} ${amount} ${excess[1]} than ${option.describe(low)}`;
+  }
+  const effectsBetween = (...phrases: unknown[]): Effect[] =>
+    effectsOf(comparison)
+      .filter((effect) => isOfCampaign(effect) === isOfCampaign(largest))
+      .filter((effect) => largerFirst(effect).every((each, at) => phraseOf(option, each) === phrases[at]));
+  const alike = effectsBetween(high, low);
+  const isSingle = alike.length === 1;
+  const sizes = alike.map(({ shown }) => sizeOf(shown));
+  const bounds = largest.shown.interval?.map(Math.abs).toSorted((a, b) => a - b);
+  const interval = isSingle && bounds ? ` (CI ${bounds.map((bound) => digits(bound)).join(' to ')})` : '';
   const settings = new Set(sweep.cells.map(settingOf)).size;
-  const scope =
-    alike.length === settings
+  const scope = isSingle
+    ? ` given ${settingOf(largest.measured)}`
+    : ` at ${alike.length} of ${settings} settings`;
+  const amount = `${isOfCampaign(largest) ? 'the campaign takes' : excess[0]} ${formatRange(sizes, format)}`;
+  const cases = ` ${excess[1]} with ${high} than with ${low}${alike.length < settings ? scope : ''}`;
+  const ratios = alike.map(({ shown: { a, b } }) => Math.max(a / b, b / a));
+  const ratio =
+    isSingle || isOfCampaign(largest)
       ? ''
-      : alike.length === 1
-        ? ` with ${settingOf(largest.measured)}`
-        : ` at ${alike.length} of ${settings} settings`;
-  const part = isOfCampaign(largest) ? ' in the campaign' : '';
-  const detail = isOfCampaign(largest)
-    ? alike.every(detectsFailure)
-      ? ', after failure detection'
-      : ''
-    : alike.length === 1
-      ? ` (${label} ${format(Math.min(largest.shown.a, largest.shown.b))})`
-      : `, a ratio of ${formatRange(
-          alike.map(({ shown: { a, b } }) => Math.max(a / b, b / a)),
-          (ratio) => formatRatio(ratio, 1) || '∞',
-        )}`;
-  const [phase, caveats] = [describePhase(alike), describeCaveats(sweep, comparison, largest, effects)];
-  const growth = phase && `; the ${phase}`;
+      : `, a ratio of ${formatRange(ratios, (each) => formatRatio(each, 1) || '∞')}`;
+  const gains = alike.filter(isOutweighed).map(({ whole }) => sizeOf(whole));
+  const where = gains.length < alike.length ? ` at ${counted(gains.length, 'setting')}` : '';
+  const opposite =
+    gains.length === 0 ? '' : `, but the whole election seems ${formatRange(gains, format)} shorter${where}`;
+  const phase = describePhase(alike);
+  const caveats = describeCaveats(sweep, comparison, largest, effectsBetween(low, high)[0]);
+  const details = [interval + cases + ratio + phase, interval + cases + phase, interval + cases, cases];
   return {
-    phase,
-    wordings: [detail + growth, growth, ''].map((end) => `${claim}${scope}${part}${end}${caveats}`),
-    unnamed: `two cases differ by ${amount}${part}`,
+    wordings: details.map((detail) => amount + detail + opposite + caveats),
+    unnamed:
+      opposite === ''
+        ? `${amount} ${excess[1]} in one case than in another`
+        : 'the campaign and the whole election point in opposite directions',
+    hasCaveats: caveats !== '',
   };
 }
 
 /** Returns the clauses without which a reader would draw a wrong conclusion from the largest effect. */
 function describeCaveats(
   { dependent }: ComparedSweep,
-  comparison: PairedComparison,
+  { option, pairs, settingOf }: PairedComparison,
   largest: Effect,
-  effects: readonly Effect[],
+  reversed: Effect | undefined,
 ): string {
-  const { option, pairs, settingOf } = comparison;
   const hasOtherValue = ({ measured }: Pair): boolean =>
     option.valueIn(measured) !== option.valueIn(largest.measured);
   const clauses: string[] = [];
   const changed = dependent.filter(({ valueIn }) => valueIn(largest.measured) !== valueIn(largest.reference));
   if (changed.length > 0)
     clauses.push(
-      `${listed(changed.map(({ words }) => words))} ${changed.length === 1 ? 'differs' : 'differ'} too`,
+      `the ${listed(changed.map(({ words }) => words))} ${changed.length === 1 ? 'differs' : 'differ'} too`,
     );
   const uncertain = pairs.find((pair) => {
     const same = isOfCampaign(largest) ? pair.campaign : pair.whole;
     return hasOtherValue(pair) && same?.verdict === 'unknown' && sizeOf(same) > sizeOf(largest.shown);
   });
   if (uncertain !== undefined)
-    clauses.push(`${option.describe(uncertain.measured)} may differ more, but has too few samples`);
-  const [high, low] = largerFirst(largest);
-  const reversed = effectsBetween(low, high, effects, comparison).find(
-    (each) => isOfCampaign(each) === isOfCampaign(largest),
-  );
+    clauses.push(`the effect of ${phraseOf(option, uncertain.measured)} is uncertain, and may be larger`);
   if (reversed !== undefined) clauses.push(`the order is reversed with ${settingOf(reversed.measured)}`);
   return clauses.map((clause) => `; ${clause}`).join('');
 }
 
 function describePhase(effects: readonly Effect[]): string {
   const growths = effects.flatMap((effect) => largestGrowth(effect) ?? []);
-  if (growths.length === 0) return '';
-  const names = [...new Set(growths.flatMap((growth) => growth.names))];
-  return `${names.join(' or ')} phase grows most${growths.length < effects.length ? ` in ${growths.length} of these cases` : ''}`;
-}
-
-/** Puts a difference in the campaign into proportion. The time before it stays visible, because a load can delay that too. */
-function describeWholeLatency(effect: Effect, { settingOf }: PairedComparison): string {
-  const cases = largerFirst(effect);
-  const both = (msOf: (each: CellResult) => number | undefined): string =>
-    cases.map((each) => latencyInMs(msOf(each) ?? Infinity)).join(' against ');
-  const setting = settingOf(effect.measured);
-  const first = detectsFailure(effect) ? 'failure detection' : 'the time before the campaign';
-  return `The whole latency${setting && ` with ${setting}`} varies too much to show that: p50 ${both((each) => latencySummary(each)?.p50)}, of which ${first} is ${both(({ summary }) => summary.phases?.detect.p50)}.`;
+  if (growths.length < effects.length) return '';
+  const phases = [...new Set(growths.flatMap(({ names }) => names))].join(' or ');
+  return `, mostly in ${/^(?:failure detection|failed rounds)/u.test(phases) ? '' : 'the '}${phases}`;
 }
 
 function describeNoEffect(
   { cells, figure, options }: ComparedSweep,
   { option, isLoad, pairs, extremes, settingOf }: PairedComparison,
 ): Claim {
-  const comparable = cells.filter((each) => isComparable(each, isLoad));
+  const comparable = cells.filter(isComparable);
   const [first] = comparable;
   const samples = (first === undefined ? cells : comparable)
     .map((each) => figure.samplesOf(each))
@@ -172,7 +157,7 @@ function describeNoEffect(
   const claim = (end: string): Claim => ({ wordings: [range + end], unnamed: range });
   const subject = isLoad ? 'load' : option.words;
   if (first === undefined) return claim('');
-  if (comparable.length === 1) return claim(` with ${first.cell.name}`);
+  if (comparable.length === 1) return claim(` in the case "${first.cell.name}"`);
   if (pairs.length === 0)
     return claim(`, but no two of these cases differ only in ${option.name === 'name' ? 'load' : subject}`);
   if ([...pairs, ...extremes].some(isOpen))
@@ -186,30 +171,12 @@ function describeNoEffect(
   );
 }
 
-function formatInterval({ interval }: Difference, { digits }: SweepFigure): string {
-  const bounds = interval?.map(Math.abs).toSorted((a, b) => a - b);
-  return bounds === undefined ? '' : ` (CI ${bounds.map((bound) => digits(bound)).join(' to ')})`;
-}
-
 function largerFirst({ shown, measured, reference }: Effect): [CellResult, CellResult] {
   return shown.difference > 0 ? [measured, reference] : [reference, measured];
 }
 
 function sizeOf({ difference }: Difference): number {
   return Math.abs(difference);
-}
-
-/** Returns the effects in which the value of `high` exceeds that of `low`, at any setting. */
-function effectsBetween(
-  high: CellResult,
-  low: CellResult,
-  effects: readonly Effect[],
-  { option }: PairedComparison,
-): Effect[] {
-  return effects.filter((effect) => {
-    const [larger, smaller] = largerFirst(effect).map(option.valueIn);
-    return larger === option.valueIn(high) && smaller === option.valueIn(low);
-  });
 }
 
 /** Whether a pair without an effect may still differ, so that it is no tie. */
@@ -221,8 +188,4 @@ function isOpen({ whole, campaign }: Pair): boolean {
 
 function isOfCampaign({ shown, campaign }: Effect): boolean {
   return shown === campaign;
-}
-
-function detectsFailure({ reference, measured }: Pair): boolean {
-  return [reference, measured].every(({ cell }) => firstPhaseName(cell.fault) === 'failure detection');
 }

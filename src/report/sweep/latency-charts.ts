@@ -2,19 +2,19 @@
 import { latenciesOf, latencySummary } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { medianInterval, minSamplesForP99 } from '../../lab/result/statistics.js';
-import { onPage, type Block } from '../blocks.js';
+import type { Block } from '../blocks.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { cellCurves, formatLatency, rangesChart } from '../shared.js';
 import { counted, digits } from '../words.js';
 import { latencyPhases } from './phase-growth.js';
 import { caseColours, trendCharts } from './trends.js';
 
-/** Returns the line charts, the phases, the ranges and the distributions. A terminal shows only the ranges. */
+/** Returns the line charts, the phases, the ranges and the distributions. */
 export function latencyCharts(cells: readonly CellResult[], cores: number): Block[] {
   return [
     ...latencyTrends(cells, cores),
     ...noteOmittedFaults([...meanPhases(cells), ...latencyRanges(cells)], cells),
-    ...onPage(...cellCurves(cells, [], caseColours(cells, cores))),
+    ...cellCurves(cells, [], caseColours(cells, cores)),
   ];
 }
 

@@ -1,29 +1,26 @@
 /** Builds the headline and the tables that compare the election latency of several cases. */
-import { latenciesOf, latencySummary } from '../../lab/result/latency.js';
-import type { CellResult } from '../../lab/result/result.js';
 import { latencyInMs } from '../../base/text/format.js';
+import { firstPhaseName } from '../../lab/faults/losses.js';
+import { campaignsOf, latenciesOf, latencySummary } from '../../lab/result/latency.js';
+import type { CellResult } from '../../lab/result/result.js';
+import { median } from '../../lab/result/statistics.js';
+import { inTwoLines } from '../../base/text/two-lines.js';
 import { say, type Block } from '../blocks.js';
-import {
-  formatLatency,
-  formatMedianInterval,
-  headlineBlocks,
-  timesTable,
-  withoutLatency,
-} from '../shared.js';
+import { noteOmittedFaults } from '../findings/omitted-faults.js';
+import { formatLatency, formatMedianInterval, percentilesOf, withoutLatency } from '../shared.js';
 import { digits } from '../words.js';
-import { differencesTable } from './differences-table.js';
-import { isComparable, type SweepComparison } from './grid.js';
-import { sweepHeadline } from './headline.js';
-import { withOptionColumns } from './option-columns.js';
+import { isComparable } from './exclusions.js';
+import { describeDefects, sweepHeadline } from './headline.js';
 import { formatRatio, type SweepFigure } from './medians.js';
-import { exclusionsOf, missingQuality } from './exclusions.js';
+import type { Column } from './option-columns.js';
 import type { ComparedSweep } from './pairs.js';
+import { sweepTables } from './tables.js';
 
 /** The figure of a sweep that injects faults. */
 export const electionLatency: SweepFigure = {
   name: 'Election latency',
   unit: 'ms',
-  excess: ['takes', 'longer'],
+  excess: ['an election takes', 'longer'],
   format: latencyInMs,
   digits,
   label: 'p50',
@@ -32,56 +29,54 @@ export const electionLatency: SweepFigure = {
 
 /** Returns the headline for the election latency of one or more cases. */
 export function latencyHeadline(sweep: ComparedSweep): Block[] {
-  const { cells, comparisons } = sweep;
+  const { cells } = sweep;
   const elected = cells.filter(({ summary }) => summary.electedMs !== null);
   const [first] = elected;
   if (first === undefined) return [say(withoutLatency(cells), 'answer')];
   const only = elected.length === 1 ? latencySummary(first) : null;
-  if (only !== null) {
-    const findings = exclusionsOf(first, comparisons[0]?.isLoad === true);
-    const figures = `${formatLatency(only)}${findings.length > 0 ? `, but un${missingQuality(findings)}` : ''}.`;
-    return headlineBlocks(
-      `Election latency with ${first.cell.name}: ${figures}`,
-      `Election latency in one case: ${figures}`,
-      `That case is ${first.cell.name}.`,
-    );
-  }
-  return sweepHeadline(sweep);
-}
-
-/** Builds the table of the differences, and the main table with the uncertainty and the ratio of each p50. */
-export function latencyTables(sweep: ComparedSweep): Block[] {
-  const { cells, options } = sweep;
-  const shown = cells.flatMap((of) => {
-    const latency = latencySummary(of);
-    return latency === null || latency.max === 0 ? [] : [{ of, latency, interval: formatMedianInterval(of) }];
-  });
-  const [comparison] = sweep.comparisons;
-  if (comparison === undefined) return [];
-  const [table] = timesTable(
-    'Election latency, ms',
-    shown.map(({ of, latency }) => [of.cell.name, latency, of.summary.ideal?.meanMs]),
-    `CI: the 95 % confidence interval of the p50${shown.some(({ interval }) => interval === '') ? ', from six elections on' : ''}. Ratio: to the p50 of ${comparison.reference}${options.length > 1 ? ' at equal settings' : ''}.`,
+  if (only === null) return sweepHeadline(sweep);
+  const { name, contention } = first.cell;
+  const load = ` with ${name === 'none' ? 'no load' : name}`;
+  const headlines = [name === contention ? load : ` in the case "${name}"`, ' in one case', ''].map(
+    (scope) => `Election latency: ${formatLatency(only)}${scope}${describeDefects(sweep)}.`,
   );
-  if (table?.type !== 'table') return [];
-  // The runs of a stress test hold as many elections as fit in their time.
-  const isTimed = cells.some(({ cell }) => cell.runs !== null);
-  const head = [...table.head.toSpliced(2, 0, 'CI', 'ratio'), ...(isTimed ? ['elections'] : [])];
-  const rows = shown.map(({ of, latency, interval }, at) => [
-    ...(table.rows[at] ?? []).toSpliced(
-      2,
-      0,
-      interval,
-      formatRatio(latency.p50, referenceMedian(of, comparison)),
-    ),
-    ...(isTimed ? [String(latency.count)] : []),
-  ]);
-  return [...differencesTable(sweep), ...withOptionColumns([{ ...table, head, rows }], cells, sweep)];
+  return [say(inTwoLines(...headlines), 'answer')];
 }
 
-/** Returns what the p50 of a case is divided by. An infinite base gives no ratio. */
-function referenceMedian(measured: CellResult, { referenceOf, isLoad }: SweepComparison): number {
-  const base = referenceOf(measured);
-  if (base === undefined || !isComparable(base, isLoad) || !isComparable(measured, isLoad)) return Infinity;
-  return latencySummary(base)?.p50 ?? Infinity;
+/** Builds the main table, and for the page the table of all differences. */
+export function latencyTables(sweep: ComparedSweep): Block[] {
+  const {
+    cells,
+    comparisons: [comparison],
+  } = sweep;
+  const latencies = new Map(cells.map((each) => [each, latencySummary(each)]));
+  const fewest = Math.min(...cells.flatMap((each) => latencies.get(each)?.count ?? []));
+  if (comparison === undefined || fewest === Infinity) return [];
+  const statistics = [...percentilesOf(fewest), 'max' as const, 'mean' as const].map((name): Column => [
+    name,
+    (each) => digits(latencies.get(each)?.[name]),
+  ]);
+  const p50Of = (each?: CellResult): number =>
+    each && isComparable(each) ? (latencies.get(each)?.p50 ?? Infinity) : Infinity;
+  const columns: Column[] = [
+    ...statistics.toSpliced(1, 0, ['95 % CI', formatMedianInterval]),
+    ['ratio', (each) => formatRatio(p50Of(each), p50Of(comparison.referenceOf(each)))],
+    ['expected', ({ summary }) => digits(summary.ideal?.meanMs)],
+    ['wait', ({ summary }) => digits(summary.phases?.detect.p50)],
+    ['campaign', (each) => digits(each.summary.phases && median(campaignsOf(each)))],
+    ['write outage', ({ summary }) => digits(summary.outageMs?.p50)],
+    // The runs of a stress test hold as many elections as fit in their time.
+    ['elections', (each) => (each.cell.runs === null ? '' : digits(latencies.get(each)?.count))],
+    ['no leader', ({ summary }) => String(summary.unelected || '')],
+  ];
+  const waits = cells.flatMap(({ cell, summary }) => (summary.phases ? firstPhaseName(cell.fault) : []));
+  const wait = [...new Set(waits)].join(' or ');
+  const [table, ...details] = sweepTables(sweep, columns, ['max', '95 % CI', 'campaign', 'p99'], {
+    caption: 'Election latency, ms',
+    pageOnlyParts: ['ratio', 'p90', 'mean', 'expected', 'wait'],
+    glossary: `CI: the confidence interval of the p50, from six elections on. Ratio: to the p50 with ${comparison.reference}.${wait && ` Wait: the ${wait} before the campaign (p50).`}`,
+  });
+  const hasCampaign = wait !== '' && !table.pageOnlyParts?.includes('campaign');
+  const note = `Campaign: the part of an election after the ${wait} (p50).`;
+  return [...noteOmittedFaults([hasCampaign ? { ...table, note } : table], cells, 'outageMs'), ...details];
 }

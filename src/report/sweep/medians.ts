@@ -7,8 +7,8 @@ import type { Interval } from '../../lab/result/statistics.js';
 export interface SweepFigure {
   readonly name: string;
   readonly unit: string;
-  /** The words around the amount by which one case exceeds another, as in `takes 5 ms longer`. */
-  readonly excess: readonly [verb: string, comparative: string];
+  /** The words around the amount by which one case exceeds another, as in `an election takes 5 ms longer`. */
+  readonly excess: readonly [subjectAndVerb: string, comparative: string];
   /** Formats a median with its unit. */
   readonly format: (median: number) => string;
   /** Formats a figure for a table, without the unit. */

@@ -2,7 +2,8 @@
 import { campaignsOf } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { studentQuantile } from '../../lab/result/statistics.js';
-import { isComparable, type SweepComparison, type SweepGrid } from './grid.js';
+import { isComparable } from './exclusions.js';
+import type { SweepComparison, SweepGrid } from './grid.js';
 import { compareMedians, type MedianDifference, type SweepFigure } from './medians.js';
 import { subjectOptions } from './swept-options.js';
 
@@ -90,6 +91,11 @@ export function effectOf(pair: Pair): Effect | null {
   return shown ? { ...pair, shown } : null;
 }
 
+/** Whether the whole latency points the other way than the campaign, and by more. */
+export function isOutweighed({ whole, shown }: Effect): boolean {
+  return whole.difference / shown.difference < -1;
+}
+
 /** Returns what the pairs of a comparison show, from the largest difference to the smallest. */
 export function effectsOf({ pairs, extremes }: PairedComparison): Effect[] {
   return [...pairs, ...extremes]
@@ -110,15 +116,15 @@ function prominenceOf(comparison: PairedComparison): number {
 /** Returns each reference with the cases that can be compared with it. */
 function groupsOf(
   cells: readonly CellResult[],
-  { option, isLoad, referenceOf }: SweepComparison,
+  { option, referenceOf }: SweepComparison,
 ): [reference: CellResult, others: CellResult[]][] {
   const groups = new Map<CellResult, CellResult[]>();
   for (const measured of cells) {
     const reference = referenceOf(measured);
     if (reference === undefined || option.valueIn(reference) === option.valueIn(measured)) continue;
-    if (isComparable(measured, isLoad)) groups.set(reference, [...(groups.get(reference) ?? []), measured]);
+    if (isComparable(measured)) groups.set(reference, [...(groups.get(reference) ?? []), measured]);
   }
-  return [...groups].filter(([reference]) => isComparable(reference, isLoad));
+  return [...groups].filter(([reference]) => isComparable(reference));
 }
 
 /** A smaller difference of the campaigns, as a share of the reference's, is too small for a headline. */

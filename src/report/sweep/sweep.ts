@@ -1,21 +1,13 @@
 /** The report for a parameter sweep: compares election latency across several benchmark cases. */
 import { latencySummary } from '../../lab/result/latency.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
-import { minSamplesForP99 } from '../../lab/result/statistics.js';
-import { latencyInMs, listed } from '../../base/text/format.js';
+import { listed } from '../../base/text/format.js';
 import { caseAlert } from '../findings/alerts.js';
 import { caseDetails } from '../bench/bench.js';
 import { isChart, onPage, say, type Block, type Chart, type Report } from '../blocks.js';
 import { loadWarnings } from '../findings/load-warnings.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
-import {
-  conditions,
-  describeExitNotice,
-  describeFault,
-  titleOf,
-  unelectedAlert,
-} from '../setup/conditions.js';
-import { describeFailedLeaders } from '../setup/network.js';
+import { conditions, describeFault, titleOf, unelectedAlert } from '../setup/conditions.js';
 import { formatLatency, timesTable, unstableCases } from '../shared.js';
 import { loadEvidence } from '../stress/runs.js';
 import { counted } from '../words.js';
@@ -46,28 +38,12 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
     cells,
     blocks: [
       ...unelectedAlert(result),
-      ...latencyHeadline(sweep),
       ...loadWarnings(result),
-      ...unstableCases(cells),
       ...casesWithoutLeader(cells),
-      ...longestTail(cells),
-      say(
-        fault === null
-          ? [
-              `${faults.size} kinds of fault are injected.`,
-              ...describeFailedLeaders(cells),
-              describeExitNotice(cells),
-            ]
-              .join(' ')
-              .trim()
-          : describeFault(cells),
-      ),
+      ...latencyHeadline(sweep).toSpliced(1, 0, say(describeFault(cells), 'quiet')),
       ...latencyTables(sweep),
-      ...withOptionColumns(
-        [...noteOmittedFaults(outages, cells, 'outageMs'), ...incidentsTable(cells)],
-        cells,
-        sweep,
-      ),
+      ...onPage(...unstableCases(cells)),
+      ...onPage(...withOptionColumns(noteOmittedFaults(outages, cells, 'outageMs'), cells, sweep)),
       ...latencyCharts(cells, result.machine.cores),
       ...onPage({ type: 'heading', text: 'Each case' }),
       ...rows.map(({ of, latency }): Block => {
@@ -101,30 +77,8 @@ function chartOfCase(chart: Chart, name: string, colour: number | undefined): Ch
 function casesWithoutLeader(cells: readonly CellResult[]): Block[] {
   const names = cells
     .filter(({ summary }) => summary.electedMs === null && summary.unelected > 0)
-    .map(({ cell }) => cell.name);
+    .map(({ cell }) => `"${cell.name}"`);
   return names.length === 0 || names.length === cells.length
     ? []
     : caseAlert(cells, ['noLeader'], `No leader was elected with ${listed(names)}.`);
-}
-
-/** Message loss and split votes lengthen the tail long before they move the median. */
-const notableTailRatio = 2;
-
-/** Names the case with the longest tail, if the medians do not already tell that story. */
-function longestTail(cells: readonly CellResult[]): Block[] {
-  const summaries = cells.flatMap((each) => {
-    const summary = latencySummary(each);
-    return summary === null || summary.count < minSamplesForP99 ? [] : [{ ...summary, name: each.cell.name }];
-  });
-  const [longest] = summaries.toSorted((a, b) => b.p99 - a.p99);
-  if (cells.length < 2 || longest === undefined || longest.p99 <= notableTailRatio * longest.p50) return [];
-  return [say(`The p99 reaches ${latencyInMs(longest.p99)} (${longest.name}).`)];
-}
-
-/** Says in which cases a fault got no leader. */
-function incidentsTable(cells: readonly CellResult[]): Block[] {
-  const rows = cells
-    .filter(({ summary }) => summary.unelected > 0)
-    .map(({ cell, summary }) => [cell.name, String(summary.unelected)]);
-  return rows.length === 0 ? [] : [{ type: 'table', head: ['Incidents', 'faults without a leader'], rows }];
 }

@@ -11,7 +11,7 @@ export interface SweptOption {
   readonly label: string;
   /** Returns the value of a case. A number has the unit of the label. */
   readonly valueIn: (measured: CellResult) => string | number;
-  /** Returns the value of a case as a phrase, such as `election timeout 150 ms`. */
+  /** Returns the value of a case for a legend, such as `election timeout 150 ms`. */
   readonly describe: (measured: CellResult) => string;
 }
 
@@ -76,6 +76,13 @@ export function describeOthers(
   except: string,
 ): string {
   return options.flatMap(({ name, describe }) => (name === except ? [] : describe(measured))).join(', ');
+}
+
+/** Words the value of a case so that it can follow "with", such as `nodes=9`, `etcd` or `no load`. */
+export function phraseOf({ name, words, describe, valueIn }: SweptOption, measured: CellResult): string {
+  if (name === 'contention') return valueIn(measured) === 'none' ? 'no load' : String(valueIn(measured));
+  if (name === 'system' || name === 'name') return describe(measured);
+  return `${words.replaceAll(' ', '-')}=${describe(measured).slice(words.length + 1)}`;
 }
 
 function optionOf(name: string, read: (cell: Cell) => string | number | boolean | null): SweptOption {

@@ -124,8 +124,8 @@ function checkLatency(
   check.near(`${cell.name}: the p50 in the summary`, summary.electedMs?.p50, medianOf(won));
   check.near(`${cell.name}: the maximum in the summary`, summary.electedMs?.max, Math.max(...won));
   if (scenario.command === 'stress' || result.cells.length > 1) {
-    // If both the load and the fault vary, each has its own column.
-    const key = cell.name.replace(', fault ', '(?:, fault)? ');
+    // Each option that varies has its own column.
+    const key = cell.name.replace(/^(?:fault|contention) /u, '').replace(', fault ', '(?:, fault)? ');
     const row = new RegExp(`Election latency, ms [^─]*─+[^─]*? ${key} ([\\d.∞]+)`, 'u');
     check.says(`${cell.name}: the p50`, row, medianOf(all));
   } else {
@@ -279,7 +279,7 @@ function checkThroughput(
   const rates =
     result.cells.length === 1
       ? /Throughput: ([\d,.]+) writes/u
-      : new RegExp(`─ [^─]*?${cell.name} ([\\d,.]+)`, 'u');
+      : new RegExp(`─(?: [^─]*?)? ${cell.name.split(' ').at(-1)} ([\\d,.]+)`, 'u');
   check.says(`${name}the writes per second`, rates, Number(run.writes.perSecond.toPrecision(3)));
   if (cell.fault !== null) {
     const sentence = new RegExp(

@@ -53,7 +53,7 @@ test('a result without `varied` is labelled without the defaults that follow fro
 
 test('regression: the report labels unnamed cases, and the CSV keeps their numbers', (t) => {
   const result = sweepOf([three, five]);
-  t.regex(renderText(reportOf(result), { columns: 200 }), /longer than nodes 3/u);
+  t.regex(renderText(reportOf(result), { columns: 200 }), /than with nodes=3/u);
   t.regex([...csvOf(result)].join(''), /^case 2,5,/mu);
 });
 

@@ -34,7 +34,7 @@ test.serial('a cluster that never settles is a result, and fails a gate', async 
   const text = stdout.replaceAll(/\s+/gu, ' ');
   t.is(code, 1);
   t.regex(text, /The case "contention hog:8000\/8001@follower" failed.* did not settle/u);
-  t.regex(text, /Election latency with contention none: p50/u);
+  t.regex(text, /Election latency: p50 [^"]*"contention\snone"/u);
   t.regex(text, /✗ The limits are not met, because the case "contention hog:8000\/8001@follower" failed/u);
 });
 

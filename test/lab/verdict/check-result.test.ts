@@ -73,13 +73,13 @@ test('regression: a failover of a system without a write counts, unless none was
   t.deepEqual(typesOf(withRuns(atEnd, { durationMs: 66_200 })), ['noWrite']);
 });
 
-test('regression: the fastest system is not ranked if it loses its leader or fails', (t) => {
+test('regression: the fastest system is not ranked if it fails, and its lost leaders are named', (t) => {
   for (const slow of [kinds.systemBench, kinds.systemLoadedBench]) {
     const fast = called('fast', withElections(slow, { electedMs: 10 }));
     for (const [defect, headline] of [
-      [{}, /longer than "?fast/u],
-      [{ lostLeaders: 3 }, /with slow; 1 unstable case.*at least 3 lost leaders/su],
-      [{ failure: { code: 'trialTimedOut', message: 'Stuck.' } }, /with slow; 1 unsound case/u],
+      [{}, /than\swith\s"?fast/u],
+      [{ lostLeaders: 3 }, /with "fast"; at least 3 false elections/u],
+      [{ failure: { code: 'trialTimedOut', message: 'Stuck.' } }, /case "slow"; 1 unsound case/u],
     ] as const)
       t.regex(
         renderText(reportOf(resultWith(called('slow', slow), { ...fast, ...defect })), { columns: 1000 }),

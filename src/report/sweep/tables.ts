@@ -1,0 +1,102 @@
+/** Builds the tables of a sweep: one row for each case, and for the page every difference in full. */
+import type { CellResult } from '../../lab/result/result.js';
+import { onPage, type Block } from '../blocks.js';
+import { digits, formatDifference, percent } from '../words.js';
+import { countFalseElections } from './exclusions.js';
+import { keyColumnsOf, type Column } from './option-columns.js';
+import { effectOf, isOutweighed, pairsLevel, type ComparedSweep, type Pair } from './pairs.js';
+import { largestGrowth } from './phase-growth.js';
+
+type Table = Extract<Block, { type: 'table' }>;
+
+const terminalWidth = 80;
+
+/** A longer phrase does not fit in the head of a column. */
+const maxReferenceLength = 24;
+
+/**
+ * Tabulates these figures of each case, followed by its false elections and its difference from its reference.
+ * @param expendable The heads of the columns that move to the page, in this order, until a row fits in one line.
+ */
+export function sweepTables(
+  sweep: ComparedSweep,
+  figures: readonly Column[],
+  expendable: readonly string[],
+  parts: Pick<Table, 'caption' | 'note' | 'glossary' | 'pageOnlyParts'>,
+): [Table, ...Block[]] {
+  const table = tableOf(sweep, sweep.cells, [
+    ...figures,
+    ['false elections', (each) => String(countFalseElections(each) || '')],
+    differenceColumn(sweep),
+  ]);
+  const pageOnlyParts = [...(parts.pageOnlyParts ?? [])];
+  for (const head of expendable) if (widthOf(table, pageOnlyParts) > terminalWidth) pageOnlyParts.push(head);
+  return [{ ...table, ...parts, pageOnlyParts }, ...onPage(...differencesTable(sweep))];
+}
+
+/** Leaves out the columns that are empty. */
+function tableOf(sweep: ComparedSweep, cells: readonly CellResult[], figures: readonly Column[]): Table {
+  const keys = keyColumnsOf(sweep.cells, sweep);
+  const columns = [...keys, ...figures.filter(([, textOf]) => cells.some((each) => textOf(each) !== ''))];
+  const rows = cells.map((each) => columns.map(([, textOf]) => textOf(each)));
+  return { type: 'table', keyColumns: keys.length, head: columns.map(([head]) => head), rows };
+}
+
+/** The head of a column may wrap at its first space. */
+function widthOf({ head, rows }: Table, omitted: readonly string[]): number {
+  return head.reduce((width, name, at) => {
+    const texts = [...name.split(/(?<=^[a-z]+) /u), ...rows.map((row) => row[at] ?? '')];
+    return omitted.includes(name) ? width : width + 2 + Math.max(...texts.map(({ length }) => length));
+  }, -2);
+}
+
+function differenceColumn({ comparisons, figure }: ComparedSweep): Column {
+  const { pairs = [], reference = '' } = comparisons[0] ?? {};
+  const isNamed = reference.length <= maxReferenceLength;
+  const textOf = (each: CellResult): string => {
+    const pair = pairs.find(({ measured }) => measured === each);
+    if (pair === undefined)
+      return !isNamed && pairs.some((other) => other.reference === each) ? 'reference' : '';
+    const effect = effectOf(pair);
+    if (effect === null) return pair.whole.verdict === 'tie' ? 'tie' : 'too few samples';
+    const text = formatDifference(effect.shown, figure.digits);
+    if (effect.shown === pair.whole) return text;
+    if (!isOutweighed(effect)) return `campaign ${text}`;
+    return `campaign ${signed(effect.shown.difference)}, but p50 ${signed(pair.whole.difference)}`;
+  };
+  return [isNamed ? `against ${reference}` : 'difference', textOf];
+}
+
+function differencesTable(sweep: ComparedSweep): Block[] {
+  const { options, figure, intervals, comparisons } = sweep;
+  const { pairs = [], reference = '' } = comparisons[0] ?? {};
+  if (pairs.every(({ whole }) => whole.interval === null)) return [];
+  const byCase = new Map(pairs.map((pair) => [pair.measured, pair]));
+  const column = (head: string, textOf: (pair: Pair) => string | null): Column => [
+    head,
+    (each) => textOf(byCase.get(each) as Pair) ?? '',
+  ];
+  const columns = [
+    column(`${figure.label} (CI)`, ({ whole }) => formatDifference(whole, figure.digits)),
+    column('campaign p50 (CI)', ({ campaign }) => campaign && formatDifference(campaign)),
+    column('phase whose mean differs most', (pair) => pair.campaign && describeGrowth(pair)),
+  ];
+  const note =
+    `Against ${reference}${options.length > 1 ? ' at equal settings' : ''}. ` +
+    `CI: the ${percent(pairsLevel)} confidence interval${intervals > 1 ? `, corrected for ${intervals} comparisons` : ''}.` +
+    (pairs.some(({ whole }) => whole.isRough) ? ' With so few samples, it comes from geometric means.' : '');
+  return [{ ...tableOf(sweep, [...byCase.keys()], columns), caption: `Difference, ${figure.unit}`, note }];
+}
+
+function describeGrowth(pair: Pair): string {
+  const effect = effectOf(pair);
+  if (effect === null) return '';
+  const growth = largestGrowth(effect);
+  if (growth === null) return 'unclear';
+  if (growth.names.length > 1) return growth.names.join(' or ');
+  return `${growth.names[0]} ${signed(Math.sign(effect.shown.difference) * growth.difference)}`;
+}
+
+function signed(ms: number): string {
+  return `${ms < 0 ? '−' : '+'}${digits(Math.abs(ms))}`;
+}
