@@ -116,6 +116,7 @@ export type Chart = {
   /** A scatter plot of elections. */
   | {
       readonly type: 'marks';
+      readonly cell: CellResult['cell'];
       readonly y: string;
       readonly marks: readonly { readonly x: number; readonly y: number; readonly election: Election }[];
     }
@@ -130,6 +131,8 @@ export type Chart = {
         /** The length of each segment, in the order of `parts`. */
         readonly sizes: readonly number[];
         readonly election?: Election;
+        /** Names the first phase of a bar without an election. */
+        readonly fault?: Election['fault'];
       }[];
     }
   | {

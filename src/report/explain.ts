@@ -2,16 +2,14 @@
  * Explains one election: one sentence, the other findings, then each step. `explain` prints this, and the HTML report shows it in a
  * dialog.
  */
-import { describeRefusals } from '../lab/analysis/main-cause.js';
 import { electionFigures, valueInElection } from '../lab/result/election-figures.js';
 import type { Election, Phases } from '../lab/result/election.js';
 import { explain } from '../lab/analysis/explain.js';
 import type { CellResult } from '../lab/result/result.js';
 import type { Step } from '../lab/analysis/steps.js';
 import { inMs } from '../base/text/format.js';
-import type { RefusalReason } from '../raft/messages.js';
 import { say, type Block, type Report } from './blocks.js';
-import { causeWords, counted, latenessWords, markWords, phaseName } from './words.js';
+import { causeWords, markWords, phaseName } from './words.js';
 
 export function explanationReport(measured: CellResult, election: Election): Report {
   return {
@@ -27,7 +25,10 @@ export function electionTitle({ cell, elections }: CellResult, election: Electio
   return cell.name === '' ? place : `${place}, ${cell.name}`;
 }
 
-export function explanationBlocks(election: Election, measured: Pick<CellResult, 'costs'>): readonly Block[] {
+export function explanationBlocks(
+  election: Election,
+  measured: Parameters<typeof explain>[1],
+): readonly Block[] {
   const { sentence, findings, steps } = explain(election, measured);
   const others = findings.filter(({ text }) => !sentence.toLowerCase().includes(text.toLowerCase()));
   return [
@@ -50,9 +51,9 @@ function stepsTable(steps: readonly Step[]): Block {
   };
 }
 
-/** Lists the measurements of an election. */
+/** Lists the measurements of an election. The findings or the steps have its refused votes. */
 function factsOf(election: Election): [name: string, value: string][] {
-  const { phases, refusals, lateMs, marks, blame } = election;
+  const { phases, lateMs, marks, blame } = election;
   const facts: readonly (readonly [string, string | number | null])[] = [
     ...(Object.entries(phases ?? {}) as [keyof Phases, number][]).map(
       ([phase, ms]) => [phaseName(phase, election.fault), inMs(ms)] as const,
@@ -63,14 +64,8 @@ function factsOf(election: Election): [name: string, value: string][] {
         const value = valueInElection(field, election);
         return [label, value !== null && unit === 'ms' ? inMs(value) : value] as const;
       }),
-    ['cause', blame === null ? null : causeWords[blame.cause][1]],
-    ...(Object.entries(refusals) as [RefusalReason, number][]).map(
-      ([reason, times]) =>
-        [`vote refused: ${describeRefusals(election, reason)}`, counted(times, 'time')] as const,
-    ),
-    ...(Object.entries(lateMs) as [keyof typeof latenessWords, number][]).map(
-      ([who, ms]) => [latenessWords[who], inMs(ms)] as const,
-    ),
+    ['cause', blame === null || blame.cause === 'fault' ? null : causeWords[blame.cause][1]],
+    ['clock uncertainty between machines', lateMs.clocks === undefined ? null : inMs(lateMs.clocks)],
     ...marks.map((mark) => ['note', markWords[mark]] as const),
     ['time into the run', `${(election.atMs / 1000).toFixed(2)} s`],
   ];

@@ -2,7 +2,7 @@
  * Display labels for the identifiers in result data, and number formatting. An identifier without a label is
  * a compile error.
  */
-import type { BlameCause, Election, Lateness, Mark, Phases } from '../lab/result/election.js';
+import type { BlameCause, Election, Mark, Phases } from '../lab/result/election.js';
 import type { Cell } from '../lab/result/cell.js';
 import { firstPhaseName, losses } from '../lab/faults/losses.js';
 import type { Difference } from '../lab/result/difference.js';
@@ -54,16 +54,6 @@ export const markWords: Readonly<Record<Mark, string>> = {
   suspectedBefore: 'A follower suspected the leader before the fault was injected',
   leaderLost: 'The first winner lost leadership before its first commit',
   winnerReplaced: 'The winner was replaced before all nodes knew of it',
-};
-
-export const latenessWords: Readonly<Record<Lateness, string>> = {
-  timer: "winner's timer lag",
-  survivor: "sum of a survivor's stalls in the whole trial",
-  router: 'router lag',
-  observer: 'measuring thread lag',
-  host: 'idle thread lag',
-  disk: 'disk lag',
-  clocks: 'clock uncertainty between machines',
 };
 
 /** Summarizes an election in one line: the leader that was lost, the cause and the outcome. */

@@ -31,7 +31,7 @@ export interface ElectionDelays {
   readonly timer: readonly Clause[];
   /** Slow writes and messages in the winning campaign. */
   readonly voting: readonly Clause[];
-  /** Stalls whose effect on the election is unknown. */
+  /** Stalls that the winner's timer does not show, and whose effect on the election is unknown. */
   readonly stalls: readonly Clause[];
 }
 
@@ -47,6 +47,7 @@ export function electionDelays(election: Election, timeline: Timeline, typical: 
       atMs >= (campaign?.openedMs ?? electedMs) - resolutionMs &&
       atMs + tookMs <= electedMs + resolutionMs,
   );
+  const timerStallsMs = campaign?.rounds[0]?.timer?.lostMs ?? 0;
   return {
     wait: waitOf(election, timeline),
     timer: timerOf(campaign),
@@ -54,7 +55,7 @@ export function electionDelays(election: Election, timeline: Timeline, typical: 
       ...slowWrites(votes, [...typical.candidateWrite, ...typical.voterWrite], 'vote'),
       ...slowMessage(campaign, voters, medianOrZero(typical.message)),
     ],
-    stalls: threadStalls(election, campaign),
+    stalls: describeSurvivorStalls(election, timerStallsMs).map((text) => ({ text, lostMs: null })),
   };
 }
 
@@ -160,17 +161,6 @@ function stagesOf(
     const tookMs = untilMs - fromMs;
     return [{ tookMs, text: `${before} ${inMs(tookMs)} ${behind}` }];
   });
-}
-
-/** Reports the stalls that the winner's timer does not show. */
-function threadStalls(election: Election, campaign: Campaign | undefined): Clause[] {
-  const ownMs = campaign?.rounds[0]?.timer?.lostMs ?? 0;
-  const { host = 0, router = 0 } = election.lateMs;
-  return [
-    ...describeSurvivorStalls(election, ownMs),
-    ...(host > stallMs ? [`the host stalled an idle probe thread for ${inMs(host)} in this trial`] : []),
-    ...(router > stallMs ? [`the router was up to ${inMs(router)} behind in this trial`] : []),
-  ].map((text) => ({ text, lostMs: null }));
 }
 
 /** Returns a clause about the survivor that stalled longest during the election, if that was for more than `minMs`. */

@@ -4,10 +4,12 @@ import { countOrNull, isWon, type Election, type Timeline, type WonElection } fr
 import { losses } from '../faults/losses.js';
 import { electionDelays, slowFirstEntry, unfitFindings } from './election-delays.js';
 import { lostCampaigns, victoryOf, type Clause } from './lost-campaigns.js';
+import { lostMessages } from './lost-messages.js';
+import { expectsIdleMachine, isDisturbed } from '../result/machine-stalls.js';
 import type { CellResult } from '../result/result.js';
 import { describeRefusals, mainCauses, splitVotesOf } from './main-cause.js';
 import { stepsOf, type Step } from './steps.js';
-import { describeSilence, inMs, named, wallSilenceMs } from '../../base/text/format.js';
+import { describeSilence, inMs, wallSilenceMs } from '../../base/text/format.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
 
 /** A readable explanation of one election. */
@@ -30,7 +32,7 @@ interface Explanation {
  *
  * @param election An election from a result.
  * @param cellResult The result of the election's benchmark case. Its `costs` define which messages and writes
- * count as slow, and its `summary` which phase is unusual.
+ * count as slow, its `summary` which phase is unusual, and its `cell` whether heartbeats can be lost.
  * @example
  * ```js
  * import { explain, runExperiment } from 'electorate/lab';
@@ -43,7 +45,7 @@ interface Explanation {
  */
 export function explain(
   election: Election,
-  { costs, summary }: Pick<CellResult, 'costs'> & Partial<Pick<CellResult, 'summary'>>,
+  { costs, summary, cell }: Pick<CellResult, 'costs'> & Partial<Pick<CellResult, 'summary' | 'cell'>>,
 ): Explanation {
   const { timeline } = election;
   const hasDetails = timeline !== null && isWon(election);
@@ -52,11 +54,18 @@ export function explain(
   const delays = hasDetails
     ? electionDelays(election, timeline, costs)
     : { wait: [], timer: [], voting: [], stalls: [] };
+  const lost = hasDetails
+    ? lostMessages(election, timeline, costs, cell)
+    : { detect: [], lostRounds: [], voting: [] };
+  const hasStalled = cell !== undefined && isDisturbed(election, cell);
+  // Without injected load, a node's stall is one of the machine, and counts by the same rule.
+  const isQuiet =
+    cell !== undefined && expectsIdleMachine({ cell }) && election.blame === null && !hasStalled;
   const outcome = outcomeOf(election);
-  const causes = mainCauses(election, { trigger, campaigns, delays, summary });
+  const causes = mainCauses(election, { trigger, campaigns, delays, lost, summary });
   // A node id keeps its letter case.
   const opening = outcome.replace(
-    /^(?:no|the) (?!was )/u,
+    /^(?:no|the) (?!was |won )/u,
     (word) => `${word[0]?.toUpperCase()}${word.slice(1)}`,
   );
   const sentences = causes.map((cause) => `${opening}; ${cause}.`);
@@ -70,11 +79,15 @@ export function explain(
     findings: [
       ...[...trigger, ...(blame === null || fault !== null ? [] : [blame.evidence])].map(clause),
       ...unfitFindings(election),
+      ...lost.detect,
+      ...lost.lostRounds,
       ...campaigns,
       ...delays.wait,
       ...delays.timer,
       ...delays.voting,
-      ...delays.stalls,
+      ...lost.voting,
+      ...(isQuiet ? [] : delays.stalls),
+      ...(hasStalled ? [clause('a machine stall affected this election')] : []),
       ...(hasDetails
         ? [...endOf(election, timeline, outcome), ...slowFirstEntry(election, timeline, costs)]
         : [outcome, ...figuresOf(election)].map(clause)),
@@ -86,7 +99,22 @@ export function explain(
 /** The sentence has the most detailed wording of the main cause that keeps it within this many words and two lines. */
 const maxWords = 32;
 
-function outcomeOf({ outcome, winner, leader, fault, electedMs }: Election): string {
+function outcomeOf({
+  outcome,
+  winner,
+  leader,
+  fault,
+  electedMs,
+  firstElectedMs,
+  timeline,
+}: Election): string {
+  // A winner counts only once it commits, and a timeline can go on after the end of the run.
+  const last = timeline?.leaders.at(-1);
+  if (winner === null && firstElectedMs !== null)
+    return last === undefined
+      ? 'the run ended before a winner committed an entry'
+      : `${last.node} won the vote, but the run ended before its first commit`;
+  if (winner === null && last !== undefined) return `the run ended before ${last.node} was elected`;
   if (outcome === 'nobody') return 'no leader was elected';
   if (outcome === 'saved') return `the pre-vote failed, so ${leader} remained leader`;
   const elected = `${winner} was elected${outcome === 'returned' ? ' again' : ''}`;
@@ -96,7 +124,7 @@ function outcomeOf({ outcome, winner, leader, fault, electedMs }: Election): str
 }
 
 /** Describes the trigger, if it was recorded: a leadership transfer, an exit notice or a timeout. */
-function triggerOf({ leader, marks }: Election, timeline: Timeline | null): string[] {
+function triggerOf({ fault, leader, marks }: Election, timeline: Timeline | null): string[] {
   if (timeline === null) return [];
   const { suspicions, notices, takeovers, rounds } = timeline;
   const [takeover] = takeovers;
@@ -105,12 +133,14 @@ function triggerOf({ leader, marks }: Election, timeline: Timeline | null): stri
   const isEarly = marks.includes('suspectedBefore');
   const suspicion = suspicions.find(({ atMs }) => isEarly || atMs >= 0);
   const notice = notices.find(({ atMs }) => atMs >= 0);
+  const failure = fault === 'transfer' || fault === 'shutdown' ? 'no node received a transfer, and ' : '';
   if (notice !== undefined && notice.atMs <= (suspicion?.atMs ?? Number.POSITIVE_INFINITY)) {
-    return [`${notice.node} was notified of ${leader}'s exit after ${inMs(notice.atMs)}`];
+    return [`${failure}${notice.node} was notified of ${leader}'s exit after ${inMs(notice.atMs)}`];
   }
   if (suspicion !== undefined) {
     const { node, atMs } = suspicion;
     if (leader === null) return [`${node} waited ${inMs(wallSilenceMs(suspicion))} for a leader`];
+    if (failure !== '') return [`${failure}${node} timed out`];
     const early = atMs < 0 ? `, ${inMs(-atMs)} before the fault` : '';
     return [`${node} timed out on leader ${leader} after ${describeSilence(suspicion)}${early}`];
   }
@@ -121,18 +151,11 @@ function triggerOf({ leader, marks }: Election, timeline: Timeline | null): stri
 }
 
 function endOf(election: WonElection, timeline: Timeline, result: string): Clause[] {
-  const { winner, electedMs, phases, marks } = election;
+  const { winner, marks } = election;
   const { leader } = victoryOf(winner, timeline);
-  const hasLosers = timeline.rounds.some(
-    ({ outcome, openedMs }) => outcome !== 'won' && openedMs < electedMs,
-  );
-  const lost = phases.lostRounds > 0 && hasLosers;
-  const by = leader?.votes.filter((id) => id !== winner) ?? [];
   const next = timeline.leaders.find(({ term }) => leader !== undefined && term > leader.term);
   return [
-    ...(lost ? [{ text: `failed rounds cost ${inMs(phases.lostRounds)}`, lostMs: phases.lostRounds }] : []),
     clause(result),
-    ...(by.length === 0 ? [] : [clause(`${named(by)} voted for ${winner}`)]),
     ...(marks.includes('winnerReplaced') && next !== undefined
       ? [{ text: `${next.node} replaced ${winner} before all nodes had heard from it`, lostMs: null }]
       : []),

@@ -1,23 +1,28 @@
 /** Picks the one cause that the first sentence of an explanation names. No side effects. */
 import type { RefusalReason } from '../../raft/messages.js';
 import { inMs, refusalClause } from '../../base/text/format.js';
-import { firstPhaseName } from '../faults/losses.js';
+import { firstPhaseName, losses } from '../faults/losses.js';
 import { countOrNull, type Blame, type Election, type Phases, type UnfitDelay } from '../result/election.js';
 import type { CellSummary } from '../result/result.js';
 import { describeUnfitDelay, type ElectionDelays } from './election-delays.js';
 import type { Clause } from './lost-campaigns.js';
+import type { LostMessages } from './lost-messages.js';
 
 /** What the timeline of an election shows. The lists are empty without a timeline. */
 interface Evidence {
   readonly trigger: readonly string[];
   readonly campaigns: readonly Clause[];
   readonly delays: ElectionDelays;
+  readonly lost: LostMessages;
   /** The summary of the election's case. A single election of a running cluster has none. */
   readonly summary: CellSummary | undefined;
 }
 
 /** Unfitness is the main cause from this share of the latency. Its shortest wait, one timeout, adds to two or three. */
 const unfitShare = 0.2;
+
+/** A plain timeout is long or short by chance, so its excess counts less than that of a part with a known cause. */
+const chanceWeight = 0.5;
 
 /** Returns clauses that name the main cause, from the most detailed wording to the shortest. */
 export function mainCauses(election: Election, evidence: Evidence): string[] {
@@ -27,6 +32,8 @@ export function mainCauses(election: Election, evidence: Evidence): string[] {
   if (unfit !== null) return [unfit];
   if (fault === null && blame !== null) return diagnosisOf(blame);
   if (countOrNull(rounds) === null) return ['the cause is not visible from outside the processes'];
+  const hasLateWinner = election.firstElectedMs !== null || (election.timeline?.leaders.length ?? 0) > 0;
+  if (phases === null && hasLateWinner) return [...evidence.trigger];
   if (outcome === 'nobody') return [whyNobodyWon(election)];
   // The time of a false election says nothing about why it began.
   const isFalse = fault === null && (election.timeline?.takeovers.length ?? 0) === 0;
@@ -66,8 +73,9 @@ function diagnosisOf({ cause, evidence }: Blame): string[] {
 }
 
 function whyNobodyWon(election: Election): string {
-  const { rounds, firstElectedMs } = election;
-  if (firstElectedMs !== null) return 'no winner of a vote committed its first entry';
+  const { rounds, fault } = election;
+  if (rounds === 0 && fault !== null && losses[fault].leader === 'givesWay')
+    return 'the transfer failed, because no successor caught up and received it in time';
   if (rounds === 0) return 'no node campaigned';
   const campaigns = rounds === 1 ? 'the only campaign' : `each of ${rounds} campaigns`;
   return (
@@ -98,20 +106,26 @@ export function describeRefusals({ timeline }: Election, reason: RefusalReason):
 function mainPart(
   election: Election,
   phases: Phases,
-  { trigger, campaigns, delays, summary }: Evidence,
+  { trigger, campaigns, delays, lost, summary }: Evidence,
 ): string[] {
   const { detect, lostRounds } = phases;
   const voting = phases.preVote + phases.vote;
-  const weights = excessOf(election, phases, summary) ?? { detect, lostRounds, voting };
-  if (weights.detect >= Math.max(weights.lostRounds, weights.voting))
-    return part(detectionName(election), detect, [...largestOf(delays.timer, weights.detect), ...trigger]);
-  // The candidate and a voter can write one after the other, so each write may explain only half of the time.
-  if (weights.voting >= weights.lostRounds)
-    return part('voting', voting, largestOf(delays.voting, weights.voting / 2));
+  const excess = excessOf(election, phases, summary);
+  const weights = excess ?? { detect, lostRounds, voting };
+  const ofDetection = largestOf([...lost.detect, ...delays.timer], weights.detect);
+  // Two writes or two lost messages can follow each other, so each may explain only half of the time.
+  const ofVoting = largestOf([...lost.voting, ...delays.voting], weights.voting / 2);
+  const ofRounds = largestOf(lost.lostRounds, lostRounds / 2);
+  const isVoting = weights.voting >= weights.lostRounds;
+  const isChance = excess !== null && ofDetection.length === 0 && (isVoting ? ofVoting : ofRounds).length > 0;
+  if (weights.detect * (isChance ? chanceWeight : 1) >= Math.max(weights.lostRounds, weights.voting))
+    return part(detectionName(election), detect, [...ofDetection, ...trigger]);
+  if (isVoting) return part('voting', voting, ofVoting);
   if (election.rounds <= 1 || delays.wait.length > 0)
     return part('the wait before the winning campaign', lostRounds, largestOf(delays.timer, lostRounds));
   const splits = splitVotesOf(election);
   return part('failed rounds', lostRounds, [
+    ...ofRounds,
     ...largestOf([...campaigns, ...delays.timer], lostRounds),
     ...(splits.length > 0 ? splits : refusalsOf(election)),
   ]);

@@ -18,7 +18,7 @@ export interface Step {
 
 /** Returns the steps in time order. Simultaneous steps keep the order in which they are listed here. */
 export function stepsOf({ fault, leader, unfitDelays = [] }: Election, timeline: Timeline): Step[] {
-  const { heard, notices, takeovers, suspicions, rounds, writes, leaders, known } = timeline;
+  const { heard, notices, takeovers, suspicions, rounds, leaders, known } = timeline;
   return [
     ...heard
       .filter(({ node }) => node !== leader)
@@ -41,7 +41,7 @@ export function stepsOf({ fault, leader, unfitDelays = [] }: Election, timeline:
       ),
     ),
     ...rounds.flatMap(stepsOfRound),
-    ...writes.map((write) => step(write, `writes ${contentOf(write)}: ${inMs(write.tookMs)}`)),
+    ...stepsOfWrites(timeline),
     ...leaders.flatMap(({ node, term, votes, electedMs, establishedMs, readyMs }) => [
       step({ node, atMs: electedMs }, `is elected leader of term ${term} by ${named(votes)}`, 'good'),
       ...(establishedMs === null ? [] : [step({ node, atMs: establishedMs }, 'is acknowledged by a quorum')]),
@@ -96,7 +96,7 @@ function describeReply(request: TimelineRound['requests'][number]): string {
     stage('in transit back', decidedMs, answerArrivedMs),
     stage('queued', answerArrivedMs, answerHandledMs),
   ].flat();
-  const counted = answerHandledMs === null ? '; too late to count' : '';
+  const counted = answerHandledMs === null ? '; not counted' : '';
   return `${decision}${stages.length === 0 ? '' : ` (${stages.join(', ')})`}${counted}`;
 }
 
@@ -104,6 +104,27 @@ function describeReply(request: TimelineRound['requests'][number]): string {
 function stage(name: string, fromMs: number | null, untilMs: number | null): string[] {
   if (fromMs === null || untilMs === null || untilMs - fromMs < 0.005) return [];
   return [`${inMs(untilMs - fromMs)} ${name}`];
+}
+
+/** Lists each write of a term or vote. A node's further log writes under one leader, as for clients, share one step. */
+function stepsOfWrites({ writes, leaders }: Timeline): Step[] {
+  const listed: Step[] = [];
+  const further = new Map<string, Timeline['writes'][number][]>();
+  const stepOf = (write: Timeline['writes'][number]): Step =>
+    step(write, `writes ${contentOf(write)}: ${inMs(write.tookMs)}`);
+  for (const write of writes) {
+    const key = `${write.node} ${leaders.findLastIndex(({ electedMs }) => electedMs <= write.atMs + write.tookMs)}`;
+    if (write.hardState || !further.has(key)) listed.push(stepOf(write));
+    else further.get(key)?.push(write);
+    if (write.entries > 0 && !further.has(key)) further.set(key, []);
+  }
+  for (const [first, ...rest] of further.values()) {
+    if (first === undefined) continue;
+    const longestMs = rest.reduce((ms, { tookMs }) => Math.max(ms, tookMs), first.tookMs);
+    const text = `writes entries ${rest.length + 1} more times: up to ${inMs(longestMs)} each`;
+    listed.push(rest.length === 0 ? stepOf(first) : step(first, text));
+  }
+  return listed;
 }
 
 function contentOf({ hardState, entries }: Timeline['writes'][number]): string {

@@ -34,7 +34,12 @@ export function timelineOf(loss: LeaderLoss, events: readonly KeptEvent[]): Time
   return {
     heard: lastContacts(of('suspected', 'voteGranted', 'voteRefused')).map(stamp),
     notices: of('exitNoticed').map(stamp),
-    takeovers: of('takingOver').map(stamp),
+    takeovers: of('takingOver').map((event) => {
+      const { sentMs } = event.cause;
+      const first = events.findLast(({ type, atMs }) => type === 'handedOver' && atMs <= event.atMs);
+      if (sentMs === null || first === undefined) return stamp(event);
+      return { ...stamp(event), sentAfterMs: toMicrosecond(Math.max(0, sentMs - first.atMs)) };
+    }),
     suspicions: suspicions.map((event) => ({
       ...stamp(event),
       silentMs: toMicrosecond(event.silentMs),

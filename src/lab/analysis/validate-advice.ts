@@ -2,7 +2,8 @@
  * Checks whether recommended timeouts gave the predicted latency, and looks for reasons if they did not. No
  * side effects.
  */
-import { isStalled, isFaultInduced, isWon } from '../result/election.js';
+import { isFaultInduced, isWon } from '../result/election.js';
+import { isDisturbed } from '../result/machine-stalls.js';
 import { hasLeftLeader, loadsByRun, testsContention } from '../result/loads.js';
 import type { AdviceTrial, CellResult, Costs } from '../result/result.js';
 import { median, summarize } from '../result/statistics.js';
@@ -92,11 +93,14 @@ function falseElectionsIn({ runs, summary: { falseElections } }: CellResult, per
   ];
 }
 
-function stallsIn({ elections, summary: { quietMs } }: CellResult): string[] {
+function stallsIn({ cell, elections }: CellResult): string[] {
   const struck = elections.filter(isFaultInduced);
-  const stalled = struck.filter(isStalled).length;
+  const quiet = struck.filter((election) => !isDisturbed(election, cell));
+  const stalled = struck.length - quiet.length;
   if (stalled === 0) return [];
-  const rest = quietMs === null ? '' : `; without them the mean is ${quietMs.mean.toFixed(1)} ms`;
+  const quietMs = quiet.flatMap(({ electedMs }) => electedMs ?? []);
+  const rest =
+    quietMs.length === 0 ? '' : `; without them the mean is ${summarize(quietMs).mean.toFixed(1)} ms`;
   return [`The machine stalled during ${stalled} of ${counted(struck.length, 'election')}${rest}.`];
 }
 

@@ -7,7 +7,13 @@ import type { Resource } from '../contention/load-generator.js';
 import type { NodeId } from '../../raft/brands.js';
 import { brokenLinkSpans } from './broken-links.js';
 import { toMicrosecond, type Blame, type BlameCause } from '../result/election.js';
-import { threadDelaysOf, stallsOf, type ThreadDelays, type DelayCause } from './thread-delays.js';
+import {
+  diskStallsOf,
+  threadDelaysOf,
+  stallsOf,
+  type ThreadDelays,
+  type DelayCause,
+} from './thread-delays.js';
 import type { EventOf, KeptEvent } from '../analysis/recorder.js';
 import { commonOf, lengthOf, without, type Span } from '../analysis/spans.js';
 import { during, lastUntil, timeoutAt, type WatchedRun } from '../analysis/watched-run.js';
@@ -101,8 +107,8 @@ export function blameForLostQuorum(run: WatchedRun, leader: NodeId, atMs: number
 }
 
 /**
- * Returns the delays of the sender and the receiver. While the sender is stalled there is nothing to receive,
- * so the receiver's delays in that time are ignored.
+ * Returns the delays of the sender and the receiver. While the sender or its disk is stalled there is nothing to
+ * receive, so the receiver's delays in that time are ignored.
  */
 function delaysOfPair(
   run: WatchedRun,
@@ -112,7 +118,7 @@ function delaysOfPair(
 ): [ThreadDelays, ThreadDelays] {
   return [
     threadDelaysOf(run, silent, spans),
-    threadDelaysOf(run, waiting, without(spans, stallsOf(run, silent))),
+    threadDelaysOf(run, waiting, without(spans, [...stallsOf(run, silent), ...diskStallsOf(run, silent)])),
   ];
 }
 
@@ -268,6 +274,8 @@ function describeDelay(cause: DelayCause, worst: ThreadDelays, involved: readonl
     case 'steal':
       return `the hypervisor stole ${ms} of CPU time`;
     case 'runQueue': {
+      if (worst.unwrittenMs > worst.ms.runQueue / 2)
+        return `${worst.thread} waited ${ms} for a disk write while threads were starved of CPU`;
       if (worst.behindMs > worst.ms.runQueue / 2)
         return `${worst.thread} waited ${ms} for another thread that was starved of CPU`;
       const others = involved

@@ -27,9 +27,14 @@ export interface ThreadDelays {
   readonly sinceMs: number | null;
   /** The part of `runQueue` in which the thread waited for another thread that was starved of CPU. */
   readonly behindMs: number;
+  /** The part of `behindMs` in which the thread waited for a write. */
+  readonly unwrittenMs: number;
   /** The part of `eventLoop` or `garbageCollection` that was injected load. */
   readonly injectedMs: number;
 }
+
+/** After a stall, a node runs its overdue timers within this time. */
+const wakeMs = 5;
 
 /** A stall of a node's event loop. */
 interface LoopGap extends Span {
@@ -50,7 +55,9 @@ export function threadDelaysOf(run: WatchedRun, thread: string, during: readonly
   const pausedBy = (cause: DelayCause): Span[] => pauses.filter((pause) => pause.cause === cause);
   const suspended = commonOf([...commonOf(run.suspensions, allStalls), ...pausedBy('suspended')], during);
   const throttled = without(commonOf(pausedBy('throttled'), during), suspended);
-  const running = without(during, [...suspended, ...throttled]);
+  // A node that waits for a stalled disk would gain nothing from a free CPU.
+  const onDisk = without(commonOf(diskStallsOf(run, thread), during), [...suspended, ...throttled]);
+  const running = without(during, [...suspended, ...throttled, ...onDisk]);
   const whole = { fromMs: running[0]?.fromMs ?? Infinity, untilMs: running.at(-1)?.untilMs ?? Infinity };
   const slices = [...run.slices(whole)].filter((slice) => touch(slice, running));
   const stalls = allStalls.filter((stall) => touch(stall, [...slices, ...running]));
@@ -61,7 +68,9 @@ export function threadDelaysOf(run: WatchedRun, thread: string, during: readonly
   const [firstSlice] = run.slices({ ...whole, untilMs: Infinity });
   const watched = { fromMs: firstSlice?.fromMs ?? -Infinity, untilMs: Infinity };
   let [unexplainedMs, behindMs] = [lengthOf(commonOf(stalled, [watched])), 0];
-  let sinceMs = Math.min(...[suspended, throttled, stalled].map(([first]) => first?.fromMs ?? Infinity));
+  let sinceMs = Math.min(
+    ...[suspended, throttled, onDisk, stalled].map(([first]) => first?.fromMs ?? Infinity),
+  );
   for (const slice of slices) {
     const part = partOf(run, slice, { thread, running, stalls });
     ms.runQueue += part.runQueueMs + part.behindMs;
@@ -96,12 +105,13 @@ export function threadDelaysOf(run: WatchedRun, thread: string, during: readonly
       runQueue: ms.runQueue + unwrittenMs,
       garbageCollection: isGarbage ? ownMs : 0,
       eventLoop: isGarbage ? 0 : ownMs,
-      flush: lengthOf(flushes) - unwrittenMs,
+      flush: lengthOf(onDisk) + lengthOf(flushes) - unwrittenMs,
       mailbox: lengthOf(waits),
     },
     ownCauses: pauses.map(({ cause }) => cause),
     sinceMs: Number.isFinite(sinceMs) ? sinceMs : null,
     behindMs: behindMs + unwrittenMs,
+    unwrittenMs,
     injectedMs: Math.min(ownMs, shareOf(stalls, 'burdenMs', running)),
   };
 }
@@ -186,6 +196,28 @@ export function stallsOf(run: WatchedRun, thread: string): LoopGap[] {
       gcMs,
       burdenMs,
     }));
+}
+
+/** Returns the writes that the disk alone held up for long enough to cause a timeout, whatever the CPUs did meanwhile. */
+export function diskStallsOf(run: WatchedRun, thread: string): Span[] {
+  const minMs = run.cluster.electionTimeoutMs - run.cluster.heartbeatMs;
+  return eventsOf(run, 'written')
+    .filter(({ node, durationMs }) => node === thread && durationMs >= minMs)
+    .flatMap(({ atMs, durationMs, heldMs = 0 }) => {
+      const fromMs = atMs - durationMs;
+      const isInjected = heldMs >= minMs;
+      const write = { fromMs, untilMs: isInjected ? fromMs + heldMs : atMs };
+      const stalls = stallsOf(run, thread).filter((stall) => touch(stall, [write]));
+      // A stalled node learns late that the disk is done. A real write has several steps, and each can end in a stall.
+      const spans = without(
+        [write],
+        isInjected ? stalls.filter(({ untilMs }) => untilMs >= write.untilMs - wakeMs) : stalls,
+      );
+      const starvedMs = isInjected
+        ? 0
+        : [...run.slices(write)].reduce((sum, { waitedMs }) => sum + (waitedMs['others'] ?? 0), 0);
+      return lengthOf(spans) - starvedMs >= minMs ? spans : [];
+    });
 }
 
 /**

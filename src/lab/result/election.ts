@@ -210,8 +210,8 @@ export type Lateness = 'timer' | 'survivor' | 'router' | 'observer' | 'host' | '
 export const stallMs = 5;
 
 /**
- * Whether an observed machine stall affected the election. Such elections are kept, and also counted
- * separately.
+ * Whether any monitored thread was late, even one that takes no part in the election. Only JSON and CSV count by this
+ * rule. Reports use `isDisturbed`.
  */
 export function isStalled({ lateMs }: Pick<Election, 'lateMs'>): boolean {
   return Object.values(lateMs).some((ms) => ms > stallMs);
@@ -312,7 +312,14 @@ export interface Timeline {
   /** When each survivor acted on the supervisor's notice that the leader's thread had exited. */
   readonly notices: readonly { readonly node: NodeId; readonly atMs: number }[];
   /** When a survivor received a leadership transfer from the old leader. */
-  readonly takeovers: readonly { readonly node: NodeId; readonly atMs: number }[];
+  readonly takeovers: readonly {
+    /** The successor. */
+    readonly node: NodeId;
+    /** When it received the transfer. */
+    readonly atMs: number;
+    /** How long after its first attempt the leader sent the copy that arrived, in ms. Older files lack it. */
+    readonly sentAfterMs?: number | undefined;
+  }[];
   /** The survivors whose election timeout expired. */
   readonly suspicions: readonly {
     /** The node that timed out. */

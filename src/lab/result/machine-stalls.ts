@@ -7,16 +7,17 @@ import { measuredFaults } from './latency.js';
 import type { CellResult } from './result.js';
 
 /** Simulations do not depend on the machine's load, and cases with contention load the machine on purpose. */
-export function expectsIdleMachine({ cell }: CellResult): boolean {
+export function expectsIdleMachine({ cell }: Pick<CellResult, 'cell'>): boolean {
   return cell.engine === 'threads' && (cell.contention ?? 'none') === 'none';
 }
 
 /**
- * Whether something stalled that takes part in the election. `isStalled` also counts the measuring thread, but the
- * nodes time their own events. Only a system is timed by the polls of that thread.
+ * Whether a machine stall affected the election: the one definition for everything that people read. The measuring
+ * thread counts only for a system, which is timed by its polls. Nodes time their own events.
  */
 export function isDisturbed(election: Election, cell: Cell): boolean {
   if (cell.system !== undefined) return isStalled(election);
+  if (election.blame?.byHost) return true;
   const { timer = 0, survivor = 0, host = 0, disk = 0, router = 0 } = election.lateMs;
   return Math.max(timer, survivor, host, disk) > stallMs || (router > stallMs && usesRouter(cell));
 }

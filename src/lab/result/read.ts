@@ -155,7 +155,7 @@ const seen: Shape<Timeline['heard']> = listOf(object({ node, atMs: number }));
 const timeline: Shape<Timeline> = object({
   heard: seen,
   notices: seen,
-  takeovers: seen,
+  takeovers: listOf(object({ node, atMs: number, sentAfterMs: maybe(number) })),
   suspicions: listOf(
     object({ node, atMs: number, silentMs: number, sharedSilentMs: maybe(number), timeoutMs: number }),
   ),

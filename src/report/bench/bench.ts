@@ -153,6 +153,7 @@ export function caseDetails(
   const singleElections = onPage(
     {
       type: 'marks',
+      cell: measured.cell,
       title: 'Every election',
       note: `In chronological order.${engine === 'simulation' ? '' : ' A burst of slow elections suggests a busy machine.'}`,
       x: 'election',

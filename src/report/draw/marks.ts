@@ -3,30 +3,30 @@
  * the cause.
  */
 import * as Plot from '../../base/libraries/plot.cjs';
-import { isStalled, type BlameCause, type Election } from '../../lab/result/election.js';
+import type { BlameCause, Election } from '../../lab/result/election.js';
+import { isDisturbed } from '../../lab/result/machine-stalls.js';
 import type { Chart } from '../blocks.js';
 import { scaleOf } from './scale.js';
 import { causeWords, describeElection, outcomeWords } from '../words.js';
 import { styleOf } from './palette.js';
 import type { Plan } from './plan.js';
 
-interface Dot {
-  readonly x: number;
-  readonly y: number;
-  readonly election: Election;
-}
+type Marks = Extract<Chart, { readonly type: 'marks' }>;
+type Dot = Marks['marks'][number];
 
 const symbols = { elected: 'circle', returned: 'diamond2', saved: 'square2', nobody: 'triangle2' } as const;
 
 /** The largest radius of a mark, in pixels. */
 const radius = 7;
 
-export function drawMarks({ marks, x, y }: Extract<Chart, { readonly type: 'marks' }>, width: number): Plan {
+export function drawMarks({ marks, cell, x, y }: Marks, width: number): Plan {
   const to = 1.01 * Math.max(1, ...marks.map((mark) => mark.x));
   // Shrink the marks to fit the horizontal distance between neighbours.
   const size = Math.max(2.5, Math.min(radius, (width - 64) / to / 2));
+  const isHollow = (election: Election): boolean => isDisturbed(election, cell);
+  const elections = marks.map(({ election }) => election);
   return {
-    legend: legendOf(marks.map(({ election }) => election)),
+    legend: legendOf(elections, elections.some(isHollow)),
     points: marks.map((mark) => ({ ...mark, text: describeElection(mark.election) })),
     options: {
       x: {
@@ -68,13 +68,8 @@ function colourOf(election: Election): string {
   return cause === null ? 'var(--s0)' : styleOf(cause).fill;
 }
 
-/** Whether a machine stall affected the election. Such elections are drawn as hollow marks. */
-function isHollow(election: Election): boolean {
-  return election.blame === null ? isStalled(election) : election.blame.byHost;
-}
-
 /** Builds the legend for the outcomes and causes that occur in these elections. */
-function legendOf(elections: readonly Election[]): Plan['legend'] {
+function legendOf(elections: readonly Election[], hasHollow: boolean): Plan['legend'] {
   const [outcomes, causes] = [
     new Set(elections.map(({ outcome }) => outcome)),
     new Set(elections.map(causeOf)),
@@ -87,7 +82,7 @@ function legendOf(elections: readonly Election[]): Plan['legend'] {
         label: outcomeWords[outcome],
         swatch: `<path d="${shape[outcome]}" style="fill:var(--s0)"/>`,
       })),
-    ...(elections.some(isHollow)
+    ...(hasHollow
       ? [
           {
             label: 'affected by a machine stall',

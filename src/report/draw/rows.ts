@@ -2,7 +2,7 @@
 import * as Plot from '../../base/libraries/plot.cjs';
 import type { Chart } from '../blocks.js';
 import { scaleOf } from './scale.js';
-import { digits } from '../words.js';
+import { digits, phaseName } from '../words.js';
 import { styleOf } from './palette.js';
 import type { Plan } from './plan.js';
 import { extraLabelHeight, wrapLabel } from './labels.js';
@@ -60,34 +60,24 @@ function stackedBars({ parts, bars, x }: Bars, width: number): Plan {
     total: bar.sizes.reduce((sum, size) => sum + size, 0),
   }));
   const most = Math.max(...rows.map(({ total }) => total), 1e-3);
-  const segments = rows.flatMap(({ sizes, label, election, y }) => {
+  const segments = rows.flatMap(({ sizes, label, election, fault = election?.fault ?? null, y }) => {
     let to = 0;
     return parts.map((part, at) => {
-      const [from, size = 0, { words, fill, letter }] = [to, sizes[at], styleOf(part)];
+      const [from, size = 0, { fill, letter }] = [to, sizes[at], styleOf(part)];
       to += size;
       const shown = (size / most) * (width - 52) < letterWidth ? '' : letter;
+      const words = part === 'detect' ? phaseName(part, fault) : styleOf(part).words;
       const text = `${label}: ${words}, ${digits(size)} ${x}`;
-      return {
-        part,
-        size,
-        from,
-        to,
-        x: (from + to) / 2,
-        y,
-        y1: y - 0.2,
-        y2: y + 0.2,
-        fill,
-        letter: shown,
-        text,
-        election,
-      };
+      const box = { from, to, x: (from + to) / 2, y, y1: y - 0.2, y2: y + 0.2 };
+      return { ...box, part, words, size, fill, letter: shown, text, election };
     });
   });
   const drawn = segments.filter(({ size }) => size > 0);
   return {
-    legend: parts
-      .filter((part) => drawn.some((segment) => segment.part === part))
-      .map((part) => ({ label: styleOf(part).words, swatch: styleOf(part).swatch })),
+    legend: parts.flatMap((part) => {
+      const names = new Set(drawn.filter((segment) => segment.part === part).map(({ words }) => words));
+      return names.size === 0 ? [] : { label: [...names].join(' or '), swatch: styleOf(part).swatch };
+    }),
     points: drawn,
     options: {
       ...rowOptions(bars, width),

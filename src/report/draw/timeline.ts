@@ -4,7 +4,7 @@
  */
 import type { Election, Phases, Timeline } from '../../lab/result/election.js';
 import { escapeMarkup } from '../browser/escape.js';
-import { phaseWords } from '../words.js';
+import { phaseName, phaseWords } from '../words.js';
 import type { Drawn } from './draw.js';
 import { styleOf } from './palette.js';
 
@@ -32,18 +32,18 @@ type TimelineDrawing = Pick<Drawn, 'legend'> & { readonly svg: string; readonly 
  * Draws the phases and lanes of an election. Horizontal positions are percentages, so text and symbols keep
  * their size at any width.
  */
-export function drawTimeline({ phases, timeline }: Election): TimelineDrawing[] {
+export function drawTimeline({ fault, phases, timeline }: Election): TimelineDrawing[] {
   return [
-    ...(phases === null ? [] : [drawPhases(phases)]),
+    ...(phases === null ? [] : [drawPhases(phases, fault)]),
     ...(timeline === null || timeline.rounds.length === 0 ? [] : [drawLanes(timeline)]),
   ];
 }
 
 /** Draws two bars: all phases, and the same without failure detection, which otherwise dwarfs the rest. */
-function drawPhases(phases: Phases): TimelineDrawing {
+function drawPhases(phases: Phases, fault: Election['fault']): TimelineDrawing {
   const parts = Object.keys(phaseWords) as (keyof Phases)[];
   const rows = [
-    ['From the loss of the leader', parts],
+    [`From the ${fault === 'start' ? 'start' : 'loss of the leader'}`, parts],
     ['From the start of the campaign', parts.slice(1)],
   ] as const;
   const boxes = rows.flatMap(([title, drawn], row) => {
@@ -57,7 +57,7 @@ function drawPhases(phases: Phases): TimelineDrawing {
     return [`<text y="${12 + 50 * row}">${title}</text>`, ...bars];
   });
   return {
-    legend: parts.map((part) => ({ label: phaseWords[part], swatch: styleOf(part).swatch })),
+    legend: parts.map((part) => ({ label: phaseName(part, fault), swatch: styleOf(part).swatch })),
     svg: boxes.join(''),
     height: 93,
   };

@@ -67,7 +67,9 @@ function latencyTrends(cells: readonly CellResult[], cores: number): Block[] {
 /** Stacks the means of the phases, because medians do not add up. */
 function meanPhases(cells: readonly CellResult[]): Block[] {
   const bars = cells.flatMap(({ cell, summary: { phases } }) =>
-    phases === null ? [] : [{ label: cell.name, sizes: latencyPhases.map((phase) => phases[phase].mean) }],
+    phases === null
+      ? []
+      : [{ label: cell.name, fault: cell.fault, sizes: latencyPhases.map((phase) => phases[phase].mean) }],
   );
   if (bars.length < 2) return [];
   return [

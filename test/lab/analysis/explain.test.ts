@@ -120,7 +120,7 @@ test('an uncontested win is explained in one sentence', (t) => {
     sentence,
     'n3 was elected 161 ms after the fault; failure detection took 160 ms of that: n3 timed out on leader n1 after 171 ms without a heartbeat.',
   );
-  t.is(findings.at(-1)?.text, 'n2 and n4 voted for n3');
+  t.true(findings.every(({ text }) => sentence.includes(text)));
 });
 
 test('the explanation names an exit notice and the wait after it', (t) => {
@@ -220,7 +220,7 @@ for (const [text, rounds] of Object.entries(losses)) {
   test(`a lost campaign: ${text}`, (t) => {
     const { sentence, findings } = explained(...afterLosing(...rounds));
     t.like(
-      findings.filter((finding) => finding.lostMs !== null && finding.text !== 'failed rounds cost 10.0 ms'),
+      findings.filter((finding) => finding.lostMs !== null),
       [{ text, lostMs: 10 }],
     );
     t.regex(sentence, /^n3 was elected 171 ms after the fault; failure detection took 160 ms/);
@@ -260,8 +260,6 @@ const holdUps: Readonly<Record<string, readonly [Partial<Timeline>, Partial<Elec
     { rounds: [round(n3, 160, 5, {}, { timer: { ...timer, lostMs: 12 } })] },
   ],
   'n4 stalled for 7.0 ms during the election': [{ stalls: [{ node: n4, count: 1, totalMs: 7 }] }],
-  'the router was up to 6.0 ms behind in this trial': [{}, { lateMs: { router: 6 } }],
-  'the host stalled an idle probe thread for 9.0 ms in this trial': [{}, { lateMs: { host: 9 } }],
   'n4 took 8.0 ms to write its vote': [{ writes: [write] }, { electedMs: 169 }],
   'n3 took 4.0 ms to write its first entry': [
     { writes: [{ node: n3, atMs: 161, tookMs: 4, hardState: false, entries: 1 }] },
@@ -283,13 +281,13 @@ test('the explanation lists only the delays that held up the election', (t) => {
   // A write that is slow on another disk.
   const slowDisk = { ...costs, candidateWrite: [7], voterWrite: [7] };
   const slow = { ...plain, electedMs: 169, timeline: { ...straight, writes: [write] } };
-  t.is(explain(slow, { costs: slowDisk }).findings.length, 3);
+  t.is(explain(slow, { costs: slowDisk }).findings.length, 2);
   // Slow writes that were not on the critical path.
   const writes = [
     { ...write, node: n5 },
     { ...write, atMs: 100 },
   ];
-  t.deepEqual(explained({ writes }).findings.length, 3);
+  t.deepEqual(explained({ writes }).findings.length, 2);
 });
 
 test('of many delays, the sentence names the largest, and the report lists all others', (t) => {
@@ -306,7 +304,7 @@ test('of many delays, the sentence names the largest, and the report lists all o
     sentence,
     'n3 was elected 169 ms after the fault; voting took 9.0 ms of that: n4 took 8.0 ms to write its vote.',
   );
-  t.is(findings.length, 8);
+  t.is(findings.length, 5);
   const [first, others] = explanationBlocks(
     { ...plain, ...election, timeline: { ...straight, ...timeline } },
     { costs },
@@ -355,6 +353,86 @@ test('without a timeline, the explanation uses the figures of the election', (t)
   t.is(sentenceOf({ rounds: 9 }), 'No leader was elected; each of 9 campaigns got too few replies in time.');
   t.is(sentenceOf({ rounds: 9, splitVotes: 4 }), 'No leader was elected; the vote was split 4 times.');
 });
+
+const unwon = {
+  outcome: 'nobody',
+  winner: null,
+  phases: null,
+  electedMs: null,
+  firstElectedMs: null,
+} as const;
+
+test('an election that the end of the run cut short names the winner of its timeline', (t) => {
+  for (const more of [{ rounds: 0 }, { fault: null }, { fault: null, outcome: 'saved' }] as const)
+    t.regex(
+      explained({}, { ...unwon, ...more }).sentence,
+      /^The run ended before n3 was elected; n3 timed out/,
+    );
+  const uncommitted = { ...unwon, firstElectedMs: 161 };
+  t.regex(explained({}, uncommitted).sentence, /^n3 won the vote, but the run ended before its first commit/);
+  t.is(
+    explain({ ...plain, ...uncommitted, timeline: null }, { costs }).sentence,
+    'The run ended before a winner committed an entry.',
+  );
+});
+
+test('a failed transfer is named, with or without a later winner', (t) => {
+  for (const fault of ['transfer', 'shutdown'] as const) {
+    t.regex(explained({}, { fault }).sentence, /no node received a transfer, and n3 timed out/);
+    t.regex(
+      explain({ ...plain, ...unwon, fault, rounds: 0, timeline: null }, { costs }).sentence,
+      /the transfer failed, because/,
+    );
+  }
+});
+
+test('the log writes of clients share one step, and votes keep theirs', (t) => {
+  const entries = Array.from({ length: 120 }, (_, at) => ({
+    ...write,
+    atMs: 162 + at,
+    hardState: false,
+    entries: 1,
+  }));
+  const { steps } = explained({ writes: [write, ...entries, { ...write, atMs: 300 }] });
+  t.deepEqual(
+    steps.map(({ text }) => text).filter((text) => text.startsWith('writes')),
+    [
+      'writes term and vote: 8.0 ms',
+      'writes an entry: 8.0 ms',
+      'writes entries 119 more times: up to 8.0 ms each',
+      'writes term and vote: 8.0 ms',
+    ],
+  );
+});
+
+test('a late request counts as resent, unless a write or a stall of the candidate held it back', (t) => {
+  const rounds = [{ ...round(n3, 160, 5), requests: [request(n2, 168.5, 'granted')] }];
+  t.regex(findingsOf({ rounds }), /n3 resent its vote request to n2 after 8\.5 ms with no reply/);
+  t.notRegex(findingsOf({ rounds, writes: [{ ...write, node: n3 }] }), /resent/);
+  t.notRegex(findingsOf({ rounds, stalls: [{ node: n3, count: 1, totalMs: 8 }] }), /resent/);
+});
+
+for (const [fault, size, cause] of [
+  ['crash', 5, /missed 1 heartbeat/],
+  ['hang', 3, /resent its (pre-)?vote request/],
+  ['transfer', 3, /resent its transfer/],
+] as const)
+  test(`lost messages are named after a ${fault} among ${size} nodes, and only on lossy links`, async (t) => {
+    const common = {
+      engine: 'simulation',
+      elections: 25,
+      linkDelay: 2,
+      fault,
+      cluster: { seed: 5, nodes: size },
+    } as const;
+    const { cells } = await runExperiment('bench', [
+      { ...common, linkLoss: 0.15 },
+      { ...common, linkLoss: 1e-9 },
+    ]);
+    const [lossy = [], sound = []] = cells.map((cell) => cell.elections.map((each) => explain(each, cell)));
+    t.regex(lossy.map(({ sentence }) => sentence).join(' '), cause);
+    t.notRegex(JSON.stringify(sound), /missed|resent/);
+  });
 
 test('every simulated election is explained: each delay has a cause, and timelines stay small', async (t) => {
   const { cells } = await runExperiment('bench', [

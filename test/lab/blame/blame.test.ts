@@ -97,10 +97,34 @@ const cases: Readonly<Record<string, Case>> = {
     blame: ['runQueue', 'n1', 114, 360],
   },
   // The threads that write to disk need a CPU too.
-  'n1 waited 118 ms for another thread that was starved of CPU': {
+  'n1 waited 118 ms for a disk write while threads were starved of CPU': {
     events: [at(1490, n1, { type: 'written', durationMs: 130, hardState: false, entries: 1 })],
     more: { slices: slices(1340, 1500, { waitedMs: { n1: 0, others: 18 } }) },
     blame: ['runQueue', 'n1', 118, 360],
+  },
+  // An injected disk stall spans the gap, while every thread also waits for a CPU.
+  'n1 waited 160 ms for a disk flush': {
+    events: [
+      stalled(1440, n1, 90),
+      at(1600, n1, { type: 'written', durationMs: 400, heldMs: 395, hardState: false, entries: 1 }),
+    ],
+    more: { slices: slices(1200, 1600, { waitedMs: { n1: 15, n3: 20, others: 20 } }) },
+    blame: ['flush', 'n1', 160, 340],
+  },
+  // A real write takes far longer than any thread waited for a CPU.
+  'n1 waited 150 ms for a disk flush': {
+    events: [at(1950, n1, { type: 'written', durationMs: 600, hardState: false, entries: 1 })],
+    more: { slices: slices(1340, 1960, { waitedMs: { n1: 5, others: 14 } }) },
+    blame: ['flush', 'n1', 150, 340],
+  },
+  // A short injected delay seems long, because the node got no CPU to end it.
+  "n1's thread waited 160 ms for a CPU": {
+    events: [
+      stalled(1500, n1, 160),
+      at(1501, n1, { type: 'written', durationMs: 166, heldMs: 165, hardState: false, entries: 1 }),
+    ],
+    more: { slices: slices(1340, 1500, { waitedMs: { n1: 20 } }) },
+    blame: ['runQueue', 'n1', 160, 340],
   },
   'n1 waited 130 ms for a disk flush': {
     events: [at(1490, n1, { type: 'written', durationMs: 130, hardState: false, entries: 1 })],

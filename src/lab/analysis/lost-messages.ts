@@ -1,0 +1,88 @@
+/** Infers lost messages from a timeline, which records only the messages that arrived. No side effects. */
+import { counted, inMs } from '../../base/text/format.js';
+import type { Timeline, TimelineRound, WonElection } from '../result/election.js';
+import type { Cell } from '../result/cell.js';
+import type { Costs } from '../result/result.js';
+import { victoryOf, type Clause } from './lost-campaigns.js';
+
+/** The lost messages that delayed an election, by the part that they lengthened. */
+export type LostMessages = Readonly<Record<'detect' | 'lostRounds' | 'voting', readonly Clause[]>>;
+
+/** A running node sends a message within this time after deciding to, and repeats it no sooner. */
+const sendMs = 1;
+
+/**
+ * Returns the missed heartbeats and repeated requests that delayed the winner.
+ * @param cell The election's benchmark case. A recording has none.
+ */
+export function lostMessages(
+  election: WonElection,
+  timeline: Timeline,
+  costs: Costs,
+  cell: Cell | undefined,
+): LostMessages {
+  // A stalled node also sends late, so lateness alone proves a loss only on lossy links or without stalls.
+  const isLossy = cell === undefined ? timeline.stalls === undefined : (cell.linkLoss ?? 0) > 0;
+  const { campaign } = victoryOf(election.winner, timeline);
+  const failed = timeline.rounds.filter(
+    ({ openedMs }) => openedMs >= 0 && openedMs < (campaign?.openedMs ?? 0),
+  );
+  const repeatedIn = (round: TimelineRound): Clause[] => repeatedRequest(round, timeline, isLossy);
+  return {
+    detect: isLossy ? repeatedTransfer(election, timeline) : [],
+    lostRounds: [
+      ...(isLossy && cell !== undefined ? missedHeartbeats(election, timeline, costs, cell) : []),
+      ...failed.flatMap(repeatedIn),
+    ],
+    voting: campaign?.rounds.flatMap(repeatedIn) ?? [],
+  };
+}
+
+function repeatedTransfer({ leader }: WonElection, { takeovers: [first] }: Timeline): Clause[] {
+  const lostMs = first?.sentAfterMs ?? 0;
+  if (first === undefined || lostMs < sendMs) return [];
+  return [
+    { text: `${leader} resent its transfer to ${first.node} after ${inMs(lostMs)} with no reply`, lostMs },
+  ];
+}
+
+/** Reports the first node to time out if it lacked heartbeats that others got, who then still trusted the leader. */
+function missedHeartbeats(
+  { phases }: WonElection,
+  { heard, suspicions: [first] }: Timeline,
+  costs: Costs,
+  { cluster: { heartbeatMs } }: Cell,
+): Clause[] {
+  const own = heard.find(({ node }) => node === first?.node);
+  if (own === undefined || phases.lostRounds === 0) return [];
+  const earlyMs = (heard.at(-1)?.atMs ?? own.atMs) - own.atMs;
+  const missed = Math.round(earlyMs / heartbeatMs);
+  // A node near the leader also hears the last heartbeat before the others, but never sooner than this.
+  const soonestMs = costs.message.reduce((a, b) => Math.min(a, b), Infinity) - heartbeatMs;
+  if (missed === 0 || own.atMs >= soonestMs) return [];
+  const text = `${own.node} missed ${counted(missed, 'heartbeat')} and timed out ${inMs(earlyMs)} early`;
+  return [{ text, lostMs: Math.min(earlyMs, phases.lostRounds) }];
+}
+
+/** Reports the last request whose reply the round counted, if that request was a copy. */
+function repeatedRequest(
+  { node, phase, openedMs, requests }: TimelineRound,
+  { writes }: Timeline,
+  isLossy: boolean,
+): Clause[] {
+  const sent = requests
+    .flatMap(({ sentMs, ...request }) => (sentMs === null ? [] : { ...request, sentMs }))
+    .toSorted((a, b) => a.sentMs - b.sentMs);
+  const [first, last] = [sent[0], sent.findLast(({ answerHandledMs }) => answerHandledMs !== null)];
+  if (first === undefined || last === undefined || last.sentMs - openedMs < sendMs) return [];
+  // A candidate may persist its vote before it sends the first requests.
+  const writtenMs = writes
+    .filter((write) => write.node === node && write.hardState && write.atMs < first.sentMs)
+    .reduce((latestMs, { atMs, tookMs }) => Math.max(latestMs, atMs + tookMs), openedMs);
+  const lostMs = last.sentMs - (isLossy ? Math.min(writtenMs, first.sentMs) : first.sentMs);
+  if (lostMs < sendMs) return [];
+  const what = phase === 'preVote' ? 'pre-vote' : 'vote';
+  return [
+    { text: `${node} resent its ${what} request to ${last.to} after ${inMs(lostMs)} with no reply`, lostMs },
+  ];
+}
