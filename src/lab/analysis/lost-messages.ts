@@ -1,8 +1,9 @@
 /** Infers lost messages from a timeline, which records only the messages that arrived. No side effects. */
-import { counted, inMs } from '../../base/text/format.js';
+import { counted, inMs, named } from '../../base/text/format.js';
 import type { Timeline, TimelineRound, WonElection } from '../result/election.js';
 import type { Cell } from '../result/cell.js';
 import type { Costs } from '../result/result.js';
+import { medianOrZero } from '../result/statistics.js';
 import { victoryOf, type Clause } from './lost-campaigns.js';
 
 /** The lost messages that delayed an election, by the part that they lengthened. */
@@ -31,7 +32,12 @@ export function lostMessages(
   return {
     detect: isLossy ? repeatedTransfer(election, timeline) : [],
     lostRounds: [
-      ...(isLossy && cell !== undefined ? missedHeartbeats(election, timeline, costs, cell) : []),
+      ...(isLossy && cell !== undefined
+        ? [
+            ...missedHeartbeats(election, timeline, costs, cell),
+            ...unansweredRound(failed, campaign?.openedMs ?? 0, costs),
+          ]
+        : []),
       ...failed.flatMap(repeatedIn),
     ],
     voting: campaign?.rounds.flatMap(repeatedIn) ?? [],
@@ -62,6 +68,30 @@ function missedHeartbeats(
   if (missed === 0 || own.atMs >= soonestMs) return [];
   const text = `${own.node} missed ${counted(missed, 'heartbeat')} and timed out ${inMs(earlyMs)} early`;
   return [{ text, lostMs: Math.min(earlyMs, phases.lostRounds) }];
+}
+
+/** Reports the failed round that waited longest for voters who could have granted it, if their replies were overdue. */
+function unansweredRound(rounds: readonly TimelineRound[], untilMs: number, costs: Costs): Clause[] {
+  const replyMs = 2 * medianOrZero(costs.message) + medianOrZero(costs.voterWrite);
+  const votes = rounds.filter(({ phase }) => phase === 'vote');
+  const spent = new Set(
+    votes.flatMap(({ node, term, requests }) => [
+      `${node} ${term}`,
+      ...requests.filter(({ answer }) => answer === 'granted').map(({ to }) => `${to} ${term}`),
+    ]),
+  );
+  const waits = rounds.flatMap(({ node, phase, term, openedMs, endedMs, outcome, requests }) => {
+    const lostMs = Math.min(endedMs ?? untilMs, untilMs) - openedMs;
+    const silent = requests
+      .filter(({ answerHandledMs }) => answerHandledMs === null)
+      .filter(({ to, answer }) =>
+        answer === null ? phase === 'preVote' || !spent.has(`${to} ${term}`) : answer === 'granted',
+      )
+      .map(({ to }) => to);
+    if (outcome === 'won' || silent.length === 0 || lostMs < Math.max(sendMs, 2 * replyMs)) return [];
+    return { text: `${node} got no reply from ${named(silent)} for ${inMs(lostMs)}`, lostMs };
+  });
+  return waits.toSorted((a, b) => b.lostMs - a.lostMs).slice(0, 1);
 }
 
 /** Reports the last request whose reply the round counted, if that request was a copy. */

@@ -22,7 +22,7 @@ interface Evidence {
 const unfitShare = 0.2;
 
 /** A plain timeout is long or short by chance, so its excess counts less than that of a part with a known cause. */
-const chanceWeight = 0.5;
+const chanceWeight = 0.25;
 
 /** Returns clauses that name the main cause, from the most detailed wording to the shortest. */
 export function mainCauses(election: Election, evidence: Evidence): string[] {

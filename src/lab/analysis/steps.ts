@@ -110,11 +110,9 @@ function stage(name: string, fromMs: number | null, untilMs: number | null): str
 function stepsOfWrites({ writes, leaders }: Timeline): Step[] {
   const listed: Step[] = [];
   const further = new Map<string, Timeline['writes'][number][]>();
-  const stepOf = (write: Timeline['writes'][number]): Step =>
-    step(write, `writes ${contentOf(write)}: ${inMs(write.tookMs)}`);
   for (const write of writes) {
     const key = `${write.node} ${leaders.findLastIndex(({ electedMs }) => electedMs <= write.atMs + write.tookMs)}`;
-    if (write.hardState || !further.has(key)) listed.push(stepOf(write));
+    if (write.hardState || !further.has(key)) listed.push(stepOfWrite(write));
     else further.get(key)?.push(write);
     if (write.entries > 0 && !further.has(key)) further.set(key, []);
   }
@@ -122,9 +120,13 @@ function stepsOfWrites({ writes, leaders }: Timeline): Step[] {
     if (first === undefined) continue;
     const longestMs = rest.reduce((ms, { tookMs }) => Math.max(ms, tookMs), first.tookMs);
     const text = `writes entries ${rest.length + 1} more times: up to ${inMs(longestMs)} each`;
-    listed.push(rest.length === 0 ? stepOf(first) : step(first, text));
+    listed.push(rest.length === 0 ? stepOfWrite(first) : step(first, text));
   }
   return listed;
+}
+
+function stepOfWrite(write: Timeline['writes'][number]): Step {
+  return step(write, `writes ${contentOf(write)}: ${inMs(write.tookMs)}`);
 }
 
 function contentOf({ hardState, entries }: Timeline['writes'][number]): string {

@@ -5,6 +5,7 @@ import type { Costs } from '../../../src/lab/result/result.js';
 import { explanationBlocks } from '../../../src/report/explain.js';
 import { asNodeId, asTerm, type NodeId } from '../../../src/raft/brands.js';
 import type { RefusalReason } from '../../../src/raft/messages.js';
+import { cellOf } from '../../report/fixture.js';
 import { seedCount } from '../../support/seeded.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 
@@ -412,6 +413,22 @@ test('a late request counts as resent, unless a write or a stall of the candidat
   t.notRegex(findingsOf({ rounds, stalls: [{ node: n3, count: 1, totalMs: 8 }] }), /resent/);
 });
 
+test('on lossy links, a failed round names the silent voters, unless they voted for a rival', (t) => {
+  const { cell } = cellOf({ linkLoss: 0.1 }, []);
+  const waiting = round(n2, 160, 5, { n4: null, n5: null }, { outcome: 'higherTerm', endedMs: 170 });
+  const textsOf = (...rounds: TimelineRound[]): string => {
+    const [timeline, election] = afterLosing(...rounds);
+    return JSON.stringify(
+      explain({ ...plain, ...election, timeline: { ...straight, ...timeline } }, { costs, cell }).findings,
+    );
+  };
+  t.regex(textsOf(waiting), /n2 got no reply from n4 and n5 for 10\.0 ms/);
+  t.notRegex(
+    textsOf(waiting, round(n4, 160, 5, { n2: 'votedForAnother', n3: 'votedForAnother' }, lost)),
+    /got no reply/,
+  );
+});
+
 for (const [fault, size, cause] of [
   ['crash', 5, /missed 1 heartbeat/],
   ['hang', 3, /resent its (pre-)?vote request/],
@@ -431,7 +448,7 @@ for (const [fault, size, cause] of [
     ]);
     const [lossy = [], sound = []] = cells.map((cell) => cell.elections.map((each) => explain(each, cell)));
     t.regex(lossy.map(({ sentence }) => sentence).join(' '), cause);
-    t.notRegex(JSON.stringify(sound), /missed|resent/);
+    t.notRegex(JSON.stringify(sound), /missed|resent|got no reply/);
   });
 
 test('every simulated election is explained: each delay has a cause, and timelines stay small', async (t) => {
