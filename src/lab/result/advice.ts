@@ -84,7 +84,7 @@ export interface Advice {
 }
 
 /**
- * Returns the shortest timeouts that meet the requirements.
+ * Returns the shortest round timeouts that meet the requirements.
  * @throws {ElectorateError} `invalidOption` if the machine stalls so much that no election timeout up to one
  * minute meets them.
  */
@@ -148,7 +148,7 @@ function inputFor(costs: MachineCosts, wishes: Requirements, electionTimeoutMs: 
  */
 const minJitterWindows = 10;
 const maxTimeoutMs = 60_000;
-/** Recommended timeouts are rounded to multiples of this. */
+/** The finest step between two recommended times. */
 const resolutionMs = 0.1;
 
 /**
@@ -243,10 +243,16 @@ function falseElectionRate(input: IdealInput, tail: StallTail): number {
   return perMs * hourMs;
 }
 
-function roundUp(ms: number): number {
-  return Math.ceil(ms * 10 - 1e-9) / 10;
+/** Rounds a time up to two significant digits. The measurements behind the advice are no more exact than that. */
+export function roundUp(ms: number): number {
+  const step = stepOf(ms);
+  return Number((Math.ceil(ms / step - 1e-9) * step).toPrecision(2));
 }
 
 function roundDown(ms: number): number {
-  return Math.floor(ms * 10 + 1e-9) / 10;
+  return -roundUp(-ms);
+}
+
+function stepOf(ms: number): number {
+  return Math.max(resolutionMs, 10 ** (Math.floor(Math.log10(Math.abs(ms))) - 1));
 }

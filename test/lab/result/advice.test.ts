@@ -22,18 +22,37 @@ for (const [d, W] of [
     const L = evaluate(/the cost of a failed round \(`(.*?)`\)/u, known);
     const says = (value: string): number =>
       evaluate(new RegExp(`^\\| ${value} .*?\`(.*?)\``, 'mu'), { ...known, L, min: Math.min });
-    // The advice is in tenths of a millisecond.
+    // The advice has two significant digits.
     const isNear = (formula: number, advised: number): void => {
-      t.true(Math.abs(formula - advised) < 0.1 + 1e-9, `${formula} by the page, ${advised} by the program`);
+      t.true(
+        Math.abs(formula - advised) < (advised < 10 ? 0.1 : advised < 100 ? 1 : 10) + 1e-9,
+        `${formula} by the page, ${advised} by the program`,
+      );
     };
     isNear(says('election timeout'), timeout);
     isNear(says('heartbeat'), heartbeatMs);
     isNear(says('slot'), slot);
     isNear(says('retry jitter'), jitter);
     isNear(Math.max(jitter, says('election jitter')), advice.electionJitterMs);
-    isNear(says('election latency'), advice.expected.meanMs);
+    t.true(Math.abs(says('election latency') - advice.expected.meanMs) < 0.1);
   });
 }
+
+test('regression: the advice has two significant digits, and still tolerates the given stall', (t) => {
+  for (const toleratedStallMs of [4.1, 37.3, 79.9, 1415.9, 23_456]) {
+    const {
+      expected: _,
+      basis: __,
+      ...times
+    } = advise(
+      { delayMs: toleratedStallMs / 77, writeMs: 0.13, stalls: null },
+      { nodes: 5, profile: 'standard', falseElectionsPerHour: 1, toleratedStallMs, lostHeartbeats: 3 },
+    );
+    for (const ms of Object.values(times)) t.regex(String(ms), /^(?:\d\.\d|\d\d?0*)$/u);
+    t.true(times.electionTimeoutMs - times.heartbeatMs >= toleratedStallMs);
+    t.true(5 * times.heartbeatMs <= times.electionTimeoutMs);
+  }
+});
 
 /** @param place a pattern whose capture group is the formula in the page */
 function evaluate(place: RegExp, known: Readonly<Record<string, unknown>>): number {
