@@ -184,7 +184,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       "samples, then repeats the runs with electorate's standard rules. Takes seconds in simulation, or " +
       '30 minutes on threads.',
     examples: ['figure-16', 'figure-16 --ranges 150-300,12-24 --elections 10000 --seed 1'],
-    options: figure16OptionTable,
+    options: { ...figure16OptionTable, csv: csvOption },
     measure: ([options], run) => measureFigure16(options, run),
   },
   'wide-area': {

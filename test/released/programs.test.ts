@@ -75,6 +75,7 @@ test('regression: a valid duration without a unit causes no warning', async (t) 
 const columns = {
   'bench-simulation.json': [
     'case,fault,run,election,falseElection,outcome,leader,winner,electedMs,readyMs,knownMs,outageMs,detectMs,lostRoundsMs,preVoteMs,voteMs,establishMs,commitMs,rounds,splitVotes,termSteps,messages,stalled',
+    'campaignMs',
   ],
   'bench-writes.json': [
     'case,run,writesPerSecond,writeP50Ms,writeP99Ms,writeMaxMs,writeLongestGapMs,writesOfferedPerSecond,writesRefused,readsPerSecond,readP50Ms,readP99Ms,readMaxMs,readLongestGapMs,readsOfferedPerSecond,readsRefused,newTerms',

@@ -245,6 +245,11 @@ export interface CellSummary {
   readonly recoveredMs: Summary | null;
   /** The duration of each election phase, from failure detection to the first commit. */
   readonly phases: { readonly [P in keyof Phases]: Summary } | null;
+  /**
+   * The campaign, which is the election latency after failure detection: failed rounds, pre-vote and vote. Null for an
+   * external system, and absent in files of releases up to 0.9.0.
+   */
+  readonly campaignMs?: Summary | null | undefined;
   /** The number of campaigns per election. */
   readonly rounds: Summary | null;
   /** The increase of the term per election. */

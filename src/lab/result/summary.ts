@@ -24,6 +24,7 @@ import { faults } from '../faults/faults.js';
 import { hasPlainLinks } from '../faults/network.js';
 import { recoveryTest, unforcedElections } from './false-elections.js';
 import { idealElection, type IdealInput } from './ideal.js';
+import { campaignOf } from './latency.js';
 import type { Cell } from './cell.js';
 import type { Calls, CallsSummary, CellResult, CellSummary, Costs } from './result.js';
 import { medianOrZero, summarize, type Summary } from './statistics.js';
@@ -60,6 +61,7 @@ export function summarizeCell({
             establish: phase('establish'),
             ready: phase('ready'),
           },
+    campaignMs: summaryOf(phased.map(campaignOf)),
     ...summariesOf(won, 'count'),
     lateMs: latenessOf(faultInduced),
     quietMs: summaryOf(won.filter((election) => !isStalled(election)).map((election) => election.electedMs)),

@@ -6,12 +6,15 @@ import { stringify } from '../../base/libraries/csv-stringify.cjs';
 import { electionFigures } from '../../lab/result/election-figures.js';
 import { isFalseElection, isStalled } from '../../lab/result/election.js';
 import { withLabels } from '../../lab/result/labels.js';
+import { campaignOf } from '../../lab/result/latency.js';
 import { casesOutsideLayout, layoutOf } from '../../lab/result/layout.js';
 import type { Calls, CellResult, Result } from '../../lab/result/result.js';
 import { appliesTo, runFigures, samplesOf, valueInRun } from '../../lab/result/run-figures.js';
 import { areExternal } from '../setup/external.js';
 
 const firstColumn = 'case';
+/** These columns of an election also follow those of the runs, in a result that has both. */
+const lastColumns = ['firstElectedMs', 'campaignMs'];
 
 /** A missing value is an empty field. */
 type Row = Readonly<Record<string, string | number | boolean | null | undefined>>;
@@ -58,7 +61,10 @@ export function* csvOf(given: Result): Generator<string> {
       .slice(0, 1)
       .flatMap((measured) => rowsOf(measured, 0, () => [undefined]).flatMap(Object.keys));
   };
-  const columns = [...new Set([cells.filter((each) => !others.includes(each)), others].flatMap(columnsFor))];
+  const all = new Set([cells.filter((each) => !others.includes(each)), others].flatMap(columnsFor));
+  // Only these experiments plot the time until any node was elected.
+  if (!['figure-16', 'wide-area'].includes(layoutOf(result))) all.delete('firstElectedMs');
+  const columns = [...all].toSorted((a, b) => lastColumns.indexOf(a) - lastColumns.indexOf(b));
   // Excel reads a file without a byte order mark in the system's code page, and other readers trip over the mark.
   const bom = cells.some(({ cell }) =>
     /[^ -~]/u.test(JSON.stringify([cell.name, cell.varied, cell.cluster.voters])),
@@ -121,6 +127,8 @@ function electionRows({ cell, elections }: CellResult, { select, from }: Piece):
       establishMs: phases?.establish,
       commitMs: phases?.ready,
       stalled: election && isStalled(election),
+      firstElectedMs: election?.firstElectedMs,
+      campaignMs: election && campaignOf(election),
     };
     for (const { field, inCsv } of electionFigures) if (inCsv) row[field] = election?.[field];
     return row;

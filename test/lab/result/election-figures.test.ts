@@ -40,3 +40,10 @@ test('a new column of an election goes last in the CSV', (t) => {
     /^case,fault,run,election,falseElection,outcome,leader,winner,electedMs,readyMs,knownMs,outageMs,detectMs,lostRoundsMs,preVoteMs,voteMs,establishMs,commitMs,rounds,splitVotes,termSteps,messages,stalled\b/u,
   );
 });
+
+test('the summary and the last column of the CSV have the campaign', (t) => {
+  const phases = { detect: 143, lostRounds: 1, preVote: 2, vote: 4, establish: 8, ready: 16 };
+  const measured = cellOf({}, [electionOf(150, { phases })]);
+  t.is(measured.summary.campaignMs?.p50, 7);
+  t.regex([...csvOf(resultOf('bench', [measured]))].join(''), /,stalled,campaignMs\n.*,7\n$/u);
+});
