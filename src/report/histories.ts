@@ -28,6 +28,7 @@ export function historiesReport(result: HistoriesResult, gap: string | null = nu
     title: 'Randomized fault simulation',
     cells: [],
     blocks: [
+      ...(gap === null ? [] : [judgement(gap, 'warning')]),
       failedSeeds.length === 0
         ? judgement(
             `No invariant violations in ${counted(seeds, 'seed')}${rest}.`,
@@ -40,13 +41,12 @@ export function historiesReport(result: HistoriesResult, gap: string | null = nu
       ...(failedSeeds.length > 5
         ? [say(`Further failed seeds: ${failedSeeds.slice(5, 20).join(', ')}.`)]
         : []),
-      ...(gap === null ? [] : [judgement(gap, 'warning')]),
+      ...failures.flatMap((failure) => failureBlocks(failure, options)),
       say(
         `${range}, ${options.profile} profile, ${sizes}: ${counted(result.faults, 'fault')}, ` +
           `${counted(result.operations, 'client operation')} and ${counted(result.committed, 'committed entry')} in ` +
           `${minutes < 100 ? counted(minutes, 'virtual minute') : `${count(minutes / 60)} virtual hours`}. Took ${seconds.toFixed(1)} s, ${count(steps / seconds)} steps/s.`,
       ),
-      ...failures.flatMap((failure) => failureBlocks(failure, options)),
     ],
   };
 }

@@ -22,8 +22,8 @@ test('the headline of a simulation with missing seeds says so and is not green',
     failures: [],
   } as const;
   t.like(historiesReport(result, 'Missing seeds: 2 to 3.').blocks, [
-    { text: 'No invariant violations in 5 seeds, but not all seeds ran.', tone: 'warning' },
     { text: 'Missing seeds: 2 to 3.' },
+    { text: 'No invariant violations in 5 seeds, but not all seeds ran.', tone: 'warning' },
   ]);
 });
 

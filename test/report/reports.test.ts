@@ -212,7 +212,7 @@ const advised = (costs: Parameters<typeof advise>[0], changes: Partial<Result> =
 
 test('advice begins with its values, and repeats them below ready to paste', (t) => {
   const report = advised({ delayMs: 1, writeMs: 2.4, stalls: null });
-  const [answer] = blocksOf(report, 'sentence');
+  const answer = blocksOf(report, 'sentence').find(({ tone }) => tone === 'answer');
   t.regex(
     answer?.text ?? '',
     /election timeout 44 ms, heartbeat 8\.8 ms, for an expected election latency of 47\.0 ms/u,
@@ -232,8 +232,8 @@ test('advice says why stress can name a shorter timeout, under a headline of two
   ] as const) {
     const cells = [cellOf({ name: 'stalls', contention }, [], [runOf()])];
     const report = advised({ delayMs: 1, writeMs: 2.4, stalls: null }, { cells });
-    t.regex(renderText(report, { columns: 1000 }), reason);
-    t.regex(renderText(report), /^Recommended.*\n.*\n\n/u);
+    t.regex(JSON.stringify(report.blocks), reason);
+    t.regex(renderText(report), /^Recommended.*\n.*\n\n/mu);
   }
 });
 
@@ -256,7 +256,7 @@ test('advice states where and on how many elections it was tested, and claims no
     const stalls = { lengthsMs: [18.7], leastMs: 3, watchedMs: 5000 };
     const report = advised({ delayMs: 1, writeMs: 1, stalls }, { cells });
     t.regex(renderText(report, { columns: 200 }), /up to 18\.7 ms in 1 s, measured/u, 'of each of 5 nodes');
-    return blocksOf(report, 'sentence')[1];
+    return blocksOf(report, 'sentence').find(({ text }) => text.startsWith('Tested'));
   });
   t.deepEqual([many?.tone, few?.tone], ['good', 'warning']);
   t.regex(many?.text ?? '', /virtual time with 100 elections: the prediction held/u);
@@ -265,7 +265,7 @@ test('advice states where and on how many elections it was tested, and claims no
 
 test('advice warns of a busy machine first', (t) => {
   const machine = { ...resultOf('advise', []).machine, busy: 0.6 };
-  const [warning, answer] = blocksOf(
+  const [warning, , answer] = blocksOf(
     advised({ delayMs: 1, writeMs: 1, stalls: null }, { machine }),
     'sentence',
   );

@@ -8,7 +8,7 @@ import { differenceOf, type Difference } from '../../lab/result/difference.js';
 import { caseFindings } from '../../lab/verdict/findings.js';
 import { inMs, listed } from '../../base/text/format.js';
 import { resultAlerts } from '../findings/alerts.js';
-import { say, type Block, type Report } from '../blocks.js';
+import { onPage, say, type Block, type Report } from '../blocks.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, describeFault, unelectedAlert } from '../setup/conditions.js';
 import { missingQuality } from '../sweep/exclusions.js';
@@ -36,7 +36,10 @@ export function ablationReport(result: Result): Report {
       blocks: [...missing, say('Ended before any feature was fully measured.', 'answer')],
     };
   const sides = finished.map((side): Variant => ({ side, difference: differenceOfMean(full, side) }));
-  const shown = sides.filter(isSignificant);
+  const rows = sides
+    .filter(isSignificant)
+    .map(({ side, difference }) => rowOf(side, formatDifference(difference)));
+  const head = ['Election latency, ms', 'p50', 'max', 'mean', 'difference (95 % CI)'];
   return {
     title,
     cells,
@@ -44,22 +47,12 @@ export function ablationReport(result: Result): Report {
       ...missing,
       ...unelectedAlert(result),
       say(headline(sides, complete), 'answer'),
-      ...unstableCases(cells),
-      say(describeFault(cells)),
+      say(describeFault(cells), 'quiet'),
       ...noteOmittedFaults(
-        [
-          {
-            type: 'table',
-            head: ['Election latency, ms', 'p50', 'max', 'mean', 'difference'],
-            rows: [
-              rowOf(full, ''),
-              ...shown.map(({ side, difference }) => rowOf(side, formatDifference(difference))),
-            ],
-            note: notesOf(sides),
-          },
-        ],
+        [{ type: 'table', head, rows: [rowOf(full, ''), ...rows], ...notesOf(sides) }],
         cells,
       ),
+      ...unstableCases(cells),
       ...situationsTable(full, others),
       ...conditions(result),
     ],
@@ -119,20 +112,23 @@ function rankingMark(side: CellResult): string {
   return findings.length === 0 ? '' : ` (un${missingQuality(findings)})`;
 }
 
-/**
- * Builds the table note, which separates features with no significant effect from features with too few
- * samples.
- */
-function notesOf(sides: readonly Variant[]): string {
-  const namesOf = (some: readonly Variant[]): string => listed(some.map(({ side }) => side.cell.name));
+/** Accounts for the variants that have no row. Only the page names those without a significant effect. */
+function notesOf(sides: readonly Variant[]): { note: string; glossary: string } {
   const same = sides.filter((side) => side.difference !== null && !isSignificant(side));
   const open = sides.filter(({ difference }) => difference === null);
   const maxMs = Math.max(...same.flatMap(({ difference }) => difference?.interval.map(Math.abs) ?? []));
-  return [
-    'Differences are between means, with 95 % confidence intervals.',
-    ...(same.length === 0 ? [] : [`No significant difference (likely under ${inMs(maxMs)}): ${namesOf(same)}.`]), // prettier-ignore
+  const note = [
+    ...(same.length === 0 ? [] : [`No significant difference (likely under ${inMs(maxMs)}): ${counted(same.length, 'variant')}.`]), // prettier-ignore
     ...(open.length === 0 ? [] : [`Too few elections to tell: ${namesOf(open)}.`]),
   ].join(' ');
+  return {
+    note,
+    glossary: `Differences are between means.${same.length === 0 ? '' : ` Not listed: ${namesOf(same)}.`}`,
+  };
+}
+
+function namesOf(variants: readonly Variant[]): string {
+  return listed(variants.map(({ side }) => side.cell.name));
 }
 
 function rowOf({ cell, summary: { electedMs } }: CellResult, difference: string): string[] {
@@ -145,10 +141,8 @@ function rowOf({ cell, summary: { electedMs } }: CellResult, difference: string)
  */
 function situationsTable(full: CellResult, others: readonly CellResult[]): Block[] {
   const baseline = new Map(full.summary.situations.map((situation) => [situation.name, situation]));
-  const [judged, open] = [true, false].map((isJudged) =>
-    others.filter(({ summary }) => summary.situations.length > 0 === isJudged),
-  ) as [CellResult[], CellResult[]];
-  const rows = judged.flatMap(({ cell, summary }) =>
+  const open = others.filter(({ summary }) => summary.situations.length === 0);
+  const rows = others.flatMap(({ cell, summary }) =>
     summary.situations.flatMap((situation) => {
       const change = describeChange(situation, baseline.get(situation.name));
       return change === null ? [] : [[cell.name, situation.name, change, situation.termSteps.toFixed(0)]];
@@ -156,17 +150,20 @@ function situationsTable(full: CellResult, others: readonly CellResult[]): Block
   );
   if (rows.length === 0) return [];
   const kept = full.summary.situations.filter(({ outcome }) => outcome === 'recover').length;
+  const where =
+    kept === baseline.size ? 'every scenario' : `${kept} of ${counted(baseline.size, 'scenario')}`;
+  const untested = open.length === 0 ? '' : ` Not tested: ${listed(open.map(({ cell }) => cell.name))}.`;
+  const note = `With all features, the cluster reaches a stable leader in ${where}.${untested}`;
+  const head = ['Under partial partitions', 'scenario', 'outcome', 'new terms'];
+  const facts = [...new Set(rows.map(([, , outcome = '']) => outcome))].map((outcome) => {
+    const names = rows.flatMap(([name = '', , own]) => (own === outcome ? name : []));
+    return [outcome, [...new Set(names)].join(', ')] as const;
+  });
   return [
-    {
-      type: 'table',
-      head: ['Under partial partitions', 'scenario', 'outcome', 'new terms'],
-      rows,
-      note:
-        (kept === baseline.size
-          ? 'With all features, the cluster reaches a stable leader in every scenario.'
-          : `With all features, the cluster reaches a stable leader in ${kept} of ${counted(baseline.size, 'scenario')}.`) +
-        (open.length === 0 ? '' : ` Not tested: ${listed(open.map(({ cell }) => cell.name))}.`),
-    },
+    { type: 'heading', text: 'Other outcomes under partial partitions' },
+    { type: 'facts', facts },
+    say(note, 'quiet'),
+    ...onPage({ type: 'table', head, rows }),
   ];
 }
 

@@ -1,5 +1,5 @@
 /** The `advise` report: the recommended timeouts, a snippet to paste, and the measurements behind them. */
-import type { Advice } from '../../lab/result/advice.js';
+import { roundUp, type Advice } from '../../lab/result/advice.js';
 import { advisedLoad, minElectionsToValidate, whyLoadUnchecked } from '../../lab/analysis/validate-advice.js';
 import type { Result } from '../../lab/result/result.js';
 import { inMs } from '../../base/text/format.js';
@@ -25,7 +25,9 @@ export function adviceReport(result: Result): Report {
     };
   const { electionTimeoutMs, heartbeatMs, predicted } = advice;
   // Leave out the cases that measured message and write latency, because they ran with other timeouts.
-  const advised = cells.filter(({ cell }) => cell.cluster.electionTimeoutMs === electionTimeoutMs);
+  const advised = cells.filter(
+    ({ cell }) => cell.cluster.electionTimeoutMs === electionTimeoutMs && cell.name !== 'messages and writes',
+  );
   const contention = whyLoadUnchecked(cells) === null ? advisedLoad(cells) : undefined;
   const subject = advice.given.length === 0 ? 'this machine' : 'the given values';
   const values = `election timeout ${electionTimeoutMs} ms, heartbeat ${heartbeatMs} ms, for an expected election latency of ${inMs(predicted.meanMs)}`;
@@ -40,15 +42,16 @@ export function adviceReport(result: Result): Report {
       verdictOf(advice, result),
       { type: 'paste', text: configSnippet(advice) },
       ...stressNotes(result),
-      {
-        type: 'heading',
-        text: 'Settings for other Raft implementations (latency computed, not measured)',
-      },
+      { type: 'heading', text: 'Settings for other Raft implementations (latency computed, not measured)' },
       { type: 'facts', facts: settingsForOtherRafts(advice) },
-      { type: 'heading', text: 'Basis of the recommendation' },
-      { type: 'facts', facts: reasonsOf(advice, cells) },
-      ...onPage(...aboutCases(advised, cellCurves(advised))),
-      ...conditions(result),
+      say(describeCosts(advice, cells), 'quiet'),
+      ...onPage(
+        { type: 'heading', text: 'Basis of the recommendation' },
+        { type: 'facts', facts: reasonsOf(advice) },
+        ...aboutCases(advised, cellCurves(advised)),
+      ),
+      // The snippet has the setup, so a terminal needs only the warnings about it.
+      ...conditions(result).flatMap((block) => ('findings' in block ? block : onPage(block))),
     ],
   };
 }
@@ -71,7 +74,7 @@ function stressNotes({ cells }: Result): Block[] {
     shared.length === 0
       ? 'The advice lets a leader survive stalls that are too rare for a short run, so `stress` may name a shorter timeout.'
       : `The load paused all nodes together, which does not test the timeout, so \`stress\` may see no false election with a much shorter one. The advice covers such a pause of the leader alone, as in separate containers. To test that, run \`stress --contention ${perNodeForms(shared)}\`.`;
-  return [say(text), ...slowLeaderNote(sampled)];
+  return [{ ...say(text), pageOnly: shared.length === 0 }, ...slowLeaderNote(sampled)];
 }
 
 function verdictOf({ holds, meanError, reasons }: NonNullable<Result['advice']>, result: Result): Block {
@@ -161,26 +164,26 @@ function settingsForOtherRafts({ electionTimeoutMs, electionJitterMs, heartbeatM
   ];
 }
 
-function reasonsOf(advice: NonNullable<Result['advice']>, cells: Result['cells']): Facts {
+function describeCosts({ given, basis }: NonNullable<Result['advice']>, cells: Result['cells']): string {
   const watchedMs = cells.find(({ cell }) => cell.name === 'stalls')?.runs[0]?.durationMs;
-  const { expected, given, predicted, electionTimeoutMs, heartbeatMs } = advice;
-  const { costs, wishes, leastTimeoutMs } = advice.basis;
-  const { delayMs, writeMs, stalls } = costs;
+  const { delayMs, writeMs, stalls } = basis.costs;
   const origin = (what: (typeof given)[number]): string => (given.includes(what) ? 'given' : 'measured');
+  const stalled =
+    stalls === null
+      ? `up to ${inMs(basis.wishes.toleratedStallMs)}, given`
+      : `${stalls.lengthsMs.length === 0 ? `all below ${inMs(stalls.leastMs)}` : `up to ${inMs(Math.max(...stalls.lengthsMs))}`} in ${Number(((watchedMs ?? stalls.watchedMs / basis.wishes.nodes) / 1000).toFixed(1))} s, measured`;
+  return `Basis: round-trip time ${inMs(2 * delayMs)}, ${origin('roundTripMs')}; disk write ${inMs(writeMs)}, ${origin('flushMs')}; thread stalls ${stalled}.`;
+}
+
+function reasonsOf(advice: NonNullable<Result['advice']>): Facts {
+  const { expected, predicted, electionTimeoutMs, heartbeatMs } = advice;
+  const { costs, wishes, leastTimeoutMs } = advice.basis;
   const falsePerHour = expected.falseElectionsPerHour;
   return [
-    ['round-trip time', `${inMs(2 * delayMs)}, ${origin('roundTripMs')}`],
-    ['disk write', `${inMs(writeMs)}, ${origin('flushMs')}`],
-    [
-      'thread stalls',
-      stalls === null
-        ? `up to ${inMs(wishes.toleratedStallMs)}, given`
-        : `${stalls.lengthsMs.length === 0 ? `none above ${inMs(stalls.leastMs)}` : `up to ${inMs(Math.max(...stalls.lengthsMs))}`} in ${Number(((watchedMs ?? stalls.watchedMs / wishes.nodes) / 1000).toFixed(1))} s, measured`,
-    ],
     [
       'election timeout',
-      `at least ${inMs(leastTimeoutMs)}, to cover 10 × (round trip + disk write)${stalls === null ? ' and the stalls' : ''}` +
-        (stalls !== null && electionTimeoutMs > 1.01 * leastTimeoutMs
+      `at least ${inMs(leastTimeoutMs)}, to cover 10 × (round trip + disk write)${costs.stalls === null ? ' and the stalls' : ''}` +
+        (costs.stalls !== null && electionTimeoutMs > roundUp(leastTimeoutMs)
           ? `; raised to ${inMs(electionTimeoutMs)} for the longer stalls that the measured ones predict`
           : '') +
         (falsePerHour === null

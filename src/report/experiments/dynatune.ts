@@ -19,6 +19,16 @@ interface Row {
   readonly outage: number;
 }
 
+const head = ['Mean, ms', 'detection', 'change', 'outage', 'change'];
+const glossary =
+  'Like etcd: plain Raft with pre-vote, leases and quorum checks, timeouts of 1000 to 2000 ms, a heartbeat every 100 ms. ' +
+  'Fixed: all electorate rules, 1000 ms, the same heartbeat. Adaptive: all rules, at least 150 ms, a heartbeat every 30 ms.';
+const method =
+  'Source: Shiozaki and Nakamura, Dynatune: Dynamic Tuning of Raft Election Parameters Using Network Measurement ' +
+  '(2025), arXiv:2507.15154. The authors modified etcd. The published changes are taken from the abstract. Assumed, and not ' +
+  "checked against the full paper: five nodes, 50 ms one way without jitter or loss, etcd's default timeouts, instant writes, and " +
+  'that the figures are means. Detection ends when the first follower times out, and the outage when the next leader is elected.';
+
 export function dynatuneReport(result: Result): Report {
   const rows = result.cells.flatMap(rowOf);
   const enough = rows.filter(({ count }) => count >= minSamplesToCompare);
@@ -26,6 +36,11 @@ export function dynatuneReport(result: Result): Report {
   const change = (row: Row, figure: 'detection' | 'outage'): string =>
     base === undefined || row === base || !enough.includes(row) ? '' : signed(row[figure] / base[figure] - 1);
   const [detection, outage] = [signed(dynatuneChange.detection), signed(dynatuneChange.outage)];
+  const measured = rows.map((row) => [
+    row.name,
+    ...(['detection', 'outage'] as const).flatMap((figure) => [digits(row[figure]), change(row, figure)]),
+  ]);
+  const published = ['Dynatune', '', detection, '', outage];
   return {
     title: "Adaptive election timeout in Dynatune's setting",
     cells: result.cells,
@@ -38,40 +53,10 @@ export function dynatuneReport(result: Result): Report {
               `Dynatune reports ${detection} and ${outage}.`,
         'answer',
       ),
-      say(
-        'Source: Shiozaki and Nakamura, Dynatune: Dynamic Tuning of Raft Election Parameters Using Network Measurement ' +
-          '(2025), arXiv:2507.15154. The authors modified etcd. This experiment runs neither etcd nor Dynatune.',
-      ),
-      ...noteOmittedFaults(
-        [
-          {
-            type: 'table',
-            head: ['Mean, ms', 'detection', 'change', 'outage', 'change'],
-            rows: [
-              ...rows.map((row) => [
-                row.name,
-                digits(row.detection),
-                change(row, 'detection'),
-                digits(row.outage),
-                change(row, 'outage'),
-              ]),
-              ['Dynatune', '', detection, '', outage],
-            ],
-            note:
-              'Like etcd: plain Raft with pre-vote, leases and quorum checks, timeouts of 1000 to 2000 ms, a heartbeat every ' +
-              '100 ms. Fixed: all electorate rules, 1000 ms, the same heartbeat. Adaptive: all rules, at least 150 ms, a ' +
-              'heartbeat every 30 ms.',
-          },
-        ],
-        result.cells,
-      ),
-      say(
-        "The published changes are taken from the abstract. Assumed, and not checked against the full paper: five nodes, 50 ms one way without jitter or loss, etcd's " +
-          'default timeouts, instant writes, and that the figures are means. Detection ends when the first follower times out, and ' +
-          'the outage when the next leader is elected.',
-      ),
-      ...lostHeartbeats(result),
-      ...onPage(...cellCurves(result.cells)),
+      say('This experiment runs neither etcd nor Dynatune, and assumes their setting.', 'quiet'),
+      ...noteOmittedFaults([{ type: 'table', head, rows: [...measured, published], glossary }], result.cells),
+      ...onPage(say(method), ...lostHeartbeats(result)),
+      ...cellCurves(result.cells),
       ...conditions(result),
     ],
   };

@@ -7,7 +7,7 @@ import type { CellResult, Result } from '../../lab/result/result.js';
 import { differenceOf } from '../../lab/result/difference.js';
 import { kolmogorovSmirnov, summarize } from '../../lab/result/statistics.js';
 import { figure16 } from '../../lab/core-simulator/figure-16.js';
-import { aboutCases, onPage, say, type Block, type Line, type Report } from '../blocks.js';
+import { aboutCases, say, type Block, type Line, type Report } from '../blocks.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, unelectedAlert } from '../setup/conditions.js';
 import { byTime, curveOf, curvesChart } from '../shared.js';
@@ -40,11 +40,10 @@ export function figure16Report(result: Result): Report {
     blocks: [
       ...unelectedAlert({ ...result, cells: withJitter }),
       say(headline(own), 'answer'),
-      say(
-        'Five servers, one of which has crashed. Two of the four survivors have a complete log and can win. Writes take 1 to 9 ms.',
-      ),
+      say('One of five servers crashes. Two survivors have a complete log and can win.', 'quiet'),
       ...noteOmittedFaults([paperTable(own, others)], result.cells),
-      ...onPage(...chartsOf(own, 'Plain Raft'), ...chartsOf(others, 'All electorate rules')),
+      ...chartsOf(own, 'Plain Raft'),
+      ...chartsOf(others, 'All electorate rules'),
       ...conditions(result),
     ],
   };
@@ -103,7 +102,7 @@ function paperTable(rows: readonly Row[], others: readonly Row[]): Block {
       verdict,
       figures(others.find((row) => row.range === range)?.times ?? [])[1],
     ]),
-    note:
+    glossary:
       'Not expected to match: the first rows, where disk and timer noise in the original testbed exceeds the timeout jitter, and rows ' +
       'with many split votes, where a candidate in the paper kept its old timer but electorate draws a new timeout.',
   };

@@ -16,6 +16,15 @@ type Setting = (typeof wideAreaSettings)[number] & {
 };
 
 const ruleWords = { vanilla: 'plain Raft', standard: 'all rules' };
+const head = ['Election latency, ms', 'source', 'p50', 'p90', 'p99', 'mean'];
+const glossary =
+  'Plain Raft and all rules are the vanilla and standard profiles, measured here. The percentiles of the dissertation are read from ' +
+  'its plots, and its means are the rounded values in its text.';
+const method =
+  'The dissertation simulates five servers, 30 to 40 ms one way, with timeouts of 300 to 600 ms, and starts all timers at 0. ' +
+  'Here a leader crashes, and with a heartbeat every 70 ms the timers start at 0 on average, give or take 35 ms. ' +
+  'Two failures among five servers are run as one among four: either way, all three survivors must agree. ' +
+  'Candidates in electorate draw a new timeout when they see a higher term, which may make the slow elections slower.';
 
 export function wideAreaReport(result: Result): Report {
   const settings = wideAreaSettings
@@ -33,33 +42,10 @@ export function wideAreaReport(result: Result): Report {
     blocks: [
       ...unelectedAlert(result),
       say(headline(settings), 'answer'),
-      say(
-        'Source: Ongaro, Consensus: Bridging Theory and Practice (2014), §9.4 and §9.5. Five simulated servers, 30 to 40 ms ' +
-          'one way, timeouts of 300 to 600 ms.',
-      ),
-      ...noteOmittedFaults(
-        [
-          {
-            type: 'table',
-            head: ['Election latency, ms', 'source', 'p50', 'p90', 'p99', 'mean'],
-            rows: settings.flatMap(rowsOf),
-            note:
-              'Plain Raft and all rules are the vanilla and standard profiles, measured here. The percentiles of the dissertation are read from ' +
-              'its plots, and its means are the rounded values in its text.',
-          },
-        ],
-        result.cells,
-      ),
-      say(
-        'Differences in method: the dissertation starts all timers at 0. Here a leader crashes, and with a heartbeat every 70 ms ' +
-          'the timers start at 0 on average, give or take 35 ms. Two failures among five servers are run as one among four: either ' +
-          'way, all three survivors must agree. Candidates in electorate draw a new timeout when they see a higher term, ' +
-          'which may make the slow elections slower.',
-      ),
-      ...lostHeartbeats(result),
-      ...onPage(
-        ...settings.flatMap((each) => noteOmittedFaults(aboutCases(each.cells, [chartOf(each)]), each.cells)),
-      ),
+      say('Source: Ongaro, Consensus: Bridging Theory and Practice (2014), §9.4 and §9.5.', 'quiet'),
+      ...noteOmittedFaults([{ type: 'table', head, rows: settings.flatMap(rowsOf), glossary }], result.cells),
+      ...onPage(say(method), ...lostHeartbeats(result)),
+      ...settings.flatMap((each) => noteOmittedFaults(aboutCases(each.cells, [chartOf(each)]), each.cells)),
       ...conditions(result),
     ],
   };
