@@ -3,13 +3,11 @@ import { layoutOf } from '../lab/result/layout.js';
 import { readResult } from '../lab/result/read.js';
 import { restoreResult } from '../lab/result/restore.js';
 import { optionsOf, parseLimits } from '../lab/verdict/limits.js';
-import { refuseOption } from '../base/options/option-table.js';
 import { reportOf } from '../report/report.js';
 import type { CommandSpec } from './command.js';
 import { stderrLine } from './exit.js';
 import { limitsOption } from './limits-flag.js';
-import { identityOf, reserveStreams } from '../report/output/destination.js';
-import { outputPath } from '../report/output/files.js';
+import { reserveStreams } from '../report/output/destination.js';
 import { csvOption, outputTable, resolveOutputs } from './output/flags.js';
 import { presentResult } from './present-result.js';
 
@@ -28,10 +26,7 @@ export const report: CommandSpec = {
   options: { failAbove: limitsOption('p99=250ms or false-elections=0'), csv: csvOption, ...outputOptions },
   cumulative: ['--fail-above'],
   run: async ([flags], [file = '']) => {
-    const outputs = resolveOutputs(flags, '');
-    for (const [option, path] of Object.entries(outputs))
-      if (path !== null && file !== '-' && identityOf(path) === identityOf(outputPath(file)))
-        refuseOption(option, path, 'to differ from the result that is read');
+    const outputs = resolveOutputs(flags, '', [file]);
     const result = restoreResult(await readResult(file), file, reportOf);
     const texts = (flags['failAbove'] ?? []) as string[];
     const { limits, warnings } = parseLimits(

@@ -1,21 +1,16 @@
 /** The commands that read saved results: `explain`, `compare` and `replay`. */
-import { resolve } from 'node:path';
-import { compareCases, hasPassed } from '../lab/comparison/compare.js';
 import type { Election } from '../lab/result/election.js';
 import { withLabels } from '../lab/result/labels.js';
 import { readResult } from '../lab/result/read.js';
-import type { CellResult, Result } from '../lab/result/result.js';
+import type { CellResult } from '../lab/result/result.js';
 import { checkValue, refuseOption, resolveOptions } from '../base/options/option-table.js';
 import { say } from '../report/blocks.js';
-import { setupDifferences } from '../report/compare/setup-differences.js';
-import { comparisonReport, verdictOf } from '../report/compare/compare.js';
 import { explanationReport } from '../report/explain.js';
-import { renderMarkdown } from '../report/render/markdown.js';
-import { flushWarnings, preparedDataNotes } from '../report/setup/storage.js';
+import { flushWarnings } from '../report/setup/storage.js';
 import type { CommandSpec } from './command.js';
-import { stderrLine } from './exit.js';
+import { comparison } from './compare.js';
 import { replay } from './replay.js';
-import { print, repeatHeadline } from './output/terminal.js';
+import { print } from './output/terminal.js';
 
 const explainTable = {
   election: {
@@ -115,88 +110,6 @@ function namesOf(cells: readonly CellResult[]): string {
 /** Returns the election latency, for sorting. An election without a winner counts as the slowest. */
 function timeOf({ outcome, electedMs }: Election): number {
   return electedMs ?? (outcome === 'nobody' ? Number.MAX_VALUE : 0);
-}
-
-const compareTable = {
-  maxRegression: {
-    type: 'number',
-    min: 0,
-    default: 0,
-    flag: '--max-regression <percent>',
-    about: 'tolerated regression in each figure that decides the exit code',
-  },
-  format: {
-    type: 'choice',
-    of: ['text', 'markdown', 'json'],
-    default: 'text',
-    flag: '--format <name>',
-    about: 'output format: text, markdown or json',
-  },
-} as const;
-
-const comparison: CommandSpec = {
-  usage: 'compare <results...>',
-  description:
-    'Lists differences in options and machine, then pairs the cases of two results by their options and reports ' +
-    'which differences are statistically significant. Exits with 1 if the second result is ' +
-    'significantly worse in latency, throughput, client outage or stability, or if a case is missing, ' +
-    'skipped or failed on one side; otherwise with 0. To compare interleaved runs, pass all baseline files, then the ' +
-    'same number of new files.',
-  examples: [
-    'bench --elections 300 --json before.json',
-    'bench --elections 300 --json after.json',
-    'compare before.json after.json --max-regression 5',
-    'compare before.json after.json --format markdown',
-    'compare before-?.json after-?.json',
-  ],
-  options: compareTable,
-  run: async ([given], files) => {
-    const { maxRegression, format } = resolveOptions(compareTable, given);
-    if (files.length % 2 !== 0)
-      refuseOption(
-        'results',
-        files.length,
-        'to be an even number of files (baseline results, then as many new results)',
-      );
-    warnOfRepeats(files.slice(0, files.length / 2));
-    warnOfRepeats(files.slice(files.length / 2));
-    const all: Result[] = [];
-    for (const file of files) all.push(await readResult(file));
-    const [ofA, ofB] = [all.slice(0, all.length / 2), all.slice(all.length / 2)];
-    const found = compareCases(ofA, ofB, maxRegression / 100);
-    const { unlabelled: cells, problems } = found;
-    const differing = setupDifferences(ofA, ofB);
-    const compared = comparisonReport(found, maxRegression / 100, differing);
-    const report = {
-      ...compared,
-      blocks: [...compared.blocks, ...preparedDataNotes(...all), ...flushWarnings(...all)],
-    };
-    const regressed = cells.some(({ figures }) => figures.some((figure) => figure.regressed));
-    const passed = hasPassed(found);
-    const { text: verdict } = verdictOf(found, maxRegression / 100);
-    if (format === 'text') {
-      print(report);
-      repeatHeadline(report);
-    } else
-      process.stdout.write(
-        format === 'markdown'
-          ? renderMarkdown(report)
-          : `${JSON.stringify({ passed, regressed, verdict, problems, differing, cells })}\n`,
-      );
-    if (!passed) process.exitCode = 1;
-  },
-};
-
-/** Warns if one side of a comparison lists a file twice, as overlapping shell patterns do. */
-function warnOfRepeats(files: readonly string[]): void {
-  const paths = files.map((file) => resolve(file));
-  const repeated = files.find((file, at) => paths.indexOf(resolve(file)) < at);
-  if (repeated !== undefined)
-    process.stderr.write(
-      stderrLine(
-        `warning: ${repeated} counts as more than one round, so the confidence intervals are too narrow. List each file once`,
-      ),
-    );
 }
 
 export const results: readonly CommandSpec[] = [explain, comparison, replay];

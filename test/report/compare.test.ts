@@ -2,11 +2,13 @@
 import test from 'ava';
 import { compareCases } from '../../src/lab/comparison/compare.js';
 import type { CellOptions } from '../../src/lab/run/cell-options.js';
+import type { Election } from '../../src/lab/result/election.js';
 import type { Result } from '../../src/lab/result/result.js';
 import type { Report } from '../../src/report/blocks.js';
 import { setupDifferences } from '../../src/report/compare/setup-differences.js';
 import { comparisonReport } from '../../src/report/compare/compare.js';
 import { renderMarkdown } from '../../src/report/render/markdown.js';
+import { renderText } from '../../src/report/render/text.js';
 import { cellOf, electionOf, resultOf, unwon } from './fixture.js';
 
 const times = [150, 151, 152, 153];
@@ -20,17 +22,17 @@ function reportOf(a: Result, b: Result): Report {
   return comparisonReport(compareCases([a], [b], 0), 0, setupDifferences([a], [b]));
 }
 
-/** Returns the rows of the table of differences that precedes the verdict. */
+/** Returns the rows of the table of differences. */
 function differing(a: Result, b: Result): readonly (readonly string[])[] {
-  const [first] = reportOf(a, b).blocks;
-  return first?.type === 'table' ? first.rows : [];
+  const tables = reportOf(a, b).blocks.filter((block) => block.type === 'table');
+  return tables.find(({ head }) => head[0] === 'Differences in setup')?.rows ?? [];
 }
 
-test('results with the same setup have no table before the verdict', (t) => {
+test('results with the same setup have no table of differences', (t) => {
   t.deepEqual(differing(benchOf({}), benchOf({ cluster: { seed: 8 }, elections: 3 })), []);
 });
 
-test('differences in conditions, machine, version and disturbance are listed before the verdict', (t) => {
+test('differences in conditions, machine, version and disturbance are listed', (t) => {
   const { machine } = benchOf({});
   t.deepEqual(
     differing(
@@ -75,14 +77,13 @@ test('a result is not called faster if more of its faults got no leader', (t) =>
 test('too little data on one side is reported instead of a verdict', (t) => {
   const [one] = benchOf({}).cells;
   const few = resultOf('bench', [cellOf({}, one?.elections.slice(0, 1) ?? [])]);
-  const answer = reportOf(few, benchOf({})).blocks.find(({ type }) => type === 'sentence');
-  t.regex(answer?.type === 'sentence' ? answer.text : '', /too few samples/u);
+  t.regex(renderText(reportOf(few, benchOf({}))), /^Not judged.*\n\nThese results have too few samples/su);
 });
 
 test('Markdown has the same tables, and no name becomes markup in it', (t) => {
   const name = '<b>|@all `x`';
   const text = renderMarkdown(reportOf(benchOf({ name }), benchOf({ name, fault: 'hang' })));
-  t.true(text.startsWith('| Differences in setup | first | second |\n| --- | --- | --- |\n'));
+  t.true(text.includes('| Differences in setup | first | second |\n| --- | --- | --- |\n'));
   t.true(text.includes(String.raw`### \<b\>\|@<!-- -->all \`x\``));
 });
 
@@ -107,4 +108,49 @@ test('regression: a difference whose values vary between turns or cases has one 
   ) as [Result, Result];
   for (const rows of [setupDifferences(turns, slower), setupDifferences([first], [second])])
     t.deepEqual(rows, [{ name: 'message latency', first: '0.10 ms', second: '100 ms; 101 ms' }]);
+});
+
+test('regression: the share and the count of stalled elections agree, also over several turns', (t) => {
+  const late = (lateMs: Election['lateMs']): Result =>
+    resultOf('bench', [
+      cellOf(
+        {},
+        times.map((ms) => electionOf(ms, { lateMs })),
+      ),
+    ]);
+  const [a, b] = [
+    [late({}), late({})],
+    [late({ router: 30 }), late({ host: 30 })],
+  ];
+  const text = renderMarkdown(comparisonReport(compareCases(a, b, 0), 0, setupDifferences(a, b)));
+  t.regex(text, /machine stalls \| 0 % \| 50 % \|/u);
+  t.regex(text, /affected 0 of the first result's elections and 4 of the second's/u);
+});
+
+function sweepOf(...addedMs: readonly number[]): Result {
+  const cells = addedMs.map((added, at) =>
+    cellOf(
+      { name: `case ${at}` },
+      times.map((ms) => electionOf(ms + added)),
+    ),
+  );
+  return resultOf('bench', cells);
+}
+
+test('several cases share one table, which has further figures only for a case that changed', (t) => {
+  const text = renderText(reportOf(sweepOf(0, 0, 0), sweepOf(0, 0, 500)));
+  t.regex(text, /^The second result is slower/u);
+  t.is(text.match(/^─/gmu)?.length, 1);
+  t.regex(text, /election latency, mean:\ncase 0 .*\ncase 1 .*\ncase 2 .*worse\n/u);
+  t.regex(text, /until first commit, mean:\ncase 2 .*worse\n/u);
+});
+
+test('the page overlays both distributions of each case', (t) => {
+  const charts = reportOf(sweepOf(0, 10), sweepOf(20, 30)).blocks.filter((block) => block.type === 'lines');
+  t.deepEqual(
+    charts
+      .filter(({ title }) => title.includes('election latency'))
+      .map(({ lines }) => lines.map(({ label, points }) => `${label} ${points[0]?.[0]}`).join()),
+    ['first 150,second 170', 'first 160,second 180'],
+  );
 });

@@ -1,8 +1,15 @@
 /** The flags that name the outputs of a command. */
 import { existsSync } from 'node:fs';
 import { warn } from '../../base/warn.js';
-import type { OptionSpec } from '../../base/options/option-table.js';
-import { checkOutput, isPictureFile, resolvePaths, type Paths } from '../../report/output/files.js';
+import { refuseOption, type OptionSpec } from '../../base/options/option-table.js';
+import { identityOf } from '../../report/output/destination.js';
+import {
+  checkOutput,
+  isPictureFile,
+  outputPath,
+  resolvePaths,
+  type Paths,
+} from '../../report/output/files.js';
 
 export interface OutputFlags {
   readonly json?: string;
@@ -29,13 +36,22 @@ export const csvOption: OptionSpec = named(
 /**
  * Resolves and validates the output flags. Creates no files, so an interrupted command leaves nothing behind.
  * @param kind See {@link checkOutput}.
+ * @param inputs The results that the command reads, which not even `--force` overwrites.
  * @throws {ElectorateError} `invalidOption`
  */
-export function resolveOutputs(given: OutputFlags, kind: string): Paths<'json' | 'report' | 'svg' | 'csv'> {
+export function resolveOutputs(
+  given: OutputFlags,
+  kind: string,
+  inputs: readonly string[] = [],
+): Paths<'json' | 'report' | 'svg' | 'csv'> {
   const { json, report, svg, csv, force } = given;
   const outputs = resolvePaths({ json, report, svg, csv });
-  for (const [option, path] of Object.entries(outputs))
-    if (path !== null) checkOutput(option, path, force === true, kind);
+  const read = inputs.filter((file) => file !== '-').map((file) => identityOf(outputPath(file)));
+  for (const [option, path] of Object.entries(outputs)) {
+    if (path === null) continue;
+    if (read.includes(identityOf(path))) refuseOption(option, path, 'to differ from the result that is read');
+    checkOutput(option, path, force === true, kind);
+  }
   if (outputs.svg !== null && isPictureFile(outputs.svg) && !existsSync(outputs.svg))
     warn(
       `\`--svg\` writes all charts to the file ${given.svg}. For the folder that earlier releases made, end the name with /`,

@@ -7,7 +7,9 @@ import {
   latencyNoiseMs,
   type Difference,
 } from '../result/difference.js';
-import { isFaultInduced, isStalled, type Election } from '../result/election.js';
+import { isFaultInduced, type Election } from '../result/election.js';
+import { measuredFaults } from '../result/latency.js';
+import { disturbedFaults, isDisturbed } from '../result/machine-stalls.js';
 import { isHigherBetter } from '../result/quality.js';
 import type { CellResult } from '../result/result.js';
 import { kolmogorovSmirnov, kolmogorovSmirnovP, summarize, type Summary } from '../result/statistics.js';
@@ -23,21 +25,18 @@ export const suspiciousRatio = 2;
 export function judgeTable(table: Table, level: number, maxRegression: number): ComparedCells {
   const { a, b, sampled, rows, drifts } = table;
   const isOfRuns = sampled === 'run';
-  const [electionsA, electionsB] = [a, b].map((turns) =>
-    turns.map(({ elections }) => (isOfRuns ? [] : elections.filter(isFaultInduced))),
-  ) as [Election[][], Election[][]];
+  const [allA = [], allB = []] = [a, b].map((turns) =>
+    isOfRuns ? [] : turns.flatMap(({ elections }) => elections.filter(isFaultInduced)),
+  );
   const sideOf = (turns: Table['a'], elections: readonly Election[], side: 0 | 1): ComparedCells['a'] => ({
     cell: (turns[0] as CellResult).cell,
     samples: isOfRuns
       ? (rows[0]?.turns ?? []).reduce((sum, turn) => sum + turn[side].values.length, 0)
       : elections.length,
-    disturbed: elections.filter(isStalled).length,
+    disturbed: isOfRuns ? 0 : turns.flatMap(disturbedFaults).length,
   });
-  const [allA, allB] = [electionsA.flat(), electionsB.flat()];
   const [sideA, sideB] = [sideOf(a, allA, 0), sideOf(b, allB, 1)];
-  const quiet = electionsA.map(
-    (each, at) => [quietSamples(each), quietSamples(electionsB[at] ?? [])] as const,
-  );
+  const quiet = a.map((each, at) => [quietSamples(each), quietSamples(b[at] as CellResult)] as const);
   const isSeparable =
     sideA.disturbed + sideB.disturbed > 0 && quiet.flat().every(({ values }) => values.length > 0);
   return {
@@ -76,6 +75,11 @@ export function judgeRow(
   return isFailover && hasDoubled(turns, maxRegression) ? { ...judged, regressed: true } : judged;
 }
 
+/** Whether a figure of {@link judgeRow} would have regressed if both sides had timed their faults alike. */
+export function isExcusedByTiming(compared: ComparedFigure, maxRegression: number): boolean {
+  return !compared.regressed && judge(compared, maxRegression).regressed;
+}
+
 /** With fewer elections in each result, `suspicionOf` asks for more. */
 const minFailovers = 3;
 
@@ -105,8 +109,9 @@ export function shiftByMethod(turns: Table['rows'][number]['turns']): number {
   );
 }
 
-function quietSamples(elections: readonly Election[]): Samples {
-  return { values: elections.flatMap((election) => (isStalled(election) ? [] : (election.electedMs ?? []))) };
+function quietSamples(measured: CellResult): Samples {
+  const quiet = measuredFaults(measured).filter((election) => !isDisturbed(election, measured.cell));
+  return { values: quiet.flatMap(({ electedMs }) => electedMs ?? []) };
 }
 
 function distancePOf(a: readonly Election[], b: readonly Election[]): number {

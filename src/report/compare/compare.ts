@@ -2,12 +2,16 @@
 import { comparisonLevel, hasPassed, type Comparison } from '../../lab/comparison/compare.js';
 import type { ComparedCells, ComparedFigure } from '../../lab/comparison/compared.js';
 import { listFigures, specOf } from '../../lab/comparison/figures.js';
+import { isExcusedByTiming } from '../../lab/comparison/judge.js';
+import type { Table } from '../../lab/comparison/sample-table.js';
 import type { Quality } from '../../lab/result/quality.js';
 import { inMs, listed } from '../../base/text/format.js';
-import { say, type Block, type Report } from '../blocks.js';
+import { onPage, say, type Block, type Report } from '../blocks.js';
 import { judgement } from '../findings/judgement.js';
 import { clientMethodLabel, type SetupDifference } from './setup-differences.js';
-import { counted, formatDifference, digits, percent, phaseWords } from '../words.js';
+import { distributionCharts } from './page.js';
+import { caseTable, isOnlyDoubled, isUndecided, overviewTable, stallEffect } from './tables.js';
+import { counted, percent } from '../words.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
 
 /**
@@ -21,32 +25,38 @@ export function comparisonReport(
   maxRegression: number,
   differing: readonly SetupDifference[] = [],
 ): Report {
-  const { cells, problems } = comparison;
+  const { cells, tables, problems } = comparison;
   const level = cells[0]?.level ?? comparisonLevel;
   const method = `Each difference has a ${Number((100 * level).toFixed(Math.ceil(-Math.log10(1 - level)) - 1))} % confidence interval, so that equal results fail the whole comparison at most ${percent(1 - comparisonLevel)} of the time.`;
+  const details = cells.flatMap((each, at): Block[] => {
+    const name = each.b.cell.name || each.a.cell.name;
+    const heading = name === '' ? [] : [{ type: 'heading', text: name } as const];
+    return [
+      ...heading,
+      caseTable(each),
+      ...distributionCharts(tables[at] as Table, name),
+      ...stallEffect(each),
+    ];
+  });
+  const rows = differing.map(({ name, first, second }) => [name, first, second]);
+  const setup: Block[] =
+    rows.length === 0 ? [] : [{ type: 'table', head: ['Differences in setup', 'first', 'second'], rows }];
   return {
     title: 'Comparison of two results',
     cells: [],
     blocks: [
-      ...(differing.length === 0
-        ? []
-        : [
-            {
-              type: 'table',
-              head: ['Differences in setup', 'first', 'second'],
-              rows: differing.map(({ name, first, second }) => [name, first, second]),
-            } as const,
-          ]),
-      verdictOf(comparison, maxRegression),
       ...problems.map(({ text, type }) => judgement(text, type === 'note' ? 'warning' : 'bad')),
       ...(comparison.isSecondUnstable
         ? [judgement('The second result is unstable: it lost a leader without an injected fault.', 'warning')]
         : []),
-      ...doubled(cells),
       ...undecided(cells),
       ...(differing.some(({ name }) => name === clientMethodLabel) ? [say(differentClients)] : []),
-      ...cells.flatMap(cellBlocks),
-      ...(cells.length === 0 ? [] : [say(method, 'quiet')]),
+      verdictOf(comparison, maxRegression),
+      ...doubled(cells),
+      ...(cells.length > 1
+        ? [overviewTable(cells), ...setup, ...onPage(...details)]
+        : [...details, ...setup]),
+      ...(cells.length === 0 ? [] : onPage(say(method, 'quiet'))),
     ],
   };
 }
@@ -77,7 +87,8 @@ export function verdictOf(
 ): Extract<Block, { type: 'sentence' }> {
   const { cells, isSecondUnstable } = comparison;
   const bound = maxRegression === 0 ? '' : ` by more than ${Number((100 * maxRegression).toFixed(6))} %`;
-  const deciding = cells.flatMap(({ figures }) => figures).filter(({ decides }) => decides);
+  const all = cells.flatMap(({ figures }) => figures);
+  const deciding = all.filter(({ decides }) => decides);
   const regressed = deciding.filter((figure) => figure.regressed);
   if (regressed.length > 0) {
     const where = namesOf(cells.filter(({ figures }) => figures.some((figure) => figure.regressed)));
@@ -85,6 +96,12 @@ export function verdictOf(
   }
   if (!hasPassed(comparison))
     return judgement('The comparison does not pass, because these results cannot be fully compared.', 'bad');
+  const excused = all.filter((figure) => isExcusedByTiming(figure, maxRegression));
+  if (excused.length > 0)
+    return say(
+      describeChange(excused, 0, ", but the older release's timing of faults can explain that"),
+      'answer',
+    );
   const [worse = [], better = []] = ['worse', 'better'].map((side) =>
     deciding.filter(({ shown }) => shown === side),
   );
@@ -163,10 +180,6 @@ function doubled(cells: readonly ComparedCells[]): Block[] {
   return hit.length === 0 ? [] : [say(text)];
 }
 
-function isOnlyDoubled({ regressed, shown }: ComparedFigure): boolean {
-  return regressed && shown !== 'worse';
-}
-
 /** Names the deciding figures that have too few samples for a verdict. */
 function undecided(cells: readonly ComparedCells[]): Block[] {
   const open = cells.filter(({ figures }) => figures.some(isUndecided));
@@ -174,11 +187,6 @@ function undecided(cells: readonly ComparedCells[]): Block[] {
   const names = listFigures(figures);
   const text = `Not judged${namesOf(open)}: ${names}. Each side needs at least three elections or runs, or three rounds if the machine drifts between them.`;
   return open.length === 0 ? [] : [judgement(text, 'warning')];
-}
-
-/** A percentile needs more samples than the mean, which stands in for it until then. */
-function isUndecided({ decides, statistic, interval }: ComparedFigure): boolean {
-  return decides && statistic === 'mean' && interval === null;
 }
 
 /** Returns the names of the cases in parentheses, or nothing if they have none. */
@@ -214,76 +222,4 @@ function describeChange(
   return inTwoLines(
     ...endings.flatMap((ending) => lists.map((list) => `The second result is ${listed(list)}${ending}.`)),
   );
-}
-
-function cellBlocks({ a, b, sampled, turns, figures, distanceP, undisturbed }: ComparedCells): Block[] {
-  const name = b.cell.name || a.cell.name;
-  const isOfRuns = sampled === 'run';
-  return [
-    ...(name === '' ? [] : [{ type: 'heading', text: name } as const]),
-    {
-      type: 'table',
-      head: [isOfRuns ? '' : 'ms', 'first', 'second', 'difference', 'verdict'],
-      rows: figures
-        .filter((figure, at) => at === 0 || !isEmptyRow(figure))
-        .map((figure) => rowOf(figure, isOfRuns)),
-      note: [
-        `${isOfRuns ? 'Means of ' : ''}${counted(a.samples, sampled)} vs. ${b.samples.toLocaleString('en')}${turns === 1 ? '' : `, in ${turns} alternating rounds`}.`,
-        ...omittedFaults(figures, a.samples, b.samples),
-        // Only simulated distributions are compared. On a real machine, drift alone makes identical setups
-        // differ.
-        ...(distanceP === null || a.cell.engine !== 'simulation'
-          ? []
-          : [`The two latency distributions ${distanceP < 0.01 ? 'differ' : 'do not differ'} significantly.`]), // prettier-ignore
-      ].join(' '),
-    },
-    ...(a.disturbed + b.disturbed === 0 ? [] : [say(describeStallEffect(a, b, undisturbed))]),
-  ];
-}
-
-/** Counts the faults that have no time to compare, from their share of all faults. */
-function omittedFaults(figures: readonly ComparedFigure[], faultsA: number, faultsB: number): string[] {
-  return figures.flatMap(({ figure, a, b }) => {
-    if (a + b === 0) return [];
-    const counts = `${Math.round(a * faultsA)} vs. ${counted(Math.round(b * faultsB), 'fault')}`;
-    if (figure === 'unelected') return `Left out of the times: ${counts} without a leader.`;
-    return figure === 'unanswered' ? `Left out of the write outage: ${counts} without a later write.` : [];
-  });
-}
-
-/** A row says nothing if it is 0 on both sides, or if it does not decide and is the same constant on both. */
-function isEmptyRow({ a, b, decides, interval }: ComparedFigure): boolean {
-  return (a === 0 && b === 0) || (!decides && interval?.every((bound) => Math.abs(bound) < 1e-9) === true);
-}
-
-/** Reports how much of the difference remains after excluding the elections affected by a machine stall. */
-function describeStallEffect(
-  a: ComparedCells['a'],
-  b: ComparedCells['b'],
-  undisturbed: ComparedCells['undisturbed'],
-): string {
-  const touched = `Machine stalls affected ${a.disturbed} of the first result's elections and ${b.disturbed} of the second's`;
-  return undisturbed === null || undisturbed.interval === null
-    ? `${touched}. Too few other elections remain to separate out their effect.`
-    : `${touched}. Excluding those, the mean differs by ${formatDifference(undisturbed)} ms.`;
-}
-
-const phaseLabels: Partial<Record<ComparedFigure['figure'], string>> = phaseWords;
-
-/**
- * Builds the table row for one metric.
- *
- * @param isOfRuns whether all figures are means over runs, in which case the table note names the statistic
- */
-function rowOf(figure: ComparedFigure, isOfRuns: boolean): string[] {
-  const { a, b, shown } = figure;
-  const words = phaseLabels[figure.figure] ?? specOf(figure.figure).label;
-  const name = isOfRuns ? words : `${words}, ${figure.statistic}`;
-  return [
-    name,
-    digits(a),
-    digits(b),
-    formatDifference(figure),
-    isOnlyDoubled(figure) ? 'doubled' : shown === 'none' ? '' : shown,
-  ];
 }

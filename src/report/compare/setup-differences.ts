@@ -38,7 +38,10 @@ type Facts = Readonly<Record<string, unknown>>;
  * the other result may predate that option.
  */
 export function setupDifferences(a: readonly Result[], b: readonly Result[]): SetupDifference[] {
-  const found = a.flatMap((first, turn) => differencesOfPair(first, b[turn] ?? first));
+  const found = [
+    ...a.flatMap((first, turn) => differencesOfPair(first, b[turn] ?? first)),
+    ...stalledShares(a, b),
+  ];
   // Remove duplicates, because most options are the same in every benchmark case and every turn.
   const distinct = [...new Map(found.map((each) => [JSON.stringify(each), each])).values()];
   return [...new Set(distinct.map(({ name }) => name))].map((name) => {
@@ -188,9 +191,9 @@ const incidentCounts: Readonly<Record<string, (measured: CellResult) => number>>
 /** Message or write latencies that differ by more than this factor indicate a different or a busy machine. */
 const notableRatio = 1.5;
 
-/** Compares the message latency, the disk write latency and the share of stalled elections of two cases. */
+/** Compares the message latency and the disk write latency of two cases. */
 function speedDifferences(a: CellResult, b: CellResult): SetupDifference[] {
-  const costs = (['message', 'voterWrite'] as const).flatMap((cost): SetupDifference[] => {
+  return (['message', 'voterWrite'] as const).flatMap((cost): SetupDifference[] => {
     const [first, second] = [a.costs[cost], b.costs[cost]];
     if (first.length === 0 || second.length === 0) return [];
     const [less = 0, more = 0] = [median(first), median(second)].toSorted((x, y) => x - y);
@@ -199,10 +202,23 @@ function speedDifferences(a: CellResult, b: CellResult): SetupDifference[] {
       ? []
       : [{ name, first: inMs(median(first)), second: inMs(median(second)) }];
   });
-  const shares = [a, b].map((each) => disturbedFaults(each).length / (measuredFaults(each).length || 1));
-  const [first = '', second = ''] = shares.map(percent);
-  if (Math.max(...shares) <= maxDisturbedShare(a.cell) || first === second) return costs;
-  return [...costs, { name: 'elections affected by machine stalls', first, second }];
+}
+
+/** Gives each case's share of stalled elections over all turns, if it is notable on either side. */
+function stalledShares(a: readonly Result[], b: readonly Result[]): SetupDifference[] {
+  const label = labellerOf(a);
+  const pairs = a
+    .flatMap((result, turn) => pairCases(result, b[turn] ?? result))
+    .flatMap(([first, second]) => (first && second ? [[label(first), second] as const] : []));
+  return pairs.flatMap(([{ cell }]) => {
+    const shares = ([0, 1] as const).map((side) => {
+      const turns = pairs.filter(([each]) => each.cell.name === cell.name).map((pair) => pair[side]);
+      return turns.flatMap(disturbedFaults).length / (turns.flatMap(measuredFaults).length || 1);
+    });
+    const [first = '', second = ''] = shares.map(percent);
+    const name = `elections affected by machine stalls${cell.name && ` (${cell.name})`}`;
+    return Math.max(...shares) <= maxDisturbedShare(cell) || first === second ? [] : { name, first, second };
+  });
 }
 
 /** Facts about the machine are named by their labels already. */

@@ -1,11 +1,10 @@
-/** Renders a report as Markdown, e.g. for a pull request comment. Charts are omitted. */
+/** Renders a report as Markdown, e.g. for a pull request comment. It has the text and tables of the page. */
 import type { Block, Report } from '../blocks.js';
 import { holdsFigures } from './text.js';
 
 /** Returns the report as Markdown, ending with a newline. */
 export function renderMarkdown({ blocks }: Pick<Report, 'blocks'>): string {
-  const parts = blocks.flatMap((block) => (block.pageOnly === true ? [] : markdownOf(block)));
-  return `${parts.join('\n\n')}\n`;
+  return `${blocks.flatMap(markdownOf).join('\n\n')}\n`;
 }
 
 function markdownOf(block: Block): string[] {
@@ -18,7 +17,7 @@ function markdownOf(block: Block): string[] {
       return [
         ...(block.caption ? [plain(block.caption)] : []),
         tableOf(block.head, block.rows),
-        ...(block.note === undefined ? [] : [plain(block.note)]),
+        ...[block.note, block.glossary].flatMap((text) => (text ? plain(text) : [])),
       ];
     case 'facts':
       return [tableOf(['', ''], block.facts)];

@@ -6,7 +6,7 @@ import type { Result } from '../../../src/lab/result/result.js';
 import type { Run } from '../../../src/lab/result/run.js';
 import { comparisonReport } from '../../../src/report/compare/compare.js';
 import { csvOf } from '../../../src/report/render/csv.js';
-import { renderText } from '../../../src/report/render/text.js';
+import { renderMarkdown } from '../../../src/report/render/markdown.js';
 import { setupDifferences } from '../../../src/report/compare/setup-differences.js';
 import { readReleased } from '../../released/files.js';
 
@@ -41,10 +41,10 @@ function findings(a: Result, b: Result): string[] {
 test('against a stress result of 0.5.0, compare names the client method and leaves out the write latency', (t) => {
   const now = withClients(scheduled);
   t.deepEqual([findings(released, now), findings(now, released)], [[], []]);
-  const text = renderText(
+  const text = renderMarkdown(
     comparisonReport(compareCases([released], [now], 0), 0, setupDifferences([released], [now])),
   );
-  t.regex(text, /client method +one try per write +scheduled, 10 s deadline[^]*Different clients/u);
+  t.regex(text, /Different clients[^]*client method \| one try per write \| scheduled, 10 s deadline/u);
   t.notRegex(text, /write latency p99/u);
   t.false(setupDifferences([now], [now]).some(({ name }) => name === 'client method'));
 });

@@ -3,6 +3,7 @@ import test from 'ava';
 import { compare, compareCases } from '../../../src/lab/comparison/compare.js';
 import { faultTimingOf } from '../../../src/lab/faults/fault-moments.js';
 import type { CellResult } from '../../../src/lab/result/result.js';
+import { verdictOf } from '../../../src/report/compare/compare.js';
 import { cellOf, electionOf, needlessOf, runOf } from '../../report/fixture.js';
 import { resultWith, withRuns } from '../verdict/kinds.js';
 import { watchWarnings } from '../warnings.js';
@@ -31,6 +32,18 @@ test('the earlier timing of faults excuses a failover that is longer by up to on
   t.is(outcomeOf(earlier(fixed, 208, 2), present(fixed, 776, 2)), 'held note');
   t.is(outcomeOf(present(fixed, 776), earlier(fixed, 1554)), 'held note');
   t.is(outcomeOf(earlier(fixed, 208), present(fixed, 2000)), 'regressed note');
+});
+
+function headlineOf(a: CellResult, b: CellResult, maxRegression = 0): string {
+  return verdictOf(compareCases([resultWith(a)], [resultWith(b)], maxRegression), maxRegression).text;
+}
+
+test('regression: the headline says so if only the timing excuses a significantly worse figure', (t) => {
+  const now = present(following, 150);
+  const unstable = { ...now, elections: now.elections.flatMap((each) => [needlessOf('suspended'), each]) };
+  t.regex(headlineOf(earlier(fixed, 208), present(fixed, 776)), /slower to elect.*timing of faults/u);
+  t.regex(headlineOf(earlier(following, 150), unstable), /less stable.*timing of faults/u);
+  t.regex(headlineOf(earlier(fixed, 208), present(fixed, 250), 0.5), /not significantly by more than 50 %/u);
 });
 
 test('nothing is excused if both sides timed their faults alike', (t) => {

@@ -61,7 +61,7 @@ test('regression: a verdict and a comparison name an unnamed case, and `compare`
   const [before, after] = [sweepOf([three, five]), sweepOf([three, five], 400)];
   t.regex(checkResult(after, 'p50=250ms').message, /exceeds the limit of 250 ms \(nodes 5\)/u);
   const text = renderText(comparisonReport(compareCases([before], [after], 0), 0));
-  t.regex(text, /\(nodes\s5\)[^]*^nodes 3$/mu);
+  t.regex(text, /\(nodes\s5\)[^]*^nodes 3 /mu);
   t.deepEqual(
     compare(before, after).flatMap(({ a, b }) => [a.cell.name, b.cell.name]),
     ['', '', '', ''],

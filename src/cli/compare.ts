@@ -1,0 +1,119 @@
+/** The command `compare`, which judges saved results against their baseline. */
+import { resolve } from 'node:path';
+import { refuseOption, resolveOptions } from '../base/options/option-table.js';
+import { compareCases, hasPassed } from '../lab/comparison/compare.js';
+import { readResult } from '../lab/result/read.js';
+import type { Result } from '../lab/result/result.js';
+import { say } from '../report/blocks.js';
+import { comparisonReport, verdictOf } from '../report/compare/compare.js';
+import { setupDifferences } from '../report/compare/setup-differences.js';
+import { identityOf, reserveStreams } from '../report/output/destination.js';
+import { writePage } from '../report/output/files.js';
+import { renderMarkdown } from '../report/render/markdown.js';
+import { renderPage } from '../report/render/page.js';
+import { flushWarnings, preparedDataNotes } from '../report/setup/storage.js';
+import type { CommandSpec } from './command.js';
+import { stderrLine } from './exit.js';
+import { outputTable, resolveOutputs } from './output/flags.js';
+import { print, repeatHeadline } from './output/terminal.js';
+
+const compareTable = {
+  maxRegression: {
+    type: 'number',
+    min: 0,
+    default: 0,
+    flag: '--max-regression <percent>',
+    about: 'tolerated regression in each figure that decides the exit code',
+  },
+  format: {
+    type: 'choice',
+    of: ['text', 'markdown', 'json'],
+    default: 'text',
+    flag: '--format <name>',
+    about: 'output format: text, markdown or json',
+  },
+} as const;
+
+export const comparison: CommandSpec = {
+  usage: 'compare <results...>',
+  description:
+    'Pairs the cases of two results by their options, and reports how their setups differ and ' +
+    'which differences are statistically significant. Exits with 1 if the second result is ' +
+    'significantly worse in latency, throughput, client outage or stability, or if a case is missing, ' +
+    'skipped or failed on one side; otherwise with 0. To compare interleaved runs, pass all baseline files, then the ' +
+    'same number of new files.',
+  examples: [
+    'bench --elections 300 --json before.json',
+    'bench --elections 300 --json after.json',
+    'compare before.json after.json --max-regression 5',
+    'compare before.json after.json --format markdown',
+    'compare before.json after.json --report comparison.html',
+    'compare before-?.json after-?.json',
+  ],
+  options: { ...compareTable, report: outputTable.report, force: outputTable.force },
+  run: async ([flags], files) => {
+    const { report: _, force: __, ...given } = flags;
+    const { maxRegression, format } = resolveOptions(compareTable, given);
+    if (files.length % 2 !== 0)
+      refuseOption(
+        'results',
+        files.length,
+        'to be an even number of files (baseline results, then as many new results)',
+      );
+    const { report: page } = resolveOutputs(flags, '', files);
+    if (format !== 'text' && page !== null && isStdout(page))
+      refuseOption('report', page, `not to be stdout, to which \`format\` sends the ${format}`);
+    const screen = reserveStreams(page);
+    const [first, second] = [files.slice(0, files.length / 2), files.slice(files.length / 2)];
+    warnOfRepeats(first);
+    warnOfRepeats(second);
+    const all: Result[] = [];
+    for (const file of files) all.push(await readResult(file));
+    const [ofA, ofB] = [all.slice(0, all.length / 2), all.slice(all.length / 2)];
+    const found = compareCases(ofA, ofB, maxRegression / 100);
+    const { unlabelled: cells, problems } = found;
+    const differing = setupDifferences(ofA, ofB);
+    const compared = comparisonReport(found, maxRegression / 100, differing);
+    const report = {
+      ...compared,
+      blocks: [...flushWarnings(...all), ...preparedDataNotes(...all), ...compared.blocks],
+    };
+    const regressed = cells.some(({ figures }) => figures.some((figure) => figure.regressed));
+    const passed = hasPassed(found);
+    const headline = verdictOf(found, maxRegression / 100);
+    if (format === 'text') print(report, screen);
+    else
+      process.stdout.write(
+        format === 'markdown'
+          ? renderMarkdown(report)
+          : `${JSON.stringify({ passed, regressed, verdict: headline.text, problems, differing, cells })}\n`,
+      );
+    if (page !== null) {
+      const sources = say(`First: ${first.join(', ')}. Second: ${second.join(', ')}.`, 'quiet');
+      await writePage(page, await renderPage({ ...report, blocks: [sources, ...report.blocks] }));
+      if (page !== '-') (format === 'text' ? screen : process.stderr).write(`HTML report: ${page}\n`);
+    }
+    if (format === 'text') {
+      if (page === null) screen.write('For the charts and all figures, add `--report FILE.html`.\n');
+      repeatHeadline({ ...report, blocks: [headline, ...report.blocks] }, screen);
+    }
+    if (!passed) process.exitCode = 1;
+  },
+};
+
+function isStdout(path: string): boolean {
+  const identity = identityOf(path);
+  return path === '-' || (identity !== null && identity === identityOf('-'));
+}
+
+/** Warns if one side of a comparison lists a file twice, as overlapping shell patterns do. */
+function warnOfRepeats(files: readonly string[]): void {
+  const paths = files.map((file) => resolve(file));
+  const repeated = files.find((file, at) => paths.indexOf(resolve(file)) < at);
+  if (repeated !== undefined)
+    process.stderr.write(
+      stderrLine(
+        `warning: ${repeated} counts as more than one round, so the confidence intervals are too narrow. List each file once`,
+      ),
+    );
+}

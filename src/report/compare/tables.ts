@@ -1,0 +1,109 @@
+/** The tables of a comparison: all figures of one case, and the main figures of several. */
+import type { ComparedCells, ComparedFigure } from '../../lab/comparison/compared.js';
+import { specOf } from '../../lab/comparison/figures.js';
+import { say, type Block } from '../blocks.js';
+import { counted, formatDifference, digits, phaseWords } from '../words.js';
+
+const columns = ['first', 'second', 'difference', 'verdict'];
+
+/** Lists the figures of a case. A terminal shows the campaign, and those that decide or have changed. */
+export function caseTable(compared: ComparedCells): Block {
+  const { a, b, sampled, figures, distanceP } = compared;
+  return {
+    type: 'table',
+    head: [sampled === 'run' ? '' : 'ms', ...columns],
+    rows: figures
+      .filter((figure, at) => at === 0 || !isEmptyRow(figure))
+      .map((figure) => [labelOf(figure, compared), ...valuesOf(figure)]),
+    pageOnlyParts: figures
+      .filter((figure) => !isMain(figure) && figure.shown === 'none')
+      .map((figure) => labelOf(figure, compared)),
+    note: [describeSamples(compared), ...omittedFaults(figures, a.samples, b.samples)].join(' '),
+    // On a real machine, drift alone makes the distributions of identical setups differ.
+    glossary:
+      distanceP === null || a.cell.engine !== 'simulation'
+        ? ''
+        : `The two latency distributions ${distanceP < 0.01 ? 'differ' : 'do not differ'} significantly.`,
+  };
+}
+
+/** Lists the cases under each figure: all under their first one, and under another only those that need a look. */
+export function overviewTable(cells: readonly ComparedCells[]): Block {
+  const groups = new Map<string, string[][]>();
+  for (const each of cells)
+    for (const figure of each.figures.filter((one, at) => at === 0 || needsAttention(one))) {
+      const label = labelOf(figure, each);
+      const row = [each.b.cell.name || each.a.cell.name, ...valuesOf(figure)];
+      groups.set(label, [...(groups.get(label) ?? []), row]);
+    }
+  return {
+    type: 'table',
+    head: [cells.every(({ sampled }) => sampled === 'run') ? '' : 'Times in ms', ...columns],
+    rows: [...groups].flatMap(([label, rows]) => [[`${label}:`, ...columns.map(() => '')], ...rows]),
+    note: [...new Set(cells.map(describeSamples))].join(' '),
+  };
+}
+
+function isMain({ figure }: ComparedFigure): boolean {
+  return figure === 'campaign' || specOf(figure).decides !== null;
+}
+
+function needsAttention(compared: ComparedFigure): boolean {
+  const { figure, shown, regressed } = compared;
+  if (!isMain(compared) || isEmptyRow(compared)) return false;
+  return (
+    shown !== 'none' || regressed || isUndecided(compared) || ['unelected', 'unanswered'].includes(figure)
+  );
+}
+
+/** Whether a figure has regressed although its confidence interval includes 0. */
+export function isOnlyDoubled({ regressed, shown }: ComparedFigure): boolean {
+  return regressed && shown !== 'worse';
+}
+
+/** Whether a deciding figure has too few samples. A percentile needs more, so the mean stands in for it until then. */
+export function isUndecided({ decides, statistic, interval }: ComparedFigure): boolean {
+  return decides && statistic === 'mean' && interval === null;
+}
+
+function describeSamples({ a, b, sampled, turns }: ComparedCells): string {
+  return `${sampled === 'run' ? 'Means of ' : ''}${counted(a.samples, sampled)} vs. ${b.samples.toLocaleString('en')}${turns === 1 ? '' : `, in ${turns} alternating rounds`}.`;
+}
+
+/** Counts the faults that have no time to compare, from their share of all faults. */
+function omittedFaults(figures: readonly ComparedFigure[], faultsA: number, faultsB: number): string[] {
+  return figures.flatMap(({ figure, a, b }) => {
+    if (a + b === 0) return [];
+    const counts = `${Math.round(a * faultsA)} vs. ${counted(Math.round(b * faultsB), 'fault')}`;
+    if (figure === 'unelected') return `Left out of the times: ${counts} without a leader.`;
+    return figure === 'unanswered' ? `Left out of the write outage: ${counts} without a later write.` : [];
+  });
+}
+
+/** A row says nothing if it is 0 on both sides, or if it does not decide and is the same constant on both. */
+function isEmptyRow({ a, b, decides, interval }: ComparedFigure): boolean {
+  return (a === 0 && b === 0) || (!decides && interval?.every((bound) => Math.abs(bound) < 1e-9) === true);
+}
+
+/** Says how much of the difference remains without the stalled elections. A terminal shows that after a regression. */
+export function stallEffect({ a, b, undisturbed, figures }: ComparedCells): Block[] {
+  if (a.disturbed + b.disturbed === 0) return [];
+  const rest = undisturbed?.interval
+    ? `Excluding those, the mean differs by ${formatDifference(undisturbed)} ms`
+    : 'Too few other elections remain to separate out their effect';
+  const text = `Machine stalls affected ${a.disturbed} of the first result's elections and ${b.disturbed} of the second's. ${rest}.`;
+  return [{ ...say(text), pageOnly: !figures.some(({ regressed }) => regressed) }];
+}
+
+const phaseLabels: Partial<Record<ComparedFigure['figure'], string>> = phaseWords;
+
+/** All figures of runs are means, which the note of the table says. */
+function labelOf({ figure, statistic }: ComparedFigure, { sampled }: ComparedCells): string {
+  const words = phaseLabels[figure] ?? specOf(figure).label;
+  return sampled === 'run' ? words : `${words}, ${statistic}`;
+}
+
+function valuesOf(figure: ComparedFigure): string[] {
+  const verdict = isOnlyDoubled(figure) ? 'doubled' : figure.shown === 'none' ? '' : figure.shown;
+  return [digits(figure.a), digits(figure.b), formatDifference(figure), verdict];
+}
