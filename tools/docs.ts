@@ -6,6 +6,8 @@
  */
 import { readdirSync } from 'node:fs';
 import { contentions } from '../src/lab/contention/kinds.js';
+import type { BlameCause } from '../src/lab/result/election.js';
+import { causeWords } from '../src/report/words.js';
 import { remedyTables } from './remedies.js';
 import { folders, layers } from './layers.js';
 
@@ -24,8 +26,29 @@ export const pages: readonly URL[] = [
     .map((name) => new URL(name, docs)),
 ];
 
+/** How `stress` recognizes each cause. A new cause does not compile until it has an entry here. */
+const causeEvidence: Readonly<Record<BlameCause, string>> = {
+  suspended:
+    'A separate monitoring thread stalled at the same time, although it was not waiting for a CPU. This indicates SIGSTOP, a frozen container or a suspended machine',
+  throttled: 'Throttling counters of the cgroup and its ancestors',
+  runQueue: "The kernel's run-queue delay for the thread, or for a thread that it waited for",
+  steal: "The kernel's steal time",
+  eventLoop: 'The thread ran continuously without reading a message',
+  garbageCollection: 'GC took at least a third of such a stall',
+  flush: 'The duration of each flush to disk, as measured by the node',
+  link: 'A fault that was injected into the link between the two nodes',
+  mailbox: "The time for which messages waited in the sender's mailbox",
+  exited: 'An event of the supervisor',
+  fault: 'The test injected a `--fault`, so the election is not a false one',
+  unknown: 'No cause explains at least a third of the time by which the heartbeat was late',
+};
+
 /** The Markdown tables that are generated from the source code, by marker name. */
 export const tables: Readonly<Record<string, string>> = {
+  causes: markdownTable(
+    ['Cause', 'Evidence'],
+    Object.entries(causeEvidence).map(([cause, evidence]) => [causeWords[cause as BlameCause][1], evidence]),
+  ),
   contentions: markdownTable(
     ['`--contention`', 'Load'],
     Object.values(contentions).map(({ forms, about }) => [forms.map(code).join(', '), about]),

@@ -123,8 +123,8 @@ test("regression: a system's threshold blames the timeout only for lost leaders,
     [exited, /^etcd held up to .*a member exited\)/u],
   ] as const) {
     t.regex(textOf(lighter({}), heavier), headline);
-    t.regex(textOf(lighter({}), heavier), /in 60 s, its rate is below 3 per minute/u);
-    t.regex(textOf(lighter(polled(0)), heavier), /for 60 s, that rules out no rate .* polling/u);
+    t.regex(textOf(lighter({}), heavier), /in 60 s under quota:50@all, the rate is below 3 per minute/u);
+    t.regex(textOf(lighter(polled(0)), heavier), /60 s under quota:50@all rules out no rate .* polling/u);
   }
   t.regex(textOf(...sweep('etcd', {}, stopped)), /200 ms cannot be judged, as etcd stopped serving/u);
 });
@@ -132,7 +132,7 @@ test("regression: a system's threshold blames the timeout only for lost leaders,
 test('several systems are ranked by their clients, and each gets its own verdict', (t) => {
   t.regex(
     textOf(...pair({ ...exact(1), p99Ms: 900 }, {})),
-    /^Clients did be.* with etcd .*\n\nelectorate: 3 interruptions.*\n\netcd: No interruptions/u,
+    /^Clients did be.* with etcd .*\n\nelectorate: 3 interruptions.*\netcd: No interruptions/u,
   );
   t.regex(
     textOf(...pair({ p99Ms: 30 }, {})),
@@ -161,7 +161,7 @@ test("a system's verdict names it once, and the setup claims no logs", (t) => {
       cell: { ...each.cell, name: `${contention}, ${each.cell.system?.name}` },
     })),
   );
-  t.regex(text, /\nelectorate stopped serving.*\n\netcd: No interruptions under quota:100m@all \(/u);
+  t.regex(text, /\nelectorate stopped serving.*\netcd: No interruptions under quota:100m@all \(/u);
   t.notRegex(text, /logs/u);
 });
 

@@ -38,12 +38,12 @@ for (const [what, loads, headline] of [
   [
     'untested loads',
     { 'disk:5': {}, 'disk:20': idle, 'disk:30': skipped, 'disk:40': broke },
-    /up to disk:5, and failed under disk:40 .*\n\nNot fully tested: disk:20 and disk:30/u,
+    /up to disk:5, and failed under disk:40 .*\nNot fully tested: disk:20 and disk:30/u,
   ],
   [
     'no failure',
     { 'disk:5': {}, 'disk:20': {} },
-    /^No false elections up to disk:20, the heaviest load tested\.\n\n.*below 9 per minute/u,
+    /^No false elections up to disk:20, the heaviest load tested\.\n.*below 9 per minute/u,
   ],
   ['only failures', { 'disk:5': broke, 'disk:20': broke }, /failed even under disk:5, the lightest/u],
   [
@@ -79,12 +79,12 @@ for (const [what, loads, headline] of [
   [
     'loads of different durations',
     { 'disk:1': {}, 'disk:5': { durationMs: 60_000 }, 'disk:20': broke },
-    /disk:5 had no false election in 60 s, its rate is below 3 per minute/u,
+    /no false election in 60 s under disk:5, the rate is below 3 per minute/u,
   ],
   [
     'a shared pause that held',
     { 'stop:5/500': {}, 'stop:400/500': broke },
-    /stop:5\/500 held for 20 s, that rules out no rate .* paused all nodes together/u,
+    /20 s under stop:5\/500 rules out no rate .* paused all nodes together/u,
   ],
   [
     'quotas in mixed units',
@@ -95,7 +95,7 @@ for (const [what, loads, headline] of [
   [
     'a heavier load outside the ladder',
     { 'main:5/500': {}, 'main:9/500': {}, 'main:900/1000': broke },
-    /No false elections up to main:9\/500\..*below 9 per minute/su,
+    /below 9 per minute.*No false elections up to main:9\/500\./su,
   ],
   ['two kinds', { 'disk:5': {}, 'pool:20': broke }, /^1 false election, under pool:20/u],
 ] as const)
@@ -122,7 +122,7 @@ test('regression: a multiple of the CPUs takes its place in the ladder and the c
 test('regression: a stable timeout has its evidence although a shorter one failed', (t) => {
   t.regex(
     textOf(resultOf('stress', sweep({ 'disk:5': [broke, {}] }))),
-    /in 20 s, its rate is below 9 per minute/u,
+    /in 20 s under disk:5, the rate is below 9 per minute/u,
   );
 });
 

@@ -51,7 +51,7 @@ test('regression: a load that left the leader confirms no timeout, and a met lim
     const met = gate('false-elections=20/min', ...cells);
     t.true(met.passed);
     t.true(met.text.endsWith(`The limits prove less, because ${load} left the leader.`));
-    t.regex(textOf(cells), /left the leader .* a node without the load led for 90 % of the time/u);
+    t.regex(textOf(cells), /left the leader .* a node without the load led for 90 % of a run/u);
     for (const columns of [50, 60, 70, 80])
       t.true(
         renderText(reportOf(resultOf('stress', cells)), { columns }).includes(`\`--contention ${remedy}\``),
@@ -142,14 +142,14 @@ const sweeps: readonly (readonly [title: string, loads: Record<string, Sketch[]>
   ['clients at the bounds were served', { [pause]: [writes(150, 900), {}] }, /is 100 ms \(0 false elections, write p99 150 ms, 90 %/u],
   ['a further load on a follower does no harm', { [`${pause}+disk:5@follower`]: [{}, {}] }, stable(100)],
   ['a follower that led for a while confirms nothing', { 'disk:5@follower': [led('disk:5@follower', 1, 9), {}] }, /^No timeout.*spared/u],
-  ['a leader that was deposed at once lost its load', { 'disk:5@leader': [led('disk:5@leader', 0, 9), {}] }, /^No timeout.*because disk:5@leader left/u],
+  ['a leader that was deposed at once lost its load', { 'disk:5@leader': [led('disk:5@leader', 0, 9), {}] }, /^No timeout.*because the load disk:5@leader left/u],
   ['a run without any leader spared none', { [pause]: [{ ...broke, ...led(pause, 0, 0) }, {}] }, stable(200)],
   ['a short headline still says that loads were left out', { 'stop:1/2': [{}, {}], [`${pause}+disk:200/1000@current-leader+memory:200@all`]: [writes(20), {}] }, /under 1 of 2 loads/u],
   ['all longer timeouts must have held too', { [pause]: [{}, broke, {}] }, stable(300)],
   ['a skipped timeout confirms no shorter one', { [pause]: [{}, skipped, {}] }, stable(300)],
   ['a timeout with a failed run confirms no shorter one', { [pause]: [{}, halfFailed, {}] }, stable(300)],
-  ['the longest timeout is named if none held', { [pause]: [{}, broke] }, /^No timeout is confirmed under .*: 200 ms still had 1 false election/u],
-  ['the longest timeout may have been untested', { [pause]: [broke, {}, idle] }, /^No timeout is confirmed under .*: 300 ms was not fully tested/u],
+  ['the longest timeout is named if none held', { [pause]: [{}, broke] }, /^No timeout is confirmed under .*: a timeout of 200 ms still had 1 false election/u],
+  ['the longest timeout may have been untested', { [pause]: [broke, {}, idle] }, /^No timeout is confirmed under .*: a timeout of 300 ms was not fully tested/u],
   ['the longest timeout may have had no margin', { [pause]: [broke, {}, gap(0.9)] }, /^No timeout is confirmed.*300 ms had no margin/u],
   ['loads that were skipped or had no effect show nothing', { none: [{}, {}], [pause]: [skipped, idle] }, /^Inconclusive; not fully tested: /u],
   ['a shorter timeout without a margin is explained', { 'disk:5': [gap(0.99), gap(0.5), {}], [pause]: [broke, gap(0.85), {}] }, /is 300 ms .*\nA timeout of 200 ms had no margin, .* 85 % /u],
@@ -182,7 +182,7 @@ test('the write latency of a sweep fits one table of 80 columns', (t) => {
   const text = renderText(reportOf(resultOf('stress', cells)));
   t.is(text.match(/^─+$/gmu)?.length, 1);
   t.true(text.split('\n').every(({ length }) => length <= 80));
-  t.regex(text, / 100 +1 +2500 +5000 +10,?000 +99\.5 % +150$/mu);
+  t.regex(text, / 100 +1 +2500 +5000 +99\.5 % +150$/mu);
 });
 
 test('a limit on the write latency judges the worst run, and fails without writes', (t) => {

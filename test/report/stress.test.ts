@@ -56,15 +56,14 @@ const contended = (changes: Partial<Result> = {}): Report =>
   );
 
 test('contention: false elections are counted separately from those that pre-vote prevented', (t) => {
-  t.deepEqual(rowsOf(contended(), /false elections/u)['burners:4x'], ['2', '1', '70', '200']);
-  t.deepEqual(rowsOf(contended(), /near misses/u)['burners:4x'], ['8']);
+  t.deepEqual(rowsOf(contended(), /false elections/u)['burners:4x'], ['2', '1', '8', '70', '200']);
   t.true(blocksOf(contended(), 'sentence')[0]?.text.includes('burners:4x'));
 });
 
 test('the longest client wait is shown however short', (t) => {
   const cells = [12, 300].map((ms) => caseOf(`burners:${ms}`, { clients: clientsOf(ms) }));
   const rows = Object.values(rowsOf(reportOf(resultOf('stress', cells)), /client wait/u));
-  t.deepEqual(rows.map((row) => row[0]), ['12', '300']); // prettier-ignore
+  t.deepEqual(rows.map((row) => row[1]), ['12', '300']); // prettier-ignore
 });
 
 test('each run shows its own longest stall and measured effect', (t) => {
@@ -97,7 +96,9 @@ test('false elections are not counted as injected losses, and those of a recover
   const report = reportOf(resultOf('stress', [cell]));
   t.is(rowsOf(report, /false elections/u)['burners:4x']?.[0], '2');
   const told = blocksOf(report, 'sentence').map(({ text }) => text);
-  t.true(told.includes('The recovery after the load had 2 false elections (burners:4x).'));
+  t.true(
+    told.some((text) => text.startsWith('The recovery after the load had 2 false elections (burners:4x).')),
+  );
   t.true(told.some((text) => text.includes('1 of 5')));
   t.true(told.some((text) => text.includes('(5 times)')));
 });
@@ -150,7 +151,7 @@ test('the grid has false elections per minute by timeout, and marks what was not
   const text = renderText(report);
   t.regex(text, /^disk:20 +100 +1\b.*\ndisk:20 +200 +0 .*\ndisk:20 +300 +– /mu);
   t.true(text.split('\n').every(({ length }) => length <= 80));
-  t.regex(JSON.stringify(report.blocks), /in 20 s, its rate is below 9 per minute.*1 per hour/u);
+  t.regex(JSON.stringify(report.blocks), /in 20 s, the rate is below 9 per minute.*1 per hour/u);
 });
 
 function gridFor(variants: readonly Record<string, string | number>[]): string[][] {

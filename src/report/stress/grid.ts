@@ -114,27 +114,19 @@ export function gridChart({ option, values, rows }: Grid): Block {
 function tileOf(each: Contended | undefined): Tile {
   if (each === undefined) return { value: null, text: '–', about: 'not measured' };
   const { name, verdict, minutes, suspicions, falseElections, counting, stoppedServing } = each;
-  if (stoppedServing !== null) return { value: null, text: 'stopped', about: `${name}: ${stoppedServing}` };
-  if (each.severalLeaders !== null)
-    return { value: null, text: '2 leaders', about: `${name}: ${each.severalLeaders}` };
+  const withoutRate = (text: string, why: string): Tile => ({ value: null, text, about: `${name}: ${why}` });
+  if (stoppedServing !== null) return withoutRate('stopped', stoppedServing);
+  if (each.severalLeaders !== null) return withoutRate('2 leaders', each.severalLeaders);
   if (verdict === 'unmeasured')
-    return {
-      value: null,
-      text: '–',
-      about: `${name}: a run${counting === 'unknown' ? ' or its count' : ''} is missing`,
-    };
+    return withoutRate('–', `a run${counting === 'unknown' ? ' or its count' : ''} is missing`);
   const finding =
     (verdict === 'broke' ? each.failures[0] : undefined) ??
     caseFindings(each.of).find(({ stress }) => stress === verdict);
-  const tile = (text: string): Tile => ({
-    value: null,
-    text,
-    about: `${name} ${finding?.what}${reasonSuffix(finding?.reason ?? null)}`,
-  });
+  const tile = (text: string): Tile =>
+    withoutRate(text, `the case ${finding?.what}${reasonSuffix(finding?.reason ?? null)}`);
   if (finding?.type === 'unsafe') return tile('unsafe');
   if (finding?.type === 'notTested' || finding?.type === 'allRejected') return tile('untested');
-  if (verdict === 'ineffective')
-    return { value: null, text: '0*', about: `${name}: the load did not take effect` };
+  if (verdict === 'ineffective') return withoutRate('0*', 'the load did not take effect');
   if (verdict === 'broke' && (each.failures.length > 0 || falseElections === 0)) return tile('broke');
   const value = falseElections === 0 ? 0 : falseElections / minutes;
   const about = `${name}: ${describeCount([each])} in ${formatRate(60 * minutes)} s`;

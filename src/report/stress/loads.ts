@@ -6,10 +6,9 @@ import { perNodeContention } from '../../lab/contention/declared-load.js';
 import { hasLeftLeader } from '../../lab/result/loads.js';
 import type { Run } from '../../lab/result/run.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
-import { listed } from '../../base/text/format.js';
 import { caseAlert } from '../findings/alerts.js';
-import { say, type Block } from '../blocks.js';
-import { areSystems, contentionsOf, withoutControls, type Contended } from './cases.js';
+import { onPage, say, type Block } from '../blocks.js';
+import { areSystems, brieflyListed, contentionsOf, withoutControls, type Contended } from './cases.js';
 import { percent } from '../words.js';
 
 /** A leader is slow if clients wait this long on average, and this many times as long as without contention. */
@@ -27,24 +26,29 @@ export function perNodeForms(cases: readonly Contended[]): string {
   return [...new Set(cases.flatMap(({ loads }) => loads.map(perNodeContention)))].join(',');
 }
 
+/** Returns the flag for {@link perNodeForms}. If that would not fit a line, the first case serves as an example. */
+function perNodeFlag(cases: readonly Contended[]): string {
+  const all = perNodeForms(cases);
+  return `\`--contention ${all.length <= 64 ? all : perNodeForms(cases.slice(0, 1))}\``;
+}
+
 /** Says that a shared pause proves nothing about the timeout, and names the load that does. */
 export function sharedPauseNotes(cases: readonly Contended[]): Block[] {
   const paused = cases.filter(({ of }) => hasFinding(of, 'sharedPause'));
-  const reason = `does not test the election timeout, because a paused follower ${areSystems(cases) ? 'may' : 'does'} not count that time`;
   const hasSelector = paused.some(({ loads }) =>
     loads.flat().some(({ pauses, selector }) => pauses === 'together' && selector !== null),
   );
-  const byLoad =
-    `Pausing all nodes together (${listed(contentionsOf(paused))}) ${reason}. ` +
-    (hasSelector ? 'The pauses of the selected nodes overlap. ' : '') +
-    `To pause single nodes, use \`--contention ${perNodeForms(paused)}\`.` +
-    (areSystems(cases) ? '' : ' `advise` assumes that case, and recommends a timeout longer than the pause.');
+  const byLoad = `Pausing all nodes together (${brieflyListed(contentionsOf(paused))}) does not test the election timeout. ${hasSelector ? 'The pauses of the nodes overlap, so' : 'To pause single nodes,'} use ${perNodeFlag(paused)}.`;
   const byQuota =
-    `The CPU quota around this command paused all nodes together. That ${reason}. ` +
-    'Raise the quota until it no longer throttles the run, and pause single nodes instead, as with `--contention stop:90/100@current-leader`.';
+    'The CPU quota around this command paused all nodes together, which does not test the election timeout. ' +
+    'Raise the quota, and pause single nodes instead, as with `--contention stop:90/100@current-leader`.';
+  const reason = areSystems(cases)
+    ? 'A paused follower may not count the pause toward its timeout.'
+    : 'A paused follower does not count the pause toward its timeout. `advise` assumes that only the leader pauses, and recommends a timeout longer than the pause.';
   return [
     ...caseAlert(cases, ['sharedPause'], byLoad),
     ...caseAlert(withoutControls(cases), ['commandQuota'], byQuota),
+    ...(cases.some(hadSharedPause) ? onPage(say(reason)) : []),
   ];
 }
 
@@ -55,17 +59,14 @@ export function leftLeaderNote(cases: readonly Contended[]): Block[] {
   const shares = left
     .flatMap(({ loads }) => loads.flat().filter(hasLeftLeader))
     .map(({ ledMs, othersLedMs }) => Number(othersLedMs) / (Number(ledMs) + Number(othersLedMs)));
-  const led = `: in one run, a node without the load led for ${percent(Math.max(...shares))} of the time`;
-  const text =
-    `The load left the leader (${listed(contentionsOf(left))})${led}. ` +
-    `The figures therefore do not show what happens if every leader has that load. To test that, use \`--contention ${perNodeForms(left)}\`.`;
+  const text = `The load left the leader (${brieflyListed(contentionsOf(left))}): a node without the load led for ${percent(Math.max(...shares))} of a run. To load every leader, use ${perNodeFlag(left)}.`;
   return caseAlert(left, ['leftLeader'], text);
 }
 
 /** Says why a sweep of timeouts does not judge by a load on followers. */
 export function followersOnlyNote(cases: readonly Contended[]): Block[] {
   const spared = cases.filter((each) => each.limitation === 'followersOnly');
-  const text = `A load on followers (${listed(contentionsOf(spared))}) confirms no timeout, because a loaded node can become the leader. To test that, use \`--contention ${perNodeForms(spared)}\`.`;
+  const text = `A load on followers (${brieflyListed(contentionsOf(spared))}) confirms no timeout, because a loaded node can become the leader. To test that, use ${perNodeFlag(spared)}.`;
   return spared.length === 0 ? [] : [say(text)];
 }
 
@@ -81,12 +82,9 @@ export function slowLeaderNote(cases: readonly Contended[]): Block[] {
     (each) => !hadSharedPause(each) && each.runs.some((run) => hadSlowLeader(each, run, slowMs)),
   );
   if (found.length === 0) return [];
-  const where = found.length === 1 ? found[0]?.name : listed(contentionsOf(found));
-  return [
-    say(
-      `A slow leader kept its role and delayed writes (${where}). To see whether a leadership transfer helps, run \`stress\` with \`--rule slowLeaderHandover=off,on\`.`,
-    ),
-  ];
+  const where = found.length === 1 ? found[0]?.name : brieflyListed(contentionsOf(found));
+  const text = `A slow leader kept its role and delayed writes (${where}). Try \`stress\` with \`--rule slowLeaderHandover=off,on\`.`;
+  return [say(text)];
 }
 
 function hadSlowLeader({ of }: Contended, run: Run, slowMs: number): boolean {

@@ -1,7 +1,6 @@
 /** The part of the `stress` report that shows the course of each run over time. */
 import type { CellResult } from '../../lab/result/result.js';
 import type { Run } from '../../lab/result/run.js';
-import { caseFindings } from '../../lab/verdict/findings.js';
 import { inMs } from '../../base/text/format.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { describeCount, isTested, judge, type Contended } from './cases.js';
@@ -14,10 +13,7 @@ const maxCharts = 50;
  * Returns the chart of the worst run of all, and one fold per case with the chart of its worst run and the
  * measured effect of each run.
  */
-export function runBlocks(cells: readonly Contended[]): {
-  readonly worst: Block[];
-  readonly others: Block[];
-} {
+export function runBlocks(cells: readonly Contended[]): { worst: Block[]; others: Block[] } {
   const ranked = cells
     .flatMap((each) =>
       each.runs
@@ -46,8 +42,7 @@ export function runBlocks(cells: readonly Contended[]): {
 
 /** Names a case with its count, and with any other reason why it broke. */
 function headingOf(each: Contended): string {
-  const why =
-    caseFindings(each.of).find(({ type, stress }) => stress === 'broke' && type !== 'unstable')?.what ?? null;
+  const why = each.failures[0]?.what ?? null;
   // A count of zero would make a broken case look quiet.
   const count = why === null || each.falseElections > 0 ? describeCount([each]) : null;
   const parts = [count, why, isTested(each) ? null : 'not fully tested'];

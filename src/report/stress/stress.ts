@@ -6,6 +6,7 @@ import type { BlameCause, Election } from '../../lab/result/election.js';
 import { explain } from '../../lab/analysis/explain.js';
 import type { Result, CellResult } from '../../lab/result/result.js';
 import { describeRetries } from '../../lab/verdict/client-findings.js';
+import { describeCoverage } from '../../lab/verdict/coverage.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
 import { caseNoun, faultsHide } from '../../lab/verdict/words.js';
 import { caseAlert } from '../findings/alerts.js';
@@ -13,9 +14,11 @@ import { aboutCases, onPage, say, type Block, type Report } from '../blocks.js';
 import { severalLeadersWarnings, stoppedWarnings, untestedWarnings } from '../findings/load-warnings.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, describeFault, unelectedAlert } from '../setup/conditions.js';
+import { renderText } from '../render/text.js';
 import { timesTable } from '../shared.js';
 import {
   areSystems,
+  brieflyListed,
   describeCount,
   eventOf,
   judge,
@@ -27,10 +30,9 @@ import { gridChart, gridOf, timeoutOption } from './grid.js';
 import { ladderCharts } from './ladder.js';
 import { followersOnlyNote, leftLeaderNote, sharedPauseNotes, slowLeaderNote } from './loads.js';
 import { runBlocks } from './runs.js';
-import { figureTables } from './table.js';
+import { figureTable } from './table.js';
 import { severalLeadersVerdict, verdictBlocks } from './verdict.js';
 import { sweepGridOf } from '../sweep/grid.js';
-import { withOptionColumns } from '../sweep/option-columns.js';
 import { latencyCharts } from '../sweep/latency-charts.js';
 import { electionLatency, latencyHeadline, latencyTables } from '../sweep/latency-summary.js';
 import { compareSweep } from '../sweep/pairs.js';
@@ -39,7 +41,7 @@ import { causeWords, counted, outcomeWords, percent } from '../words.js';
 /** The number of false elections, or of write errors, that the report explains in words. */
 const maxExplained = 3;
 
-/** A terminal gets the verdict, the table, the warnings and the setup. The page adds the evidence. */
+/** A terminal gets the warnings, the verdict, the table and the setup. The page adds the details. */
 export function stressReport(result: Result, planned: Result['cells']): Report {
   const cells = result.cells.map(judge);
   const measured = cells.filter(({ runs }) => runs.length > 0);
@@ -51,86 +53,86 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
   const isAboutLatency = undisturbed.length === 0 && faulted.length > 0;
   const grid = measured.length === 0 ? null : gridOf(cells);
   const judgedGrid = undisturbed.length === cells.length ? grid : gridOf(undisturbed);
-  const { main, details } = figureTables(measured, grid);
+  const table = measured.length === 0 ? [] : [figureTable(measured, grid)];
   const { worst, others } = runBlocks(measured);
   const several = severalLeadersVerdict(cells);
   const plannedFaults = planned.filter(({ cell }) => cell.fault !== null);
   const sweep = compareSweep(faulted, sweepGridOf(plannedFaults), electionLatency);
-  const latency = [
-    ...latencyTables(sweep),
-    ...withOptionColumns(failoverTables(measured), result.cells, sweep),
+  const fault = faulted.length === 0 ? [] : [say(describeFault(faulted), 'quiet')];
+  const headline = isAboutLatency
+    ? latencyHeadline(sweep)
+    : verdictBlocks(undisturbed.length > 0 ? undisturbed : cells, judgedGrid, result);
+  const latency = [...fault, ...latencyTables(sweep)];
+  const answer = [
+    ...(several === null ? headline : [several]),
+    ...(isAboutLatency ? [...latency, ...table] : [...table, ...latency]),
+    ...(faulted.length > 0 ? [say(`Injected ${faultsHide(eventOf(cells))}.`)] : []),
   ];
+  const remarks = [
+    ...(judgedGrid?.option === timeoutOption ? followersOnlyNote(measured) : []),
+    ...(areSystems(cells) ? [] : causeNote(measured)),
+    ...slowLeaderNote(measured),
+    ...retryNotes(faulted),
+  ];
+  const withoutFaults = planned.filter(({ cell }) => cell.fault === null);
   return {
     title: isAboutLatency ? 'Election latency under contention' : 'Leader stability under contention',
     cells: result.cells,
     blocks: [
       ...severalLeadersWarnings(cells),
       ...unelectedAlert(result),
-      ...(several !== null
-        ? [several, ...stoppedWarnings(measured)]
-        : isAboutLatency
-          ? [...stoppedWarnings(measured), ...latencyHeadline(sweep)]
-          : [
-              ...verdictBlocks(undisturbed.length > 0 ? undisturbed : cells, judgedGrid, result),
-              ...stoppedWarnings(measured),
-            ]),
+      ...withRemarks(answer, remarks, result),
+      ...stoppedWarnings(measured),
       ...untestedWarnings(cells, result.complete),
       ...(result.complete ? missingFaultWarning(measured) : []),
       ...controlWarning(cells),
       ...recoveryWarning(cells),
-      ...(faulted.length > 0 ? [say(describeFault(faulted))] : []),
-      ...(isAboutLatency ? [...latency, ...main] : [...main, ...latency]),
-      ...(faulted.length > 0 ? [say(`Injected ${faultsHide(eventOf(cells))}.`)] : []),
-      ...retryNotes(faulted),
       ...sharedPauseNotes(measured.filter((each) => undisturbed.includes(each))),
       ...leftLeaderNote(measured),
-      ...(judgedGrid?.option === timeoutOption ? followersOnlyNote(measured) : []),
-      ...slowLeaderNote(measured),
-      ...(areSystems(cells) ? [] : causeNote(measured)),
       ...onPage(
+        ...failoverTables(measured),
         ...aboutCases(
           undisturbed.map(({ of }) => of),
           ladderCharts(undisturbed, result.machine.cores),
         ),
         ...aboutCases(plannedFaults, latencyCharts(faulted, result.machine.cores)),
-        ...(judgedGrid === null
-          ? []
-          : aboutCases(
-              planned.filter(({ cell }) => cell.fault === null),
-              [gridChart(judgedGrid)],
-            )),
+        ...(judgedGrid === null ? [] : aboutCases(withoutFaults, [gridChart(judgedGrid)])),
         ...worst,
         ...worstTable(measured),
         ...causesTable(measured),
         ...(measured.length === 0 ? [] : [{ type: 'heading', text: 'Each case in detail' } as const]),
       ),
-      ...details,
       ...others,
       ...conditions(result),
     ],
   };
 }
 
+/** Appends the remarks, most important first. Those that would push the answer off the screen stay on the page. */
+function withRemarks(answer: readonly Block[], remarks: readonly Block[], result: Result): Block[] {
+  const { cells } = result;
+  const screenLines = cells.some(({ cell }) => cell.fault !== null || cell.system !== undefined) ? 32 : 24;
+  // The setup and the paths take seven lines, with their blank lines.
+  const maxLines = screenLines - 7 + 2 * Math.max(0, cells.length - 3);
+  const coverage = describeCoverage(result).map((text) => say(text));
+  const blocks = [...answer];
+  for (const remark of remarks) {
+    const lines = renderText({ blocks: [...blocks, remark, ...coverage] }).split('\n');
+    blocks.push({ ...remark, pageOnly: lines.length > maxLines });
+  }
+  return blocks;
+}
+
 /** Tabulates a system's client write outage, and the election latency after the load. */
 function failoverTables(cells: readonly Contended[]): Block[] {
-  const measured = cells.map(({ of }) => of);
+  const tableOf = (head: string, time: 'outageMs' | 'recoveredMs'): Block[] => {
+    const rows = cells.map(({ name, of }) => [name, of.summary[time]] as const);
+    const measured = cells.map(({ of }) => of);
+    return noteOmittedFaults(timesTable(head, rows), measured, time);
+  };
   return [
-    ...noteOmittedFaults(
-      timesTable(
-        'Client write outage, ms',
-        cells.map(({ name, of, system }) => [name, system === null ? null : of.summary.outageMs]),
-      ),
-      areSystems(cells) ? measured : [],
-      'outageMs',
-    ),
-    ...noteOmittedFaults(
-      timesTable(
-        'Election latency in the recovery, ms',
-        cells.map(({ name, of }) => [name, of.summary.recoveredMs]),
-      ),
-      measured,
-      'recoveredMs',
-    ),
+    ...(areSystems(cells) ? tableOf('Client write outage, ms', 'outageMs') : []),
+    ...tableOf('Election latency in the recovery, ms', 'recoveredMs'),
   ];
 }
 
@@ -150,7 +152,7 @@ function missingFaultWarning(cells: readonly Contended[]): Block[] {
   const wait = areSystems(cells)
     ? 'every member serves, and then for more than an election timeout'
     : 'the cluster has a leader';
-  const text = `No fault was injected (${names.join('; ')}). A fault waits until ${wait}. Use a longer \`--duration\` or a lighter load.`;
+  const text = `No fault was injected (${brieflyListed(names)}). A fault waits until ${wait}. Use a longer \`--duration\` or a lighter load.`;
   return caseAlert(cells, ['missedFault'], text);
 }
 
@@ -158,7 +160,7 @@ function missingFaultWarning(cells: readonly Contended[]): Block[] {
 function controlWarning(cells: readonly Contended[]): Block[] {
   const judged = withoutControls(cells);
   const controls = cells.filter((each) => !judged.includes(each));
-  const text = `The control without contention had ${describeCount(controls)}, so the load alone does not explain these figures.`;
+  const text = `The control without contention had ${describeCount(controls)}, so the load alone does not explain these figures. Close other programs, or raise \`--election-timeout\`.`;
   return caseAlert(controls, ['unstable'], text);
 }
 
@@ -166,7 +168,7 @@ function controlWarning(cells: readonly Contended[]): Block[] {
 function recoveryWarning(cells: readonly Contended[]): Block[] {
   const hit = cells.filter(({ inRecovery }) => inRecovery > 0);
   const count = hit.reduce((sum, { inRecovery }) => sum + inRecovery, 0);
-  const text = `The recovery after the load had ${counted(count, 'false election')} (${hit.map(({ name }) => name).join('; ')}).`;
+  const text = `The recovery after the load had ${counted(count, 'false election')} (${brieflyListed(hit.map(({ name }) => name))}). \`electorate explain\` gives the cause.`;
   return caseAlert(hit, ['unstableRecovery'], text);
 }
 
@@ -178,15 +180,9 @@ function causeNote(cells: readonly Contended[]): Block[] {
   const [cause] = causesOf(elections);
   const count = elections.filter(({ blame }) => blame?.cause === cause).length;
   const byHost = cells.reduce((sum, { of }) => sum + of.summary.byHost, 0);
-  const sentences = [
-    ...(cause === undefined
-      ? []
-      : [`Main cause of the false elections: ${causeWords[cause][1]} (${count} of ${elections.length}).`]),
-    ...(byHost === 0
-      ? []
-      : [`Machine stalls caused ${byHost} of ${counted(elections.length, 'false election')}.`]),
-  ];
-  return sentences.length === 0 ? [] : [say(sentences.join(' '))];
+  if (cause === undefined) return [];
+  const main = `Main cause of the false elections: ${causeWords[cause][1]} (${count} of ${elections.length}).`;
+  return [say(byHost === 0 ? main : `${main} Machine stalls caused ${byHost} of ${elections.length}.`)];
 }
 
 /** Counts the causes of the false elections, unless they are so few that `worstTable` explains them all. */
@@ -195,21 +191,13 @@ function causesTable(cells: readonly Contended[]): Block[] {
   const outcomes = Object.entries(outcomeWords).filter(([outcome]) =>
     elections.some((each) => each.outcome === outcome),
   );
-  if (elections.length <= maxExplained) return [];
-  const causes = causesOf(elections);
-  const [only] = causes;
-  const saved = elections.filter(({ outcome }) => outcome === 'saved').length;
-  if (only !== undefined && causes.length === 1)
-    return [
-      say(
-        `The leader was suspected ${elections.length} times, always for the same reason: ${causeWords[only][1]}.${saved === 0 ? '' : ` Pre-vote averted ${counted(saved, 'election')}.`}`,
-      ),
-    ];
+  if (elections.length <= maxExplained || causesOf(elections).length === 0) return [];
   return [
     {
       type: 'table',
+      note: `The leader was suspected ${elections.length} times.`,
       head: ['Why the leader was suspected', ...outcomes.map(([, words]) => words), 'share'],
-      rows: causes.map((cause) => {
+      rows: causesOf(elections).map((cause) => {
         const own = elections.filter(({ blame }) => blame?.cause === cause);
         const counts = outcomes.map(([outcome]) =>
           String(own.filter((each) => each.outcome === outcome).length),

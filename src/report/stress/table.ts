@@ -14,31 +14,31 @@ interface Column {
   readonly meaning: string;
   readonly of: (each: Contended) => string;
   readonly isKept?: true;
-  /** Whether the column is left to the page's details, so that the table fits a terminal. */
-  readonly isDetail?: (contents: Contents) => boolean;
-}
-
-/** What a result has, and so which columns compete for the width of a terminal. */
-interface Contents {
-  readonly isSweep: boolean;
-  readonly hasFaults: boolean;
-  readonly areExternal: boolean;
-  readonly hasFailedWrites: boolean;
+  /** Whether a terminal omits the column always, or only if the rows would not fit its width. */
+  readonly omitted?: 'always' | 'ifTooWide';
 }
 
 /** How the columns of some figures differ from a plain number, by the name of the figure's column in a CSV. */
 const layouts: Readonly<Record<string, Partial<Column>>> = {
   falseElections: { of: countOf, isKept: true },
   interruptions: { of: countOf, isKept: true },
-  writeMaxMs: { isDetail: ({ areExternal }) => areExternal },
-  longestWaitMs: { isDetail: () => true },
-  writesAcknowledged: { of: acknowledgedShare, isDetail: ({ hasFailedWrites }) => !hasFailedWrites },
+  writeP50Ms: { omitted: 'ifTooWide' },
+  writeMaxMs: { omitted: 'always' },
+  longestWaitMs: { omitted: 'always' },
+  writesAcknowledged: { of: acknowledgedShare },
   writesFailed: { isKept: true },
-  saved: { isDetail: ({ isSweep }) => isSweep },
-  nearMisses: { isDetail: () => true },
+  saved: { omitted: 'always' },
+  nearMisses: { omitted: 'always' },
   longestGapShare: { of: longestGap },
-  withoutLeaderMs: { isDetail: ({ isSweep, hasFaults }) => isSweep && !hasFaults },
-  cpuPercent: { isKept: true },
+  withoutLeaderMs: { omitted: 'always' },
+  cpuPercent: { isKept: true, omitted: 'ifTooWide' },
+  throttledPercent: { omitted: 'ifTooWide' },
+};
+
+const recoveryColumn: Column = {
+  head: 'recovery p50, ms',
+  meaning: 'Recovery p50: the election latency after the load had ended.',
+  of: ({ of }) => digits(of.summary.recoveredMs?.p50),
 };
 
 function columnsOf(cells: readonly Contended[]): Column[] {
@@ -46,12 +46,7 @@ function columnsOf(cells: readonly Contended[]): Column[] {
     if (figure.table === null || !cells.some(({ of }) => appliesTo(figure, of))) return [];
     const { head, meaning = '' } = figure.table;
     const format = head.endsWith('%') ? formatPercent : digits;
-    return {
-      head,
-      meaning,
-      of: ({ of }) => format(valueInCase(figure, of)),
-      ...layouts[figure.column],
-    };
+    return { head, meaning, of: ({ of }) => format(valueInCase(figure, of)), ...layouts[figure.column] };
   });
 }
 
@@ -61,43 +56,6 @@ export function formatPercent(value: number | null): string {
   return value > 0 && value < 0.1 ? '<0.1' : formatRate(value);
 }
 
-/** Tabulates the figures of each case: the main ones, and the others in a fold of the page. */
-export function figureTables(
-  cells: readonly Contended[],
-  grid: Grid | null,
-): { readonly main: Block[]; readonly details: Block[] } {
-  if (cells.length === 0) return { main: [], details: [] };
-  const hasFaults = cells.some(({ of }) => of.cell.fault !== null);
-  const shown = columnsOf(cells).filter(
-    ({ of, isKept }) => isKept ?? cells.some((each) => !['', '0'].includes(of(each))),
-  );
-  const contents: Contents = {
-    isSweep: grid !== null,
-    hasFaults,
-    areExternal: areSystems(cells),
-    hasFailedWrites: (serviceOf(cells)?.share ?? 1) < 1,
-  };
-  const further = shown.filter(({ isDetail }) => isDetail?.(contents));
-  const main = shown.filter((column) => !further.includes(column));
-  const remarks = areSystems(cells)
-    ? [hasFaults ? 'The injected faults count in the figures of the writes.' : []].flat()
-    : [
-        ...hiddenGapNote(cells),
-        ...(hasFaults
-          ? [
-              'The injected faults count in the client figures and the time without a leader, but not in the gaps.',
-            ]
-          : []),
-      ];
-  return {
-    main: [tableOf(cells, grid, main, remarks)],
-    details:
-      further.length === 0
-        ? []
-        : [{ type: 'fold', label: 'Further figures', blocks: [tableOf(cells, grid, further, [])] }],
-  };
-}
-
 /** The signs that can stand in a cell, and what each means. */
 const signs: readonly (readonly [sign: RegExp, meaning: string])[] = [
   [/^≥/u, '≥: a lower bound, because polling can miss an interruption.'],
@@ -105,31 +63,55 @@ const signs: readonly (readonly [sign: RegExp, meaning: string])[] = [
   [/\*$/u, '*: a follower timed out.'],
 ];
 
-function tableOf(
-  cells: readonly Contended[],
-  grid: Grid | null,
-  shown: readonly Column[],
-  remarks: readonly string[],
-): Block {
+/** Tabulates the figures of each case. A terminal gets those that the verdict rests on. */
+export function figureTable(cells: readonly Contended[], grid: Grid | null): Block {
+  const shown = [...columnsOf(cells), recoveryColumn].filter(
+    ({ of, isKept }) => isKept ?? cells.some((each) => !['', '0'].includes(of(each))),
+  );
+  const remarks = areSystems(cells) ? [] : hiddenGapNote(cells);
+  if (cells.some(({ of }) => of.cell.fault !== null))
+    remarks.push(
+      `The injected faults count in the client figures${areSystems(cells) ? '' : ' and the time without a leader, but not in the gaps'}.`,
+    );
   const unknown = areSystems(cells) ? '–' : '';
   const figuresOf = (each: Contended): string[] => shown.map(({ of }) => of(each) || unknown);
   const texts = cells.flatMap(figuresOf);
   const notes = signs.flatMap(([sign, meaning]) => (texts.some((text) => sign.test(text)) ? meaning : []));
+  if (shown.some(({ of }) => of === longestGap))
+    notes.unshift('Gap: between heartbeats, in % of the timeout.');
   const swept = grid === null ? [] : [headOf(grid.option)];
+  const head = ['Contention', ...swept, ...shown.map((column) => column.head)];
+  const rows =
+    grid?.rows.flatMap(({ label, cases }) =>
+      cases.flatMap((each, at) =>
+        each !== undefined && cells.includes(each)
+          ? [[label, formatValue(grid.values[at] ?? null), ...figuresOf(each)]]
+          : [],
+      ),
+    ) ?? cells.map((each) => [each.name, ...figuresOf(each)]);
+  // The share of acknowledged writes says nothing unless a write failed.
+  const pageOnlyParts = shown
+    .filter(({ of, omitted }) => omitted === 'always' || cells.every((each) => of(each) === '100 %'))
+    .map((column) => column.head);
+  for (const column of shown)
+    if (column.omitted === 'ifTooWide' && widthOf(head, rows, pageOnlyParts) > 80)
+      pageOnlyParts.push(column.head);
   return {
     type: 'table',
-    head: ['Contention', ...swept, ...shown.map(({ head }) => head)],
-    rows:
-      grid?.rows.flatMap(({ label, cases }) =>
-        cases.flatMap((each, at) =>
-          each !== undefined && cells.includes(each)
-            ? [[label, formatValue(grid.values[at] ?? null), ...figuresOf(each)]]
-            : [],
-        ),
-      ) ?? cells.map((each) => [each.name, ...figuresOf(each)]),
+    head,
+    rows,
+    pageOnlyParts,
     glossary: [...shown.map(({ meaning }) => meaning).filter((text) => text !== ''), ...remarks].join(' '),
     ...(notes.length > 0 && { note: notes.join(' ') }),
   };
+}
+
+/** Returns the width that a table needs if only its head wraps. */
+function widthOf(head: readonly string[], rows: readonly string[][], omitted: readonly string[]): number {
+  return head.reduce((sum, name, at) => {
+    const texts = [...name.split(' '), ...rows.map((row) => row[at] ?? '')];
+    return omitted.includes(name) ? sum : sum + 2 + Math.max(...texts.map(({ length }) => length));
+  }, -2);
 }
 
 /** The timeout has a short head, so that a load such as `stop:90/100@current-leader` fits one line of a terminal. */

@@ -20,7 +20,7 @@ import {
   type Contended,
 } from './cases.js';
 import { describeService, formatShare, servesBetter, serviceOf } from './clients.js';
-import { evidenceBlocks } from './evidence.js';
+import { describeEvidence } from './evidence.js';
 import { gridOf, timeoutOption, type Grid } from './grid.js';
 import { laddersOf } from './ladder.js';
 import { loadCaveat } from './loads.js';
@@ -44,6 +44,8 @@ interface Verdict {
   readonly claimed?: readonly Contended[];
   /** Sentences that explain the choice. */
   readonly notes?: readonly string[];
+  /** One line for each ladder or system that has an answer of its own. */
+  readonly parts?: readonly string[];
   /** The shortest stable timeout of a sweep, if there is one. */
   readonly stable?: Setting | undefined;
 }
@@ -52,24 +54,33 @@ interface Verdict {
 const minShare = 0.9;
 
 const pollingCaveat = 'polling can miss interruptions';
+const unknownMargin = 'The margin is unknown, because the heartbeat gaps were not measured.';
 
 /** Returns the headline, notes on the margin and on ties, and the evidence for what held. */
 export function verdictBlocks(cases: readonly Contended[], grid: Grid | null, result: Result): Block[] {
   const sweepsTimeout = grid?.option === timeoutOption;
   const systems = [...new Set(cases.flatMap(({ system }) => system ?? []))];
-  if (systems.length > 1 && cases.some(({ runs }) => runs.length > 0))
-    return systemBlocks(systems, cases, sweepsTimeout, result);
-  const { wordings, held = [], claimed = [], notes = [] } = verdictOf(cases, grid, result);
+  const verdict =
+    systems.length > 1 && cases.some(({ runs }) => runs.length > 0)
+      ? systemsVerdict(systems, cases, sweepsTimeout, result)
+      : verdictOf(cases, grid, result);
+  const { wordings, held = [], claimed = [], notes = [], parts = [] } = verdict;
   const call = closestCall(held);
-  const sentences = [
-    ...notes,
-    ...(call === null ? [] : [`The margin was small: ${call.text} (${call.of.name}).`]),
-  ];
+  const margin = call === null ? [] : [`The margin was small: ${call.text}.`];
+  const evidence = describeEvidence(cases, claimed);
+  // A headline that only counts false elections promises nothing that needs evidence.
+  const isPromise = claimed.length > 0 || falseElectionsOf(cases) === 0;
+  const method = isPromise ? [] : [...evidence];
+  if (evidence.length > 0 && isExact(cases) && cases.some(({ minutes }) => minutes < 180))
+    method.push('`--duration 1h --runs 3` can show a rate below 1 per hour.');
+  if (sweepsTimeout && claimed.length > 0 && !areSystems(cases))
+    method.push('`advise` allows for rarer stalls, so it may recommend a longer timeout.');
   return [
     say(inTwoLines(...wordings), 'answer'),
-    ...(sentences.length === 0 ? [] : [say(sentences.join(' '))]),
-    ...evidenceBlocks(cases, claimed, sweepsTimeout),
-  ];
+    say([...notes, ...margin, ...(isPromise ? evidence : [])].join(' '), 'quiet'),
+    say(parts.join('\n')),
+    { ...say(method.join(' '), 'quiet'), pageOnly: true },
+  ].filter(({ text }) => text !== '');
 }
 
 /** No timeout and no ranking matters beside this. Returns null if no system had several leaders. */
@@ -87,7 +98,7 @@ export function severalLeadersVerdict(cases: readonly Contended[]): Block | null
 /** With more ladders, only their charts and the table show the thresholds. */
 const maxLadders = 6;
 
-/** A ladder of all cases gives the headline. Otherwise each ladder gets a note, as for each of several timeouts. */
+/** A ladder of all cases gives the headline. Otherwise each ladder gets a line, as for each of several timeouts. */
 function verdictOf(cases: readonly Contended[], grid: Grid | null, { complete, machine }: Result): Verdict {
   const defect = defectVerdict(cases);
   if (defect !== null) return defect;
@@ -97,22 +108,26 @@ function verdictOf(cases: readonly Contended[], grid: Grid | null, { complete, m
   const thresholds = (ladders.length > maxLadders ? [] : ladders).flatMap((ladder) => {
     const threshold = thresholdOf(ladder);
     if (threshold === null) return [];
-    return { ...threshold, text: `${ladder.setting && `With ${ladder.setting}: `}${threshold.wordings[0]}` };
+    // The last wording names no load.
+    const texts = threshold.wordings
+      .slice(0, -1)
+      .map((text) => `${ladder.setting && `With ${ladder.setting}: `}${text}`);
+    return { ...threshold, text: inTwoLines(...texts) };
   });
   return {
     ...verdict,
-    notes: [...(verdict.notes ?? []), ...thresholds.map(({ text }) => text)],
+    parts: thresholds.map(({ text }) => text),
     claimed: [...(verdict.stable?.cases ?? []), ...thresholds.flatMap(({ claimed }) => claimed)],
   };
 }
 
 /** Returns a headline that compares several systems, and then the verdict of each. */
-function systemBlocks(
+function systemsVerdict(
   systems: readonly string[],
   all: readonly Contended[],
   sweepsTimeout: boolean,
   result: Result,
-): Block[] {
+): Verdict {
   const verdicts = systems.map((name) => {
     // The verdict begins with the system's name, so the names of its cases need not repeat it.
     const own = all
@@ -131,17 +146,13 @@ function systemBlocks(
         `A timeout is stable for ${verdicts.filter(({ stable }) => stable).length} of ${systems.length} systems${caveat('')}.`,
       ]
     : (defectVerdict(all) ?? stoppedVerdict(all) ?? rankSystems(systems, all)).wordings;
-  return [
-    say(inTwoLines(...wordings), 'answer'),
-    ...verdicts.map(({ name, wordings: [text = ''], notes = [] }) =>
-      say([text.startsWith(`${name} `) ? text : `${name}: ${text}`, ...notes].join(' ')),
-    ),
-    ...evidenceBlocks(
-      all,
-      verdicts.flatMap(({ claimed = [] }) => claimed),
-      sweepsTimeout,
-    ),
-  ];
+  const common = verdicts.some(({ notes }) => notes?.includes(unknownMargin)) ? [unknownMargin] : [];
+  const lines = verdicts.map(({ name, wordings: [text = ''], notes = [], parts = [] }) =>
+    [text.startsWith(`${name} `) ? text : `${name}: ${text}`, ...notes, ...parts]
+      .filter((sentence) => sentence !== unknownMargin)
+      .join(' '),
+  );
+  return { wordings, notes: common, parts: lines, claimed: verdicts.flatMap(({ claimed = [] }) => claimed) };
 }
 
 /** Ranks the systems by what their clients got under the loads that all of them completed. */
@@ -244,7 +255,7 @@ function limitedVerdict(cases: readonly Contended[], limited: readonly Contended
   if (limitation === null) return null;
   const loads = contentionsOf(limited.filter((each) => each.limitation === limitation));
   const figures = figuresOf(cases.filter(({ contention }) => loads.includes(contention)));
-  const claims = [listed(loads), 'the load'].map(
+  const claims = [`the load${loads.length > 1 ? 's' : ''} ${listed(loads)}`, 'the load'].map(
     (subject) => `No timeout is confirmed, because ${describeLimitation(limitation, subject)}`,
   );
   return { wordings: [` (${figures}).`, '.'].flatMap((end) => claims.map((claim) => `${claim}${end}`)) };
@@ -258,7 +269,7 @@ function timeoutWordings(choice: Setting, places: readonly string[]): string[] {
   const claim = (name: string, place: string): string =>
     instability === null
       ? `The shortest stable timeout${place} is ${name}${complaint === null ? '' : `, but ${complaint}`}`
-      : `No timeout is confirmed${place}: ${name} ${instability}`;
+      : `No timeout is confirmed${place}: a timeout of ${name} ${instability}`;
   const figures =
     (instability ?? complaint) === null ? ` (${figuresOf(choice.cases)})` : clientsOf(choice.cases);
   const names = [choice.name, `${choice.timeoutMs} ms${choice.variant === '' ? '' : ' in one variant'}`];
@@ -282,11 +293,7 @@ function marginNotes(choice: Setting, shorter: readonly Setting[]): string[] {
     ...(next === undefined || falseElectionsOf(next.cases) > 0
       ? []
       : [`A timeout of ${next.name} ${instabilityOf(next)}.`]),
-    ...(choice.cases.some(({ gapShare }) => gapShare === null)
-      ? [
-          'The margin is unknown: the heartbeat gaps were not measured, so followers may have come close to timing out.',
-        ]
-      : []),
+    ...(choice.cases.some(({ gapShare }) => gapShare === null) ? [unknownMargin] : []),
   ];
 }
 
@@ -301,9 +308,7 @@ function tieNote(settings: readonly Setting[]): string[] {
         !settings.some(({ service }) => servesBetter(service, each.service)),
     );
   const names = listed(settings.map(({ name }) => name));
-  return isTie
-    ? [`For clients, it is a tie between ${names}: these runs cannot tell their difference from noise.`]
-    : [];
+  return isTie ? [`For clients, it is a tie between ${names}.`] : [];
 }
 
 /** Sets the setting that served clients best against a rival, if it clearly beat one. */

@@ -41,7 +41,7 @@ export function verdictDisagreements({ scenario, result, logs, report }: Observe
     };
     const timeoutMs = cell.cluster.electionTimeoutMs;
     const swept = scenario.timeouts === undefined ? `(?:${cell.fault} )?` : `${timeoutMs} `;
-    const row = ` ${cell.contention} ${swept}(\\d+|–) [\\d.,]+ ([\\d.,]+) [\\d.,]+(?: ([\\d.]+) %)?`;
+    const row = ` ${cell.contention} ${swept}(\\d+|–) [\\d.,]+ ([\\d.,]+)(?: ([\\d.]+) %)?`;
     checkText('the table', new RegExp(row, 'u').exec(table) ?? []);
     // With a fault, the report judges no timeout.
     if (cell.contention === 'none' || cell.fault !== null) continue;
