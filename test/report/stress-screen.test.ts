@@ -55,11 +55,12 @@ function ofSystem(name: string, cells: readonly CellResult[]): CellResult[] {
 const ladder = withControl({ [light]: close, [heavy]: failed });
 const timeouts = sweep({ none: [quiet, quiet, quiet], [pause]: [failed, close, quiet] });
 const faults = { none: crashes(140), [light]: crashes(200), [heavy]: crashes(400) };
-const withCommands = ladder.map((each) => ({
-  ...each,
-  cell: { ...each.cell, clientCommands: ['increment'] },
-  snapshots: { taken: 0, restored: 0 },
-}));
+const withCommands = (cells: readonly CellResult[]): CellResult[] =>
+  cells.map((each) => ({
+    ...each,
+    cell: { ...each.cell, clientCommands: ['increment'] },
+    snapshots: { taken: 0, restored: 0 },
+  }));
 
 const kinds: Readonly<Record<string, CellResult[]>> = {
   'one load': withControl({ [pause]: close }),
@@ -83,7 +84,8 @@ const kinds: Readonly<Record<string, CellResult[]>> = {
   'two swept options': [false, true].flatMap((slowLeaderHandover) =>
     sweep({ none: [quiet, quiet], [pause]: [close, quiet] }, { slowLeaderHandover }),
   ),
-  'client commands': withCommands,
+  'client commands': withCommands(ladder),
+  'faults and client commands': withCommands(withControl(faults)),
   'a recovery': withControl({ none: broke, [light]: failed, [heavy]: failed }, { relievedMs: 500 }),
   'an unstable control': withControl({ none: failed, [light]: close, [heavy]: failed }),
   'shared pauses': withControl(Object.fromEntries([1, 2, 3, 4, 5].map((n) => [`stop:${n}00/2000`, quiet]))),
@@ -96,7 +98,10 @@ const kinds: Readonly<Record<string, CellResult[]>> = {
   'faults and a recovery': withControl(faults, { relievedMs: 2000 }),
   'faults and a sweep': sweep(
     Object.fromEntries(['none', light, heavy].map((load) => [load, [100, 200, 300].map(crashes)])),
-  ),
+  ).map(({ cell, ...rest }) => ({
+    ...rest,
+    cell: { ...cell, name: `${cell.name}, ${cell.varied?.['electionTimeoutMs']} ms` },
+  })),
   'a system': ofSystem('etcd', ladder),
   'a system with faults': ofSystem('etcd', withControl(faults)),
   'three systems': ['electorate', 'etcd', 'zookeeper'].flatMap((name) => ofSystem(name, timeouts)),
@@ -111,7 +116,6 @@ for (const [kind, cells] of Object.entries(kinds))
       t.true(text.split('\n').length <= maxLines, text);
     };
     const { blocks } = reportOf(resultOf('stress', cells));
-    if (process.env['SHOW']) console.log(`=== ${kind}\n${renderText({ blocks })}`);
     const isLong = cells.some(({ cell }) => cell.fault !== null || cell.system !== undefined);
     // The paths take the other four lines.
     fits(
@@ -124,7 +128,7 @@ for (const [kind, cells] of Object.entries(kinds))
 
 test('a full screen keeps the threshold and its evidence, and the page has what the terminal omits', async (t) => {
   t.regex(renderText(reportOf(resultOf('stress', ladder))), /^Main cause/mu);
-  const report = reportOf(resultOf('stress', withCommands));
+  const report = reportOf(resultOf('stress', withCommands(ladder)));
   const [text, page] = [renderText(report, { columns: 1000 }), await renderPage(report)];
   t.regex(text, /^The 150 ms timeout held up to stop:100.* failed under stop:400.*\n.*below 9 per minute/mu);
   for (const words of ['Main cause', 'write max', 'no leader', '1 per hour'])

@@ -84,8 +84,8 @@ test('the headline and the table tell an exact count from a lower bound and from
     [{ ...exact(2), failed: 4 }, /^6 interruptions, under/mu, '6 10 20 12 12 30'],
     [polled(0), /^No interruptions seen under/u, '≥0 10 20 0 12 30'],
     [polled(1), /^At least 3 interruptions/u, '≥3 10 20 0 12 30'],
-    [unknown, /^Inconclusive/u, '– 10 20 0 –'],
-    [stopped, /^etcd stopped serving under.*no write was acknowledged/su, '0 10 20 0 12 30'],
+    [unknown, /^Inconclusive/mu, '– 10 20 0 –'],
+    [stopped, /no write was acknowledged.*^etcd stopped serving under/msu, '0 10 20 0 12 30'],
   ] as const) {
     const text = textOf(caseOf(sketch));
     t.regex(text, headline);
@@ -100,11 +100,11 @@ test('the headline and the table tell an exact count from a lower bound and from
 
 test('a timeout is confirmed only if its system kept serving, and was seen to keep its leader', (t) => {
   for (const bad of [exact(1), polled(1), unknown, stopped]) {
-    t.regex(textOf(...sweep('etcd', bad, {})), /^The shortest stable timeout .* is 200 ms/u);
-    t.regex(textOf(...sweep('etcd', {}, bad)), /^No timeout is confirmed/u);
+    t.regex(textOf(...sweep('etcd', bad, {})), /^The shortest stable timeout .* is 200 ms/mu);
+    t.regex(textOf(...sweep('etcd', {}, bad)), /^No timeout is confirmed/mu);
     t.regex(
       textOf(...sweep('a', {}, {}), ...sweep('b', bad, {}), ...sweep('c', bad, bad)),
-      /^Shortest stable timeout: 100 ms for a, 200 ms for b, none confirmed for c\./u,
+      /^Shortest stable timeout: 100 ms for a, 200 ms for b, none confirmed for c\./mu,
     );
   }
 });
@@ -119,8 +119,8 @@ test("regression: a system's threshold blames the timeout only for lost leaders,
   for (const [heavier, headline] of [
     [caseOf(exact(1)), /^The 150 ms timeout held up to .*\(3 interruptions\)/u],
     [caseOf({ failed: 1 }), /^etcd held up to .*\(3 failed writes\)/u],
-    [caseOf(stopped), /^etcd held up to .*stopped serving\)/u],
-    [exited, /^etcd held up to .*a member exited\)/u],
+    [caseOf(stopped), /^etcd held up to .*stopped serving\)/mu],
+    [exited, /^etcd held up to .*a member exited\)/mu],
   ] as const) {
     t.regex(textOf(lighter({}), heavier), headline);
     t.regex(textOf(lighter({}), heavier), /in 60 s under quota:50@all, the rate is below 3 per minute/u);
@@ -138,8 +138,8 @@ test('several systems are ranked by their clients, and each gets its own verdict
     textOf(...pair({ p99Ms: 30 }, {})),
     /^Write p99 .* 30.0 ms for electorate and 20.0 ms for etcd, .* no clear winner/u,
   );
-  t.regex(textOf(...pair({ p99Ms: 900 }, stopped)), /^etcd stopped serving/u);
-  t.regex(textOf(...pair({ p99Ms: 900 }, unknown)), /^Inconclusive/u);
+  t.regex(textOf(...pair({ p99Ms: 900 }, stopped)), /^etcd stopped serving/mu);
+  t.regex(textOf(...pair({ p99Ms: 900 }, unknown)), /^Inconclusive/mu);
 });
 
 test('a headline says if its stable timeout rests on polls', (t) => {
@@ -168,7 +168,7 @@ test("a system's verdict names it once, and the setup claims no logs", (t) => {
 test('a case that ended before its first fault has no latency, and meets no limit', (t) => {
   const quiet = caseOf(polled(0));
   const spared: CellResult = { ...quiet, cell: { ...quiet.cell, fault: 'kill' } };
-  t.regex(textOf(spared), /^No election latency was measured.*No fault was injected/su);
+  t.regex(textOf(spared), /No fault was injected.*^No election latency was measured/msu);
   const { limits } = parseLimits(['client-wait=1s'], 'stress', [{ system: 'etcd' }]);
   t.false(checkLimits(resultOf('stress', [spared]), limits).passed);
 });

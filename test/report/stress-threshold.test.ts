@@ -33,7 +33,7 @@ for (const [what, loads, headline] of [
   [
     'failed writes',
     { 'disk:5': writes(9), 'disk:20': writes(9, 998) },
-    /^The cluster held up to disk:5, and failed under disk:20 \(2 failed writes\)/u,
+    /^The cluster held up to disk:5, and failed under disk:20 \(2 failed writes\)/mu,
   ],
   [
     'untested loads',
@@ -54,7 +54,7 @@ for (const [what, loads, headline] of [
   [
     'a control that failed',
     { none: broke, 'disk:5': {}, 'disk:20': broke },
-    /^No threshold.* Did not hold: the control and disk:20/u,
+    /^No threshold.* Did not hold: the control and disk:20/mu,
   ],
   [
     'shared pauses',
@@ -64,17 +64,17 @@ for (const [what, loads, headline] of [
   [
     'failed writes in every case',
     { none: writes(9, 900), 'disk:5': writes(9, 900), 'disk:20': broke },
-    /^The cluster failed even without contention \(100 failed writes in 20 s\)/u,
+    /^The cluster failed even without contention \(100 failed writes in 20 s\)/mu,
   ],
   [
     'failed writes out of order',
     { 'disk:5': writes(9, 998), 'disk:20': {} },
-    /Did not hold: disk:5 \(2 failed writes\)/u,
+    /Did not hold: disk:5 \(2 failed writes\)/mu,
   ],
   [
     'false elections that failed writes',
     { 'disk:5': {}, 'disk:20': { ...broke, ...writes(9, 998) } },
-    /^The 150 ms timeout held/u,
+    /^The 150 ms timeout held/mu,
   ],
   [
     'loads of different durations',

@@ -24,13 +24,12 @@ import {
   type Sketch,
 } from './stress-cases.js';
 
+/** Returns the sentences from the headline on, and then the warnings. */
 function textOf(cells: readonly CellResult[], changes: Partial<Result> = {}): string {
   const { blocks } = reportOf(resultOf('stress', cells, changes));
   const sentences = blocks.filter((block) => block.type === 'sentence');
-  return sentences
-    .slice(sentences.findIndex(({ tone }) => tone === 'answer'))
-    .map(({ text }) => text)
-    .join('\n');
+  const headline = sentences.findIndex(({ tone }) => tone === 'answer');
+  return [...sentences.slice(headline), ...sentences.slice(0, headline)].map(({ text }) => text).join('\n');
 }
 
 const stable = (ms: number): RegExp => new RegExp(`^The shortest stable timeout.* is ${ms} ms`, 'u');
@@ -378,7 +377,7 @@ test('regression: a pause of all nodes confirms no timeout, and the report names
   ] as const) {
     const text = textOf(sweep({ [load]: quiet }));
     t.regex(text, /^No timeout is confirmed, because .* paused all nodes together/u);
-    t.true(text.includes(`\`--contention ${perNode}\`. \`advise\``), load);
+    t.true(text.includes(`\`--contention ${perNode}\`.`) && text.includes('`advise` assumes'), load);
     t.notRegex(text, /confidence/u);
     t.regex(textOf([caseOf(load)]), /^.*paused together/u);
     t.regex(textOf(sweep({ [load]: quiet, 'disk:5': quiet })), /timeout under disk:5 is 100 ms/u);

@@ -57,7 +57,11 @@ const contended = (changes: Partial<Result> = {}): Report =>
 
 test('contention: false elections are counted separately from those that pre-vote prevented', (t) => {
   t.deepEqual(rowsOf(contended(), /false elections/u)['burners:4x'], ['2', '1', '8', '70', '200']);
-  t.true(blocksOf(contended(), 'sentence')[0]?.text.includes('burners:4x'));
+  t.true(
+    blocksOf(contended(), 'sentence')
+      .find(({ tone }) => tone === 'answer')
+      ?.text.includes('burners:4x'),
+  );
 });
 
 test('the longest client wait is shown however short', (t) => {
@@ -100,7 +104,7 @@ test('false elections are not counted as injected losses, and those of a recover
     told.some((text) => text.startsWith('The recovery after the load had 2 false elections (burners:4x).')),
   );
   t.true(told.some((text) => text.includes('1 of 5')));
-  t.true(told.some((text) => text.includes('(5 times)')));
+  t.true(told.some((text) => text.includes('5 times')));
 });
 
 test('contention that had no effect, or was not measured, is not reported as withstood', (t) => {

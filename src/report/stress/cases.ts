@@ -95,10 +95,11 @@ export function contentionsOf(cases: readonly Contended[]): string[] {
   return [...new Set(cases.map(({ contention }) => contention))];
 }
 
-/** Lists the names of cases or loads in half a line, or gives the first and counts the others. */
+/** Lists the names of cases or loads in half a line, or gives one and counts the others. */
 export function brieflyListed(names: readonly string[]): string {
   const all = names.join('; ');
-  return all.length <= 40 || names.length === 1 ? all : `${names[0]} and ${names.length - 1} more`;
+  const example = names.find((name) => name !== 'none') ?? 'none';
+  return all.length <= 40 || names.length === 1 ? all : `${example} and ${names.length - 1} more`;
 }
 
 /** Adds up the false elections of these cases. */

@@ -8,7 +8,7 @@ import type { Result, CellResult } from '../../lab/result/result.js';
 import { describeRetries } from '../../lab/verdict/client-findings.js';
 import { describeCoverage } from '../../lab/verdict/coverage.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
-import { caseNoun, faultsHide } from '../../lab/verdict/words.js';
+import { caseNoun } from '../../lab/verdict/words.js';
 import { caseAlert } from '../findings/alerts.js';
 import { aboutCases, onPage, say, type Block, type Report } from '../blocks.js';
 import { severalLeadersWarnings, stoppedWarnings, untestedWarnings } from '../findings/load-warnings.js';
@@ -20,7 +20,6 @@ import {
   areSystems,
   brieflyListed,
   describeCount,
-  eventOf,
   judge,
   withoutControls,
   worstFirst,
@@ -63,12 +62,14 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
     ? latencyHeadline(sweep)
     : verdictBlocks(undisturbed.length > 0 ? undisturbed : cells, judgedGrid, result);
   const latency = [...fault, ...latencyTables(sweep)];
+  // Beside the election latency, a table without a false election is not part of the answer.
+  const isRemark = isAboutLatency && measured.every(({ falseElections }) => falseElections === 0);
   const answer = [
     ...(several === null ? headline : [several]),
-    ...(isAboutLatency ? [...latency, ...table] : [...table, ...latency]),
-    ...(faulted.length > 0 ? [say(`Injected ${faultsHide(eventOf(cells))}.`)] : []),
+    ...(isAboutLatency ? [...latency, ...(isRemark ? [] : table)] : [...table, ...latency]),
   ];
   const remarks = [
+    ...(isRemark ? table : []),
     ...(judgedGrid?.option === timeoutOption ? followersOnlyNote(measured) : []),
     ...(areSystems(cells) ? [] : causeNote(measured)),
     ...slowLeaderNote(measured),

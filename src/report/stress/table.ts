@@ -1,8 +1,9 @@
 /** The table of the `stress` report, with one row for each case. */
 import { appliesTo, runFigures, valueInCase } from '../../lab/result/run-figures.js';
+import { faultsHide } from '../../lab/verdict/words.js';
 import { formatRate } from '../../base/text/format.js';
 import type { Block } from '../blocks.js';
-import { areSystems, formatCount, hiddenGapMs, isTested, type Contended } from './cases.js';
+import { areSystems, eventOf, formatCount, hiddenGapMs, isTested, type Contended } from './cases.js';
 import { formatShare, serviceOf } from './clients.js';
 import { timeoutOption, type Grid } from './grid.js';
 import { hadSharedPause } from './loads.js';
@@ -69,7 +70,8 @@ export function figureTable(cells: readonly Contended[], grid: Grid | null): Blo
     ({ of, isKept }) => isKept ?? cells.some((each) => !['', '0'].includes(of(each))),
   );
   const remarks = areSystems(cells) ? [] : hiddenGapNote(cells);
-  if (cells.some(({ of }) => of.cell.fault !== null))
+  const hasFaults = cells.some(({ of }) => of.cell.fault !== null);
+  if (hasFaults)
     remarks.push(
       `The injected faults count in the client figures${areSystems(cells) ? '' : ' and the time without a leader, but not in the gaps'}.`,
     );
@@ -79,6 +81,7 @@ export function figureTable(cells: readonly Contended[], grid: Grid | null): Blo
   const notes = signs.flatMap(([sign, meaning]) => (texts.some((text) => sign.test(text)) ? meaning : []));
   if (shown.some(({ of }) => of === longestGap))
     notes.unshift('Gap: between heartbeats, in % of the timeout.');
+  if (hasFaults) notes.push(`Injected ${faultsHide(eventOf(cells))}.`);
   const swept = grid === null ? [] : [headOf(grid.option)];
   const head = ['Contention', ...swept, ...shown.map((column) => column.head)];
   const rows =
