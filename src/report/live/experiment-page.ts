@@ -1,6 +1,4 @@
-/**
- * The read-only live page of `bench --page`. It shows the benchmark's successive clusters on one timeline.
- */
+/** The read-only live page of `bench --page`. It shows the successive clusters on one timeline. */
 import { sharedNowMs } from '../../base/time/clock.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { livePage } from './page.js';
@@ -14,9 +12,7 @@ interface ExperimentPage extends AsyncDisposable {
   readonly attach: (cluster: Cluster) => void;
 }
 
-/**
- * Serves the page and opens it in a browser. The URL goes to stderr because stdout may carry the JSON result.
- */
+/** Serves the page and opens it. The URL goes to stderr, because stdout may carry the JSON result. */
 export async function showExperiment(): Promise<ExperimentPage> {
   const listeners: EventFeed['listeners'] = new Set();
   const startMs = sharedNowMs();

@@ -10,10 +10,7 @@ import { initialNodeView, type TimelineEvent, type NodeView } from './browser/ti
 
 /** Rounds to 0.01 ms, which is enough to order two replies that arrive almost together. */
 const toHundredth = (ms: number): number => Math.round(100 * ms) / 100;
-/**
- * The interval for polling nodes and delivering events. Batching keeps the work during an election to a few
- * array pushes.
- */
+/** The interval for polling nodes and delivering events. Batches keep that work out of an election. */
 export const pollMs = 200;
 /** Two heartbeat timestamps within this distance are treated as the same heartbeat. */
 const toleranceMs = 5;
@@ -100,6 +97,8 @@ class NodeTracker {
   readonly #quietUntilMs = { committed: 0, written: 0 };
   #lastCause: number | null = null;
   #lastHeardMs = 0;
+  #decidedTerm = 0;
+  #lastStatus: NodeStatus | null = null;
   /** The last status that was emitted. An event that changes the node clears it. */
   #lastView: Partial<NodeView> = {};
   /** The time at which an event last changed the role. */
@@ -120,7 +119,10 @@ class NodeTracker {
       if (atMs < this.#quietUntilMs[event.type]) return;
       this.#quietUntilMs[event.type] = atMs + pollMs / 10;
     }
-    const change = changeOf(event, this.#since);
+    // A vote is reported after its disk write, by which time the node may know the winner.
+    if (event.type === 'leaderKnown') this.#decidedTerm = event.term;
+    const isLate = event.type === 'voteGranted' && event.term <= this.#decidedTerm;
+    const change = isLate ? null : changeOf(event, this.#since);
     if (change?.role !== undefined && atMs >= this.#roleChangedMs) {
       this.#roleChangedMs = atMs;
       // A status has its own port and is dated by its arrival, so one that was taken before this event may
@@ -146,6 +148,13 @@ class NodeTracker {
   }
 
   seeStatus(status: NodeStatus, requestedMs: number, atMs: number): void {
+    const { id, lastLogIndex, lastLogTerm } = this.#lastStatus ?? status;
+    this.#lastStatus = status;
+    // Without this line, an entry that the leader replaced would seem to have been committed.
+    if (status.lastLogIndex <= lastLogIndex && status.lastLogTerm > lastLogTerm) {
+      const text = `${id} has discarded its uncommitted entry ${lastLogIndex} of term ${lastLogTerm}`;
+      this.#emit({ atMs: this.#since(atMs), text });
+    }
     const { role, term, leader, ...log } = viewOf(status);
     const isOld = requestedMs < this.#roleChangedMs + roleEventPriorityMs;
     const view: Partial<NodeView> = isOld ? log : { role, term, leader, ...log };
@@ -185,7 +194,7 @@ function changeOf(event: ClusterEvent, since: (atMs: number) => number): Partial
     case 'shutDown':
     case 'exited':
     case 'failed':
-      return { state: 'down', role: 'follower', leader: null, unfit: null };
+      return { state: 'down', role: 'follower', leader: null, vote: null, unfit: null };
     case 'becameUnfit':
       return { unfit: { cause: event.reason, untilMs: since(event.atMs + event.forMs) } };
     case 'becameFit':
@@ -196,14 +205,18 @@ function changeOf(event: ClusterEvent, since: (atMs: number) => number): Partial
       return { leader: null };
     case 'roundOpened':
       return { role: 'candidate', leader: null, ...(event.phase === 'vote' ? { term: event.term } : {}) };
+    case 'voteGranted':
+      return event.phase === 'vote' ? { term: event.term, vote: event.candidateId } : null;
     case 'roundLost':
-      return { role: 'follower' };
+      return { role: 'follower', vote: null };
     case 'elected':
-      return { role: 'leader', term: event.term, leader: event.node };
+      return { role: 'leader', term: event.term, leader: event.node, vote: null };
     case 'leaderKnown':
-      return { role: 'follower', term: event.term, leader: event.leaderId };
+      return { role: 'follower', term: event.term, leader: event.leaderId, vote: null };
     case 'steppedDown':
       return { role: 'follower', leader: null };
+    case 'snapshotInstalled':
+      return { snapshot: event.index, committed: event.index };
     case 'ready':
     case 'committed':
       return { committed: event.index };

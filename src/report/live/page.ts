@@ -4,21 +4,25 @@ import { markup, trusted } from '../render/markup.js';
 import { electionDialog, inlineScript, pageHead } from '../render/page.js';
 import { pageStyle } from '../render/style.js';
 
-const legend = [
-  ['link', 'follows leader'],
-  ['heartbeat', 'heartbeat, entries'],
-  ['request', 'vote request'],
-  ['granted', 'vote granted'],
-  ['refused', 'vote rejected'],
-  ['broken', 'broken link'],
-] as const;
+const [link, message] = ['<path d="M1 6H27" />', '<path d="M1 6H21" /><circle cx="22" cy="6" r="4" />'];
 
-/** The marks of the time bar, as SVG, and their meanings. */
-const timeLegend = [
-  ['<g class="nobody"><rect x="10" width="8" height="12" /></g>', 'no leader'],
-  ['<path class="outage" d="M1 6H27" />', 'write outage'],
-  ['<path class="writes" d="M6 2v8m5-8v8m5-8v8m5-8v8" />', 'acknowledged writes'],
-  ['<path class="done" d="M14 11l-5-9h10z" />', 'action'],
+/** The marks of the diagram and the time bar: the class, the SVG and the meaning of each. */
+const legend = [
+  ['link', link, 'follows leader'],
+  ['heartbeat', message, 'heartbeat, entries'],
+  ['request', message, 'vote request'],
+  ['granted', message, 'vote granted'],
+  ['refused', message, 'vote rejected'],
+  ['broken', link, 'broken link'],
+  ['lease', '<path d="M14 1a5 5 0 1 1-5 5" />', 'election timeout remaining'],
+  ['disk', '<rect x="3" y="2" width="22" height="8" /><path class="done" d="M3 2h12v8H3z" />', 'disk write'],
+  ['committed', '<path d="M10 2h8v8h-8z" />', 'committed entry'],
+  ['open', '<path d="M10 2h8v8h-8z" />', 'uncommitted entry'],
+  ['snapshot', '<path d="M6 2h15v8H6z" />', 'snapshot'],
+  ['nobody', '<rect x="10" width="8" height="12" />', 'no leader'],
+  ['outage', '<path d="M1 6H27" />', 'write outage'],
+  ['writes', '<path d="M6 2v8m5-8v8m5-8v8m5-8v8" />', 'acknowledged writes'],
+  ['done', '<path d="M14 11l-5-9h10z" />', 'action'],
 ] as const;
 
 /** Each slider's name, label, maximum, step and unit. */
@@ -63,18 +67,13 @@ export async function livePage(methods: readonly string[] = [], speed = 1): Prom
             <button id="play" data-key=" ">Pause</button>
             <button data-key="ArrowRight" aria-label="Step forward">Step ▶</button>
             <label>Speed <select id="speed">
+              <option>automatic</option>
               <option value="1">real time</option>
-              <option value="0.1">1/10</option>
-              <option value="0.01">1/100</option>
-              <option value="0.001">1/1000</option>
+              ${[10, 100, 1000].map((factor) => markup`<option value="${String(1 / factor)}">1/${String(factor)}</option>`)}
             </select></label>
             <button id="present" data-key="n" hidden>Back to live <kbd>n</kbd></button>
           </p>
-          <ul class="legend">${legend.map(([kind, label]) => markup`<li><svg class="swatch" viewBox="0 0 28 12" aria-hidden="true"><g class="${kind}"><line x1="1" y1="6" x2="${kind === 'link' || kind === 'broken' ? 27 : 21}" y2="6" />${kind === 'link' || kind === 'broken' ? markup`` : markup`<circle cx="22" cy="6" r="4" />`}</g></svg> ${label}</li>`)}
-            <li><svg class="swatch" viewBox="0 0 28 12" aria-hidden="true"><circle class="lease" cx="14" cy="6" r="6" pathLength="100" stroke-dasharray="70 100" /></svg> election timeout remaining</li>
-            <li><svg class="swatch" viewBox="0 0 28 12" aria-hidden="true"><g class="disk" transform="translate(3 2)"><rect width="22" height="8" /><rect class="done" width="12" height="8" /></g></svg> disk write</li>
-            ${timeLegend.map(([mark, label]) => markup`<li><svg class="swatch" viewBox="0 0 28 12" aria-hidden="true">${trusted(mark)}</svg> ${label}</li>`)}
-          </ul>
+          <ul class="legend">${legend.map(([kind, mark, label]) => markup`<li><svg class="swatch" viewBox="0 0 28 12" aria-hidden="true"><g class="${kind}">${trusted(mark)}</g></svg> ${label}</li>`)}</ul>
         </section>
         <section aria-label="Controls and event log">
           <div class="doing">
@@ -100,10 +99,7 @@ export async function livePage(methods: readonly string[] = [], speed = 1): Prom
     <script type="application/json" id="story">`.text;
 }
 
-/**
- * Serializes a batch of events as one line of JSON. `<` is escaped so that the data cannot close its
- * `<script>` element.
- */
+/** Serializes events as one line of JSON. `<` is escaped, so that the data cannot close its `<script>`. */
 export function serializeEvents(events: readonly TimelineEvent[]): string {
   return `${JSON.stringify(events).replaceAll('<', String.raw`\u003c`)}\n`;
 }
@@ -150,7 +146,7 @@ select { font: inherit; color: inherit; background: var(--panel); border: 1px so
 .stage section { display: flex; flex-direction: column; align-items: stretch; gap: 12px; margin: 0; }
 @media (min-width: 900px) { .stage { grid-template-columns: minmax(0, 3fr) minmax(0, 2fr); } }
 #scene { width: 100%; height: clamp(330px, 52vh, 560px); background: var(--panel); border-radius: 12px; touch-action: pan-y; user-select: none; }
-#now { font-variant-numeric: tabular-nums; white-space: pre-wrap; min-height: 1.5em; }
+#now { font-variant-numeric: tabular-nums; white-space: pre-wrap; min-height: 3em; }
 .time { position: relative; }
 /* As far as the thumb of the slider goes. */
 #bands { width: calc(100% - 16px); margin: 0 8px; height: 66px; display: block; font-size: 12px; fill: var(--ink); }
@@ -164,8 +160,9 @@ select { font: inherit; color: inherit; background: var(--panel); border: 1px so
 .scripted { display: grid; gap: 8px; } .scripted:has(#script:empty) { display: none; } #script { user-select: text; }
 /* One click selects the line that does one thing. */
 #script code { font: inherit; white-space: pre-wrap; user-select: all; }
-#told { list-style: none; margin: 0; padding: 0; max-height: 340px; overflow-y: auto; font-size: .92rem; }
+#told { position: relative; list-style: none; margin: 0; padding: 0; max-height: 340px; overflow-y: auto; font-size: .92rem; }
 #told li { padding: 3px 0; border-bottom: 1px solid var(--grid); overflow-wrap: anywhere; }
+#told [aria-current] { background: var(--detect); }
 #told button { min-height: 24px; padding: 0 6px; font-variant-numeric: tabular-nums; margin-right: 4px; }
 .watching .doing, .watching #next { display: none; }
 `;

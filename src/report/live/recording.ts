@@ -22,10 +22,7 @@ import { serializeEvents } from './page.js';
 import { signature } from '../render/signature.js';
 import type { EventFeed } from './feed.js';
 
-/**
- * To limit file size, routine replication events are recorded only during the first `sampleMs` of each
- * period.
- */
+/** To limit the file size, replication events are recorded only in the first `sampleMs` of each period. */
 const [samplePeriodMs, sampleMs] = [200, 20];
 /**
  * For this long after a role change, all replication events are recorded, because a leader's first entries
@@ -115,6 +112,7 @@ const change: Shape<Partial<NodeView>> = object<Partial<NodeView>>({
   role: maybe(oneOf({ follower: 0, candidate: 0, leader: 0 })),
   term: maybe(number),
   leader: maybe(orNull(string)),
+  vote: maybe(orNull(string)),
   last: maybe(number),
   committed: maybe(number),
   snapshot: maybe(number),
@@ -122,10 +120,7 @@ const change: Shape<Partial<NodeView>> = object<Partial<NodeView>>({
   unfit: maybe(orNull(object({ cause: string, untilMs: number }))),
 });
 
-/**
- * The schema of a recorded event. `picture` is never recorded, because a recording starts together with its
- * cluster.
- */
+/** The schema of a recorded event. It has no `picture`, because a recording starts with its cluster. */
 const event: Shape<Omit<TimelineEvent, 'picture'>> = object<Omit<TimelineEvent, 'picture'>>({
   atMs: number,
   text: maybe(string),
@@ -165,10 +160,6 @@ export async function readRecording(file: string): Promise<TimelineEvent[]> {
     .split(/[\r\n]/u)
     .map((line) => line.trim())
     .filter((line) => line.startsWith('['));
-  const { moments: events } = readAs(
-    recording,
-    { moments: lines.flatMap((line) => parseJson(line, file)) },
-    file,
-  );
-  return events.toSorted((a, b) => a.atMs - b.atMs);
+  const moments = lines.flatMap((line) => parseJson(line, file));
+  return readAs(recording, { moments }, file).moments.toSorted((a, b) => a.atMs - b.atMs);
 }

@@ -1,7 +1,4 @@
-/**
- * The HTTP server of the live page. It listens on loopback, streams timeline events and accepts calls from
- * the browser.
- */
+/** The live page's HTTP server on loopback. It streams timeline events and accepts the browser's calls. */
 import { randomBytes } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Cluster } from '../../cluster/cluster.js';
@@ -14,17 +11,11 @@ import { callCluster, methodsOf, parseCall, scriptOf } from './calls.js';
 import { removeRedirectFile } from './open-browser.js';
 import type { EventFeed } from './feed.js';
 
-/**
- * A browser that stops reading is disconnected once this many bytes are buffered for it. It reconnects
- * automatically.
- */
+/** A browser with this many unread bytes is disconnected. It reconnects automatically. */
 const maxBufferedBytes = 32 * 2 ** 20;
 /** The maximum number of open event streams. A single browser opens at most six connections to one server. */
 const maxPages = 16;
-/**
- * The maximum request body size. It fits the largest value that a cluster accepts by default, one million
- * characters.
- */
+/** The limit of a request body. It fits a cluster's largest value by default, a million characters. */
 const maxCallBytes = 4 * 2 ** 20;
 
 interface ServedPage extends AsyncDisposable {

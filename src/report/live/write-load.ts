@@ -1,16 +1,10 @@
-/**
- * The open-loop client behind the live page: it writes at a fixed interval without waiting for earlier
- * writes.
- */
+/** The live page's open-loop client: it writes at a fixed interval without waiting for earlier writes. */
 import { ElectorateError } from '../../base/errors.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { EventFeed } from './feed.js';
 import { clockOf } from './watch-elections.js';
 
-/**
- * The time between writes, on the cluster's clock. This is the resolution at which outages are visible, and it adds 50 log entries
- * per second.
- */
+/** The time between writes on the cluster's clock, and thus the resolution at which outages show. */
 const intervalMs = 20;
 /** The limit on outstanding writes, which pile up while there is no leader. */
 const maxPendingWrites = 100;

@@ -78,7 +78,7 @@ for (const width of [1400, 390]) {
           await page.getByRole('button', { name: 'Replay in slow motion' }).click();
           t.regex((await page.textContent('#answer')) ?? '', /^n\d was elected .* after the fault/u);
           t.regex((await page.textContent('#told')) ?? '', new RegExp(`Election latency .*${first}`, 'u'));
-          await page.locator('#now', { hasText: '1/100' }).waitFor();
+          await page.locator('#now', { hasText: /, at \S+ speed/u }).waitFor();
           t.regex(
             (await page.textContent('#script')) ?? '',
             new RegExp(`cluster\\.crash\\('${first}'\\)`, 'u'),
@@ -175,7 +175,7 @@ inBrowser.serial(
     });
     await using shown = await openPage(pathToFileURL(file).href, { offline: true });
     const { page, errors } = shown;
-    await page.locator('#now', { hasText: '1/100' }).waitFor();
+    await page.locator('#now', { hasText: /, at \S+ speed/u }).waitFor();
     t.regex((await page.textContent('#answer')) ?? '', /^n\d was elected .* after the fault/u);
     t.regex((await page.textContent('#told')) ?? '', new RegExp(`Election latency .*${first.id}`, 'u'));
     await page.waitForSelector(`.node.down[data-node=${first.id}]`);
@@ -288,7 +288,7 @@ inBrowser.serial('an hour of twenty-five nodes: frames stay short, and memory bo
   const oldest = page.locator('#told button:enabled').last();
   const seconds = (await oldest.textContent()) ?? '';
   await oldest.click();
-  await page.locator('#now', { hasText: '1/100' }).waitFor();
+  await page.locator('#now', { hasText: /, at \S+ speed/u }).waitFor();
   t.true(Number.parseFloat((await page.textContent('#now')) ?? '') < Number.parseFloat(seconds));
 
   const beganSeconds = await measure('TaskDuration');

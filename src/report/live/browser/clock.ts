@@ -1,15 +1,35 @@
 /** Tracks the playback position of the page: live, paused, or replaying the past at any speed. */
 import type { ClusterTimeline } from './timeline.js';
 
-/**
- * Events arrive in batches. The live view lags by this many ms so that it has all events in order before it
- * draws them.
- */
+/** Events arrive in batches. The live view lags by this many ms, so that it draws them in order. */
 const bufferMs = 300;
 /** It also lags by this many ms of the cluster's own time, for which a node may hold its events back. */
 const batchMs = 4;
 /** Events that are older than this many ms of real time on arrival show that the cluster's clock has fallen behind. */
 const maxBehindMs = 1000;
+
+/** How long a replay takes, how much of that the campaign gets at least, and the margin at each end, in real ms. */
+const [replayMs, minCampaignMs, marginMs] = [20_000, 6000, 750];
+
+/** A part of the timeline that plays at one speed. */
+export type Segment = { readonly fromMs: number; readonly untilMs: number; readonly speed: number };
+
+/** Fits a period into a replay. The winning campaign is often a hundredth of it, and gets its own speed. */
+export function planReplay(timeline: ClusterTimeline, fromMs: number, untilMs: number): [Segment, Segment] {
+  const { leader } = timeline.viewAt(untilMs);
+  const roles = timeline
+    .between(fromMs, untilMs)
+    .filter(({ node, change }) => node === leader && change?.role);
+  const campaign = roles[roles.findLastIndex(({ change }) => change?.role === 'follower') + 1];
+  const splitMs = campaign?.change?.role === 'candidate' ? campaign.atMs : fromMs;
+  const campaignMs = Math.max(0.1, untilMs - splitMs);
+  const slow = Math.min((splitMs - fromMs + campaignMs) / replayMs, campaignMs / minCampaignMs);
+  const fast = splitMs === fromMs ? slow : (splitMs - fromMs) / (replayMs - campaignMs / slow);
+  return [
+    { fromMs: Math.max(timeline.firstMs, fromMs - marginMs * fast), untilMs: splitMs, speed: fast },
+    { fromMs: splitMs, untilMs: untilMs + marginMs * slow, speed: slow },
+  ];
+}
 
 export class PlaybackClock {
   /** The playback position on the timeline, in ms. */
@@ -22,7 +42,7 @@ export class PlaybackClock {
   /** The cluster's own speed relative to real time, or 0 for a recording. */
   #rate = 0;
   #newest = { atMs: 0, nowMs: 0 };
-  #untilMs = Number.POSITIVE_INFINITY;
+  #plan: readonly Segment[] = [];
 
   constructor(timeline: ClusterTimeline) {
     this.#timeline = timeline;
@@ -46,17 +66,20 @@ export class PlaybackClock {
   /** Advances the playback position. `passedMs` is the real time since the previous call. */
   tick(nowMs: number, passedMs: number): void {
     const endMs = this.endMs(nowMs);
+    const segment = this.#plan.find(({ untilMs }) => this.atMs < untilMs);
     if (this.mode === 'playing') {
-      this.atMs += passedMs * this.speed;
-      if (this.atMs >= this.#untilMs) [this.atMs, this.mode] = [this.#untilMs, 'paused'];
-      else if (this.atMs >= endMs) this.mode = this.#rate === 0 ? 'paused' : 'live';
+      if (segment === undefined) return this.pause();
+      this.speed = segment.speed;
+      this.atMs = Math.min(segment.untilMs, this.atMs + passedMs * this.speed);
+      if (this.atMs >= endMs) this.mode = this.#rate === 0 ? 'paused' : 'live';
     }
     if (this.mode === 'live') this.atMs = endMs;
     this.atMs = Math.max(this.#timeline.firstMs, Math.min(endMs, this.atMs));
   }
 
-  play(fromMs: number, speed: number, untilMs: number = Number.POSITIVE_INFINITY): void {
-    [this.atMs, this.speed, this.#untilMs, this.mode] = [fromMs, speed, untilMs, 'playing'];
+  /** Plays until the end of the plan's last segment. */
+  play(fromMs: number, plan: readonly Segment[]): void {
+    [this.atMs, this.#plan, this.mode] = [fromMs, plan, 'playing'];
   }
 
   pause(atMs: number = this.atMs): void {

@@ -82,10 +82,7 @@ function buttonMarkup(key: string, name: string, about: string): string {
   return `<button data-key="${key}" title="${about}">${escapeMarkup(name)} <kbd>${key}</kbd></button>`;
 }
 
-/**
- * Returns the action of the main button: crash the leader or, if there is no leader, restart a crashed
- * node.
- */
+/** Returns the action of the main button: crash the leader or, without one, restart a crashed node. */
 function nextCall(): { readonly label: string; readonly request: Call } | null {
   const cluster = timeline.viewAt(clock.atMs);
   const leader = cluster.leader;
@@ -104,7 +101,7 @@ function press(key: string): boolean {
     if (!marked.delete(id)) marked.add(id);
   } else if (key === 'k' && id !== null && other !== undefined) void call('cut', id, other);
   else if (key === 'g' && marked.size > 0) void call('partition', [[...marked]], { mode: 'replace' });
-  else if (key === ' ' && clock.mode === 'paused') play(clock.atMs);
+  else if (key === ' ' && clock.mode === 'paused') play();
   else if (key === ' ') clock.pause();
   else if (key === 'ArrowLeft') step(-1);
   else if (key === 'ArrowRight') step(1);

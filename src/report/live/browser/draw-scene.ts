@@ -1,16 +1,10 @@
-/**
- * Updates the page's SVG from a scene. Unchanged elements are kept, so that a node does not lose keyboard
- * focus.
- */
+/** Updates the page's SVG from a scene. Unchanged elements stay, so that a node keeps keyboard focus. */
 import { setMarkup } from '../../browser/elements.js';
 import { sceneOf } from './scene.js';
 import type { NodePosition, SceneOptions } from './scene.js';
 import type { ClusterTimeline } from './timeline.js';
 
-/**
- * Draws the cluster and returns the node positions. `svg` must have two groups: the first for links and
- * messages, the second for nodes.
- */
+/** Draws links and messages into the first group of `svg`, and nodes into the second. Returns the nodes. */
 export function drawScene(
   svg: SVGSVGElement,
   timeline: ClusterTimeline,

@@ -1,7 +1,4 @@
-/**
- * Pointer gestures on the diagram: click a node to select it, drag between nodes to cut their link, or draw a
- * loop to partition.
- */
+/** Pointer gestures on the diagram: a click selects a node, a drag cuts a link, and a loop partitions. */
 import type { NodePosition } from './scene.js';
 
 interface Gestures {
@@ -64,10 +61,7 @@ export function attachGestures(
   });
 }
 
-/**
- * Tests whether a point is inside a polygon: a ray from the point to the left must cross an odd number of
- * edges.
- */
+/** A point is inside a polygon if a ray from it to the left crosses an odd number of edges. */
 function isInside(loop: readonly (readonly [number, number])[], x: number, y: number): boolean {
   let inside = false;
   for (const [at, [ax, ay]] of loop.entries()) {

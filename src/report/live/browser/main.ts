@@ -1,9 +1,7 @@
-/**
- * The live page's entry point. Events come from the server's stream or, in a recording, from the page itself.
- */
+/** The live page's entry point. Events come from the server or, in a recording, from the page itself. */
 import { attachControls, marked, selectedId, selectedNode, showControls } from './controls.js';
 import { drawScene } from './draw-scene.js';
-import { addEvents, attachEventLog } from './event-log.js';
+import { addEvents, attachEventLog, showLogPosition } from './event-log.js';
 import { clock, clusterSpeed, find, isRecording, recorded, timeline } from './page-state.js';
 import { attachPlayback, replaySlowly, showStatusLine, showTime } from './playback.js';
 import type { NodePosition } from './scene.js';
@@ -46,7 +44,8 @@ function followServer(): void {
 
 function frame(nowMs: number): void {
   requestAnimationFrame(frame);
-  clock.tick(nowMs, nowMs - lastMs);
+  // A hidden tab gets no frames, and its replay must not skip that time.
+  clock.tick(nowMs, Math.max(0, Math.min(1000, nowMs - lastMs)));
   lastMs = nowMs;
   // If the user prefers reduced motion, draw only two frames per second.
   if (prefersReducedMotion && clock.mode !== 'paused' && nowMs - drawnMs < 500) return;
@@ -59,5 +58,6 @@ function frame(nowMs: number): void {
   drawnMs = nowMs;
   showTime(nowMs);
   showStatusLine();
+  showLogPosition();
   showControls();
 }

@@ -1,15 +1,14 @@
 /** Moves through the timeline, and shows the position in the headline, the time bar and the status line. */
 import { setMarkup } from '../../browser/elements.js';
+import { planReplay, type Segment } from './clock.js';
 import { headlineOf } from './headline.js';
 import { allowedMethods, clock, clusterSpeed, find, isRecording, timeline } from './page-state.js';
 import { heartbeatsPerSecond } from './scene.js';
 import { drawTimeBar } from './time-bar.js';
 import type { TimelineEvent } from './timeline.js';
 
-/** The time span of the time bar in live mode, and the margin around a replayed election, in ms. */
-const [barMs, marginMs] = [30_000, 25];
-/** The playback speed for replaying an election. */
-const slowMotionSpeed = 0.01;
+/** The time span of the time bar in live mode, in ms. */
+const barMs = 30_000;
 
 const messageLabels = {
   request: 'receives a vote request from',
@@ -24,6 +23,7 @@ const range = find<HTMLInputElement>('moment');
 const speeds = find<HTMLSelectElement>('speed');
 let bar = { fromMs: 0, untilMs: barMs };
 let drawnBar = '';
+let plan: readonly Segment[] = [];
 
 /** The latest election, the one that the headline describes, and a recording's first failure, which overrides it. */
 export const headline: { newest?: TimelineEvent; watched?: TimelineEvent | undefined; failure?: string } = {};
@@ -35,7 +35,7 @@ export function attachPlayback(): void {
   range.addEventListener('change', () => {
     if (clock.atMs <= bar.fromMs || clock.atMs >= bar.untilMs) bar = barAround(clock.atMs);
   });
-  speeds.addEventListener('change', () => play(clock.atMs));
+  speeds.addEventListener('change', play);
   const rate = String(clusterSpeed);
   if (![...speeds.options].some(({ value }) => value === rate)) speeds.prepend(new Option(`${rate}×`, rate));
   speeds.value = rate;
@@ -55,36 +55,37 @@ export function goToPresent(): void {
   showElection(headline.newest);
 }
 
-/** Replays from a position, by default at the selected speed. */
-export function play(fromMs: number, speed: number = Number(speeds.value), untilMs?: number): void {
-  speeds.value = String(speed);
-  clock.play(fromMs, speed, untilMs);
+/** Plays on at the selected speed. At its end, a recording starts over. */
+export function play(): void {
+  const fromMs = isRecording && clock.atMs >= timeline.lastMs ? timeline.firstMs : clock.atMs;
+  const isAutomatic = speeds.value === 'automatic';
+  const isPlanned = plan.some((segment) => segment.fromMs <= fromMs && fromMs < segment.untilMs);
+  // Outside the replayed election, the automatic speed fits the rest of a recording, up to real time.
+  const fitted = isRecording ? Math.min(1, planReplay(timeline, fromMs, timeline.lastMs)[0].speed) : 1;
+  const speed = isAutomatic ? fitted : Number(speeds.value);
+  clock.play(fromMs, isAutomatic && isPlanned ? plan : [{ fromMs, untilMs: Infinity, speed }]);
 }
 
-/** Replays the election of the headline in slow motion. */
+/** Replays the election of the headline or, if there is none, the whole timeline. */
 export function replaySlowly(): void {
-  const election = headline.watched?.election;
-  if (election === undefined) return;
-  bar = { fromMs: election.lostMs - marginMs, untilMs: election.readyMs + marginMs };
-  play(bar.fromMs, slowMotionSpeed, bar.untilMs);
+  const { lostMs = timeline.firstMs, readyMs = timeline.lastMs } = headline.watched?.election ?? {};
+  const [detection, campaign] = planReplay(timeline, lostMs, readyMs);
+  plan = [detection, campaign];
+  bar = { fromMs: detection.fromMs, untilMs: campaign.untilMs };
+  speeds.value = 'automatic';
+  clock.play(bar.fromMs, plan);
 }
 
 /** Pauses at the next or the previous visible event. */
 export function step(by: 1 | -1): void {
-  const { events } = timeline;
-  let at = timeline.indexAfter(clock.atMs) - (by === 1 ? 0 : 1);
-  while (events[at] !== undefined && !isStep(events[at] as TimelineEvent)) at += by;
-  clock.pause(events[at]?.atMs);
+  const steps = timeline.events.filter(
+    ({ atMs, text, message, wroteMs }) =>
+      by * (atMs - clock.atMs) > 0 && (text ?? message ?? wroteMs) !== undefined,
+  );
+  clock.pause(steps.at(by === 1 ? 0 : -1)?.atMs);
 }
 
-function isStep(event: TimelineEvent): boolean {
-  return event.atMs !== clock.atMs && (event.text ?? event.message ?? event.wroteMs) !== undefined;
-}
-
-/**
- * Returns the time bar's range around a position. For a recording this is the whole run; only a slow-motion
- * replay zooms in.
- */
+/** Returns the time bar's range around a position. For a recording this is the whole run. */
 const barAround = (atMs: number): typeof bar =>
   isRecording
     ? { fromMs: timeline.firstMs, untilMs: timeline.lastMs }
@@ -109,23 +110,23 @@ export function showTime(nowMs: number): void {
 /** Shows the current rates or, in slow motion, the latest event. */
 export function showStatusLine(): void {
   const speed = clock.mode === 'live' ? clusterSpeed : clock.speed;
-  const { message, node, text: line } = timeline.events[timeline.indexAfter(clock.atMs) - 1] ?? {};
-  const sinceMs = Math.max(bar.fromMs, clock.atMs - barMs);
-  const recent = timeline.events.slice(timeline.indexAfter(sinceMs), timeline.indexAfter(clock.atMs));
-  const heard =
-    message && clock.mode === 'paused' ? `${node} ${messageLabels[message.kind]} ${message.from}` : null;
-  const label = line ?? heard ?? recent.findLast(({ text }) => text !== undefined)?.text ?? '';
+  const { message, node, text } = timeline.events[timeline.indexAfter(clock.atMs) - 1] ?? {};
+  const isStep = message !== undefined && text === undefined && clock.mode === 'paused';
+  const label = isStep
+    ? `${node} ${messageLabels[message.kind]} ${message.from}`
+    : timeline.captionAt(clock.atMs);
   const beats = heartbeatsPerSecond(timeline, clock.atMs);
   const acknowledged = timeline.acknowledgedWrites(clock.atMs - 1000, clock.atMs).length;
   const rates = [
     beats !== null && `${beats} heartbeats/s`,
     allowedMethods.size > 0 && `${acknowledged} client writes/s`,
   ];
+  const pace = speed < 1 ? `1/${Number((1 / speed).toPrecision(2))}` : `${speed.toFixed(1)}×`;
   find('now').textContent =
-    clock.mode !== 'paused' && speed >= 1
+    clock.mode !== 'paused' && speed >= 1 && (clock.mode === 'live' || speeds.value !== 'automatic')
       ? rates.filter(Boolean).join(', ')
-      : `${(clock.atMs / 1000).toFixed(4)} s${clock.mode === 'paused' ? '' : `, at 1/${Math.round(1 / speed)} speed`}  ${label}`;
+      : `${(clock.atMs / 1000).toFixed(4)} s${clock.mode === 'paused' ? '' : `, at ${pace} speed`}  ${label}`;
   find('play').textContent = clock.mode === 'paused' ? 'Play' : 'Pause';
-  find('slowly').hidden = (headline.watched?.election?.lostMs ?? -1) < timeline.firstMs;
+  find('slowly').hidden = !isRecording && (headline.watched?.election?.lostMs ?? -1) < timeline.firstMs;
   find('present').hidden = clock.mode === 'live' || isRecording;
 }

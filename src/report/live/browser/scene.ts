@@ -1,7 +1,7 @@
 /** Renders a cluster at one point in time as SVG: a ring of nodes, active and broken links, and messages. */
 import { escapeMarkup } from '../../browser/escape.js';
 import { isReplicationEvent } from './timeline.js';
-import type { TimelineEvent, NodeView, ClusterView, ClusterTimeline } from './timeline.js';
+import type { NodeView, ClusterView, ClusterTimeline } from './timeline.js';
 
 /** The point in time to draw, and the user's selection. */
 export interface SceneOptions {
@@ -71,7 +71,7 @@ export function sceneOf(
   };
 }
 
-export function roleOf({ state, role }: NodeView): string {
+function roleOf({ state, role }: NodeView): string {
   return state === 'up' ? role : state;
 }
 
@@ -92,7 +92,9 @@ function unfitSeconds({ state, unfit }: NodeView, atMs: number): number {
 
 function nodeMarkup({ id, radius }: NodePosition, view: NodeView, atMs: number): string {
   const isSmall = radius < 24;
-  const role = escapeMarkup(roleOf(view));
+  const role = escapeMarkup(
+    roleOf(view) === 'follower' && view.vote ? `voted for ${view.vote}` : roleOf(view),
+  );
   const term = isSmall ? '' : `<text class="term" y="14">term ${escapeMarkup(view.term)}</text>`;
   const seconds = unfitSeconds(view, atMs);
   const unfit =
@@ -102,9 +104,7 @@ function nodeMarkup({ id, radius }: NodePosition, view: NodeView, atMs: number):
     ${isSmall ? '' : `<text class="role" y="${-radius - 12}">${role}</text>${logMarkup(view, radius + 12)}`}`;
 }
 
-/**
- * Draws a node's log as a row of blocks: the snapshot, then the latest entries. Committed entries are filled.
- */
+/** Draws a node's log as blocks: the snapshot, then the latest entries. Committed entries are filled. */
 function logMarkup({ last, committed, snapshot }: NodeView, top: number): string {
   const from = Math.max(snapshot, last - 5) + 1;
   const entries = Array.from({ length: Math.max(0, last - from + 1) }, (_, at) => from + at);
@@ -139,12 +139,10 @@ function betweenNodes(
     const head = ['link', 'flow', 'broken'].includes(kind) ? '' : `<circle cx="${x2}" cy="${y2}" r="4"/>`;
     return `<g class="${escapeMarkup(kind)}" opacity="${opacity.toFixed(2)}"><line x1="${x1}" y1="${y1}" x2="${x2}" y2="${y2}"/>${head}</g>`;
   };
-  const broken = cluster.broken.filter((link) => {
-    const [from = '', to = ''] = link.split('>');
-    return from < to || !cluster.broken.includes(`${to}>${from}`);
-  });
-  const nodes = Object.entries(cluster.nodes);
-  const follows = nodes.filter(
+  const broken = cluster.broken
+    .map((link) => link.split('>'))
+    .filter(([from = '', to = '']) => from < to || !cluster.broken.includes(`${to}>${from}`));
+  const follows = Object.entries(cluster.nodes).filter(
     ([id, { state, leader }]) =>
       state === 'up' &&
       cluster.nodes[leader ?? id]?.state === 'up' &&
@@ -161,22 +159,27 @@ function betweenNodes(
     const share = arrivedMs > atMs ? (atMs - sentMs) / (arrivedMs - sentMs) : 1;
     return line(kind, from, to, share, 1 - Math.max(0, atMs - arrivedMs) / trail);
   };
-  const near = timeline.events.slice(timeline.indexAfter(atMs - trail), timeline.indexAfter(atMs + 100));
+  // A message or a write is recorded when it ends, so those that are under way belong to later events.
+  const near = timeline.between(atMs - trail, atMs + timeline.longestFlightMs);
   return [
     ...follows.map(([id, { leader }]) => line('link', leader ?? '', id)),
-    ...broken.map((link) => line('broken', link.split('>')[0] ?? '', link.split('>')[1] ?? '')),
+    ...broken.map(([from = '', to = '']) => line('broken', from, to)),
     ...follows.flatMap(([id, { leader }]) => {
       const heard = timeline.heartbeatTimes(id, atMs - (isFast ? 100 : trail), atMs);
       if (isFast) return heard.length === 0 ? [] : [line('flow', leader ?? '', id)];
       return heard.map((heardMs) => messageLine('heartbeat', leader ?? '', id, heardMs, heardMs));
     }),
-    ...(isFast ? near.filter((event) => !isReplicationEvent(event)) : near).map(({ message, node }) =>
-      message === undefined || node === undefined
-        ? ''
-        : messageLine(message.kind, message.from, node, message.sentMs, message.arrivedMs),
-    ),
+    ...near.map((event) => {
+      const { message, node = '' } = event;
+      if (message === undefined || (isFast && isReplicationEvent(event))) return '';
+      return messageLine(message.kind, message.from, node, message.sentMs, message.arrivedMs);
+    }),
     ...places.map((place) => leaseMarkup(place, cluster.nodes[place.id] as NodeView, timeline, options)),
-    ...(isFast ? [] : near).map((event) => writeMarkup(event, at, atMs, trail)),
+    ...(isFast ? [] : near).map(({ node = '', wroteMs, atMs: endMs }) => {
+      const place = at.get(node);
+      if (place === undefined || wroteMs === undefined || atMs < endMs - wroteMs) return '';
+      return writeMarkup(place, Math.min(1, 1 - (endMs - atMs) / (wroteMs || 1)));
+    }),
   ];
 }
 
@@ -185,10 +188,9 @@ function leaseMarkup(
   { id, x, y, radius }: NodePosition,
   view: NodeView,
   timeline: ClusterTimeline,
-  options: SceneOptions,
+  { atMs, speed }: SceneOptions,
 ): string {
   if (view.state !== 'up' || view.role !== 'follower') return '';
-  const { atMs, speed } = options;
   const lastMs = timeline.heartbeatTimes(id, atMs - view.timeoutMs, atMs).at(-1);
   const left = lastMs === undefined ? 0 : 1 - (atMs - lastMs) / view.timeoutMs;
   // At full speed, keep the ring full until half of the timeout has passed. Otherwise it would flicker with
@@ -198,16 +200,7 @@ function leaseMarkup(
 }
 
 /** Draws a disk write as a progress bar. */
-function writeMarkup(
-  { node, wroteMs, atMs: endMs }: TimelineEvent,
-  places: ReadonlyMap<string, NodePosition>,
-  atMs: number,
-  trail: number,
-): string {
-  const place = places.get(node ?? '');
-  if (place === undefined || wroteMs === undefined || atMs < endMs - wroteMs || atMs > endMs + trail)
-    return '';
-  const share = Math.min(1, 1 - (endMs - atMs) / (wroteMs || 1));
+function writeMarkup(place: NodePosition, share: number): string {
   const [x, y] = [place.x + place.radius * 0.75, place.y - place.radius * 0.75];
   return `<g class="disk" transform="translate(${x.toFixed(1)} ${y.toFixed(1)})"><rect width="22" height="8"/><rect class="done" width="${(22 * share).toFixed(1)}" height="8"/></g>`;
 }
@@ -219,8 +212,8 @@ function writeMarkup(
 export function heartbeatsPerSecond(timeline: ClusterTimeline, atMs: number): number | null {
   const { leader } = timeline.viewAt(atMs);
   if (leader === null) return 0;
-  const polls = timeline.events
-    .slice(timeline.indexAfter(atMs - 2000), timeline.indexAfter(atMs))
+  const polls = timeline
+    .between(atMs - 2000, atMs)
     .filter(({ node, heartbeats }) => node === leader && heartbeats !== undefined);
   const spanMs = (polls.at(-1)?.atMs ?? 0) - (polls[0]?.atMs ?? 0);
   // The count falls with a new term, and when a peer is removed.

@@ -14,7 +14,7 @@ export function drawTimeBar(
 ): string {
   const x = (ms: number): number =>
     Math.max(0, Math.min(width, ((ms - fromMs) / Math.max(1, untilMs - fromMs)) * width));
-  const seen = timeline.events.slice(timeline.indexAfter(fromMs), timeline.indexAfter(untilMs));
+  const seen = timeline.between(fromMs, untilMs);
   const first = timeline.viewAt(fromMs);
   // Before the first status, the leader is unknown rather than missing.
   const spans = Object.keys(first.nodes).length === 0 ? [] : [{ leader: first.leader, sinceMs: fromMs }];

@@ -3,10 +3,7 @@
  * because it runs both in Node.js and in the browser.
  */
 
-/**
- * One event and the state change that it caused. Recordings store these objects as JSON, so the field names
- * must not change.
- */
+/** One event and its state change. Recordings store these as JSON, so the field names must not change. */
 export interface TimelineEvent {
   /** Milliseconds since the start of the timeline. */
   readonly atMs: number;
@@ -39,10 +36,7 @@ export interface TimelineEvent {
   readonly origin?: string;
   /** A failure of the run. The first one is the headline of a recording. */
   readonly failure?: string;
-  /**
-   * A completed election: when the old leader was lost, when the new leader first committed, and an
-   * explanation as HTML.
-   */
+  /** A completed election, from the leader's loss to its successor's first commit. `body` is HTML. */
   readonly election?: {
     readonly lostMs: number;
     readonly readyMs: number;
@@ -66,9 +60,9 @@ export interface NodeView {
   readonly role: 'follower' | 'candidate' | 'leader';
   readonly term: number;
   readonly leader: string | null;
-  /**
-   * The last log index. `committed` is the commit index, and `snapshot` is the last index in the snapshot.
-   */
+  /** The candidate that the node voted for, until that election is over. */
+  readonly vote?: string | null;
+  /** The last log index. `committed` is the commit index, and `snapshot` is the snapshot's last index. */
   readonly last: number;
   readonly committed: number;
   readonly snapshot: number;
@@ -99,6 +93,8 @@ export class ClusterTimeline {
   readonly #views: ClusterView[] = [];
   /** For each node, the times at which it heard from its leader. */
   readonly #heartbeatTimes = new Map<string, number[]>();
+  /** The longest time by which the start of a message or a disk write has preceded its event. */
+  longestFlightMs = 0;
 
   /**
    * @param maxEvents The number of events to retain. The default covers about ten minutes with 5 nodes, or
@@ -125,6 +121,8 @@ export class ClusterTimeline {
       this.#views[next] = applyEvent(this.#views[next - 1] ?? this.first, this.events[next] as TimelineEvent);
     }
     this.#recordHeartbeats(event);
+    const { atMs, message, wroteMs = 0 } = event;
+    this.longestFlightMs = Math.max(this.longestFlightMs, wroteMs, atMs - (message?.sentMs ?? atMs));
     if (this.events.length > 1.1 * this.#maxEvents) this.#evict();
   }
 
@@ -133,11 +131,20 @@ export class ClusterTimeline {
     return countUpTo(this.events, atMs, (event) => event.atMs);
   }
 
+  /** Returns the events in `(afterMs, untilMs]`. */
+  between(afterMs: number, untilMs: number): TimelineEvent[] {
+    return this.events.slice(this.indexAfter(afterMs), this.indexAfter(untilMs));
+  }
+
+  /** Returns the latest log line of the past minute. The summary of an election is too long for a caption. */
+  captionAt(atMs: number): string {
+    return this.between(atMs - 60_000, atMs).findLast(({ text, election }) => text && !election)?.text ?? '';
+  }
+
   /** Returns the acknowledgement times of client writes in `(afterMs, untilMs]`, in order. */
   acknowledgedWrites(afterMs: number, untilMs: number): readonly number[] {
     // Acknowledgements are reported in later batches, so search past the end of the range.
-    const events = this.events.slice(this.indexAfter(afterMs), this.indexAfter(untilMs + 1000));
-    const answers = events.flatMap(({ answeredMs = [] }) => answeredMs);
+    const answers = this.between(afterMs, untilMs + 1000).flatMap(({ answeredMs = [] }) => answeredMs);
     return answers.filter((ms) => ms > afterMs && ms <= untilMs);
   }
 
@@ -147,11 +154,8 @@ export class ClusterTimeline {
 
   /** Returns the times in `(afterMs, untilMs]` at which a node heard from its leader, in order. */
   heartbeatTimes(node: string, afterMs: number, untilMs: number): readonly number[] {
-    const heartbeatTimes = this.#heartbeatTimes.get(node) ?? [];
-    return heartbeatTimes.slice(
-      countUpTo(heartbeatTimes, afterMs, Number),
-      countUpTo(heartbeatTimes, untilMs, Number),
-    );
+    const times = this.#heartbeatTimes.get(node) ?? [];
+    return times.slice(countUpTo(times, afterMs, Number), countUpTo(times, untilMs, Number));
   }
 
   #reset(picture: ClusterView): void {
@@ -163,17 +167,13 @@ export class ClusterTimeline {
 
   #recordHeartbeats({ node, heardMs }: TimelineEvent): void {
     if (node === undefined || heardMs === undefined) return;
-    const heartbeatTimes = this.#heartbeatTimes.get(node) ?? [];
-    for (const ms of heardMs) heartbeatTimes.push(ms);
-    if (heartbeatTimes.length > 1.1 * this.#maxEvents)
-      heartbeatTimes.splice(0, heartbeatTimes.length - this.#maxEvents);
-    this.#heartbeatTimes.set(node, heartbeatTimes);
+    const times = this.#heartbeatTimes.get(node) ?? [];
+    for (const ms of heardMs) times.push(ms);
+    if (times.length > 1.1 * this.#maxEvents) times.splice(0, times.length - this.#maxEvents);
+    this.#heartbeatTimes.set(node, times);
   }
 
-  /**
-   * Evicts older replication events from periods with a leader first, since they are the bulk. Then evicts
-   * the oldest events.
-   */
+  /** Evicts older replication events from periods with a leader, which are the bulk, and then the oldest. */
   #evict(): void {
     const [events, views] = [this.events.splice(0), this.#views.splice(0)];
     const kept = events.flatMap((event, at) => {
@@ -209,14 +209,9 @@ function countUpTo<T>(items: readonly T[], atMs: number, timeOf: (item: T) => nu
   return from;
 }
 
-/**
- * Returns the state after an event. Unchanged parts are shared with the previous state, so thousands of
- * states need little memory.
- */
-function applyEvent(
-  before: ClusterView,
-  { node, change, broken = before.broken }: TimelineEvent,
-): ClusterView {
+/** Returns the state after an event. It shares unchanged parts with the previous state, to save memory. */
+function applyEvent(before: ClusterView, event: TimelineEvent): ClusterView {
+  const { node, change, broken = before.broken } = event;
   if (node === undefined || change === undefined)
     return broken === before.broken ? before : { ...before, broken };
   if (change === null) {
