@@ -9,10 +9,13 @@ import { settingOf } from '../../src/report/setup/conditions.js';
 import { unfolded } from '../../src/report/blocks.js';
 import { cellOf, electionOf, resultOf, runOf, throughputOf } from './fixture.js';
 
-/** Returns the sentences and the notes of a report. */
+/** Returns the sentences, tables and notes of a report. */
 function textOf(result: Result): string {
   return unfolded(reportOf(result).blocks)
-    .map((block) => ('text' in block ? block.text : 'note' in block ? block.note : ''))
+    .flatMap((block) => {
+      if (block.type === 'table') return [block.note, block.glossary, block.head.join(), block.rows.join()];
+      return 'text' in block ? block.text : 'note' in block ? block.note : '';
+    })
     .join(' ');
 }
 
@@ -86,7 +89,7 @@ test('regression: the write outage of a fault is not the longest gap of the whol
 
 test('regression: a handover during the writes is named, and is no unexplained term', (t) => {
   const text = steadyReport('transfer', {}, { newTerms: 2, handovers: 1 });
-  t.regex(text, /include 1 handover/u);
+  t.regex(text, /include the handovers.*,handovers .*,1 /u);
   t.notRegex(text, /new term/u);
 });
 

@@ -1,9 +1,9 @@
 /** Tests what the terminal shows of a sweep, and that it fits one screen. */
 import test from 'ava';
-import { runExperiment } from '../../src/lab.js';
 import type { Result } from '../../src/lab/result/result.js';
 import { summarize } from '../../src/lab/result/statistics.js';
 import type { CellOptions } from '../../src/lab/run/cell-options.js';
+import { resolveCells } from '../../src/lab/run/experiment.js';
 import { isAlert } from '../../src/report/findings/findings.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';
@@ -14,16 +14,16 @@ const longNames = ['small', 'medium', 'large'].map(
   (size) => `the ${size} production cluster in Frankfurt, with slow disks`,
 );
 
-function simulated(cases: readonly CellOptions[]): Promise<Result> {
-  return runExperiment(
-    'bench',
-    cases.map((each) => ({
+function withOutages(cases: readonly CellOptions[]): Result {
+  const cells = resolveCells(cases).map((cell, at) => {
+    const elections = electionsWith({ vote: 3 + 10.3 * at }).map((each) => ({
       ...each,
-      engine: 'simulation',
-      elections: 30,
-      cluster: { ...each.cluster, seed: 1 },
-    })),
-  );
+      fault: cell.fault,
+      outageMs: 200,
+    }));
+    return { ...cellOf(cases[at] ?? {}, elections), cell };
+  });
+  return resultOf('bench', cells);
 }
 
 function written(names: readonly string[], options: CellOptions = {}): Result {
@@ -39,7 +39,7 @@ function written(names: readonly string[], options: CellOptions = {}): Result {
   return resultOf('bench', cells);
 }
 
-const sweeps: Record<string, () => Result | Promise<Result>> = {
+const sweeps: Record<string, () => Result> = {
   'sizes with a p99': () =>
     sweepOver({ nodes: [3, 5, 9] }, ({ nodes = 0 }) => electionsWith({ vote: nodes }, 300, 15)),
   loads: () =>
@@ -56,12 +56,12 @@ const sweeps: Record<string, () => Result | Promise<Result>> = {
       'bench',
       longNames.map((name, at) => cellOf({ name }, electionsWith({ vote: 3 + 20 * at }))),
     ),
-  'long names, sizes and clients': () =>
-    simulated(longNames.map((name, at) => ({ name, clients: 1, linkDelay: 1 + 2 * at }))),
+  'long names, delays and clients': () =>
+    withOutages(longNames.map((name, at) => ({ name, clients: 1, linkDelay: 1 + 2 * at }))),
   'faults with clients': () =>
-    simulated((['crash', 'transfer', 'cut-in'] as const).map((fault) => ({ fault, clients: 1 }))),
+    withOutages((['crash', 'transfer', 'cut-in'] as const).map((fault) => ({ fault, clients: 1 }))),
   regions: () =>
-    simulated(
+    withOutages(
       [5, 10, 20].map((regionDelay) => ({
         regions: { a: ['n1', 'n2'], b: ['n3', 'n4', 'n5'] },
         regionDelay,
@@ -75,8 +75,8 @@ const sweeps: Record<string, () => Result | Promise<Result>> = {
 };
 
 for (const [what, measure] of Object.entries(sweeps))
-  test(`a sweep of ${what} fits one screen, with one table`, async (t) => {
-    const result = await measure();
+  test(`a sweep of ${what} fits one screen, with one table`, (t) => {
+    const result = measure();
     const text = renderText({ blocks: reportOf(result).blocks.filter((block) => !isAlert(block)) });
     t.true(text.split('\n').length <= 20 + 2 * Math.max(0, result.cells.length - 3), text);
     t.notRegex(text, /.{81}/u);

@@ -27,6 +27,7 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
   const faults = new Set(cells.map(({ cell }) => cell.fault));
   const [fault = null] = faults.size === 1 ? faults : [];
   const sweep = compareSweep(cells, sweepGridOf(planned), electionLatency);
+  const tables = latencyTables(sweep);
   const colours = caseColours(cells, result.machine.cores);
   const outages = timesTable(
     'Client write outage, ms',
@@ -41,8 +42,8 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
       ...loadWarnings(result),
       ...casesWithoutLeader(cells),
       ...latencyHeadline(sweep).toSpliced(1, 0, say(describeFault(cells), 'quiet')),
-      ...latencyTables(sweep),
-      ...onPage(...unstableCases(cells)),
+      ...tables,
+      ...(tables.length === 0 ? unstableCases(cells) : onPage(...unstableCases(cells))),
       ...onPage(...withOptionColumns(noteOmittedFaults(outages, cells, 'outageMs'), cells, sweep)),
       ...latencyCharts(cells, result.machine.cores),
       ...onPage({ type: 'heading', text: 'Each case' }),
