@@ -19,7 +19,7 @@ const headlineOf = (result: Result): string =>
 const cost =
   'an election takes 30.0 ms to 60.0 ms longer with burners:4x than with no load, a ratio of 1.10 to 1.40, mostly in the vote';
 const costOfTimeout =
-  'an election takes 150 ms longer with election-timeout=300 ms than with election-timeout=150 ms, mostly in failure detection';
+  'an election takes 150 ms longer with election-timeout=300 ms than with election-timeout=150 ms, a ratio of 2.00, mostly in failure detection';
 
 for (const [what, lists, headline] of [
   ['load and timeout', { contention, electionTimeoutMs }, cost],
@@ -154,7 +154,7 @@ test('regression: each swept option has a column, and each case one line with th
   t.regex(text, /^burners:4x +300 +\+30 \(\+2\S* to \+3\S+\) +\+30 \(.*\) +vote \+30$/mu);
   t.regex(
     pageTextOf(result, 44),
-    /^burners:4x +300 +330 +1\.10 /mu,
+    /^burners:4x +300 +330 +1\.10$/mu,
     'a table that is split repeats all options',
   );
   const page = await renderPage(reportOf(result));

@@ -71,7 +71,7 @@ test('a case that mostly elects no leader is not the best, however fast its few 
   t.regex(textOf(result), /no leader.*\n─+\nlossy .* 30\n/u);
   t.regex(
     textOf(sweepOf([{}, [...around(20, 2), ...lost(8)]])),
-    /^Election latency: p50 ∞ \(95 % CI 20–∞\), max ∞ \(10 elections\)/mu,
+    /^Election latency: p50 ∞ \(95 % CI 20–∞\), max ∞$/mu,
   );
 });
 
@@ -115,7 +115,7 @@ test('a trend with faults that got no leader is drawn without an undefined coord
 test('each case of a sweep opens its distribution, phases and elections, and exports its own charts', async (t) => {
   const folds = ofType(bySize, 'fold').filter(({ label }) => label.startsWith('nodes'));
   t.is(folds.length, 6);
-  for (const { blocks } of folds) t.deepEqual(unfolded(blocks).map(({ type }) => type), ['table', 'lines', 'bars', 'table']); // prettier-ignore
+  for (const { blocks } of folds) t.deepEqual(unfolded(blocks).map(({ type }) => type), ['table', 'sentence', 'lines', 'bars', 'table']); // prettier-ignore
   t.is((await renderPage(reportOf(bySize))).match(/ data-opens=/gu)?.length, 60);
   const alike = sweepOf([{ name: '甲' }, around(100)], [{ name: '乙' }, around(200)]);
   t.is(
