@@ -118,7 +118,7 @@ test('regression: `stress --fault` answers with the election latency, and claims
     const report = reportOf(resultOf('stress', cells));
     t.regex(
       renderText(report),
-      /^Election latency[^\n]* (?:longer|p50)\s.*faults can hide false elections/su,
+      /^Election latency[^\n]* (?:longer|p50)\s.*faults can hide false\selections/su,
     );
     t.notRegex(JSON.stringify(report.blocks), /stable|No false|rate is below|per minute/u);
     t.true((await renderPictures(report)).has('election-latency-range'));

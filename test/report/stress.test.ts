@@ -98,7 +98,7 @@ test('false elections are not counted as injected losses, and those of a recover
   t.deepEqual([cell.summary.electedMs?.p50, cell.summary.recoveredMs?.p50], [160, 170]);
   t.is(curveOf(elections, '').points.length, 4);
   const report = reportOf(resultOf('stress', [cell]));
-  t.is(rowsOf(report, /false elections/u)['burners:4x']?.[0], '2');
+  t.is(rowsOf(report, /^Contention, false elections/u)['burners:4x']?.[0], '2');
   const told = blocksOf(report, 'sentence').map(({ text }) => text);
   t.true(
     told.some((text) => text.startsWith('The recovery after the load had 2 false elections (burners:4x).')),

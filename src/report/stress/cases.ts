@@ -97,9 +97,9 @@ export function contentionsOf(cases: readonly Contended[]): string[] {
 
 /** Lists the names of cases or loads in half a line, or gives one and counts the others. */
 export function brieflyListed(names: readonly string[]): string {
-  const all = names.join('; ');
-  const example = names.find((name) => name !== 'none') ?? 'none';
-  return all.length <= 40 || names.length === 1 ? all : `${example} and ${names.length - 1} more`;
+  const words = names.map((name) => (name === 'none' ? 'the control' : name));
+  const all = words.join('; ');
+  return all.length <= 40 || words.length === 1 ? all : `${words[0]} and ${words.length - 1} more`;
 }
 
 /** Adds up the false elections of these cases. */

@@ -62,14 +62,13 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
     ? latencyHeadline(sweep)
     : verdictBlocks(undisturbed.length > 0 ? undisturbed : cells, judgedGrid, result);
   const latency = [...fault, ...latencyTables(sweep)];
-  // Beside the election latency, a table without a false election is not part of the answer.
-  const isRemark = isAboutLatency && measured.every(({ falseElections }) => falseElections === 0);
   const answer = [
     ...(several === null ? headline : [several]),
-    ...(isAboutLatency ? [...latency, ...(isRemark ? [] : table)] : [...table, ...latency]),
+    ...(isAboutLatency ? latency : [...table, ...latency]),
   ];
   const remarks = [
-    ...(isRemark ? table : []),
+    // The table of the election latency counts the false elections too.
+    ...(isAboutLatency ? table : []),
     ...(judgedGrid?.option === timeoutOption ? followersOnlyNote(measured) : []),
     ...(areSystems(cells) ? [] : causeNote(measured)),
     ...slowLeaderNote(measured),
