@@ -82,30 +82,29 @@ function headline(sweep: ComparedSweep): Block[] {
 function throughputTables(sweep: ComparedSweep): Block[] {
   const { cells } = sweep;
   const runs = Math.min(...cells.map(({ throughput }) => throughput.length));
+  const latencies = (call: 'write' | 'read'): Column[] => [
+    [`${call} p50`, ({ summary }) => digits(summary[`${call}s`]?.p50Ms.p50)],
+    [`${call} p99`, ({ summary }) => digits(summary[`${call}s`]?.p99Ms.p50)],
+  ];
   const columns: Column[] = [
-    ...(['write', 'read'] as const).flatMap((call): Column[] => [
-      [`${call}s/s`, ({ summary }) => rounded(rateOf(summary[`${call}s`]))],
-      [`${call} p50`, ({ summary }) => digits(summary[`${call}s`]?.p50Ms.p50)],
-      [`${call} p99`, ({ summary }) => digits(summary[`${call}s`]?.p99Ms.p50)],
-    ]),
+    ['writes/s', ({ summary }) => rounded(rateOf(summary.writes))],
     ['write outage', ({ cell, throughput }) => digits(cell.fault && outagesOf(throughput).p50)],
     ['max outage', ({ cell, throughput }) => digits(cell.fault && outagesOf(throughput).max)],
+    ...latencies('write'),
+    ['reads/s', ({ summary }) => rounded(rateOf(summary.reads))],
+    ...latencies('read'),
     ['refused', (each) => String(countRefused(each, 'writes') + countRefused(each, 'reads') || '')],
     ['handovers', (each) => String(countHandovers(each) || '')],
   ];
   const named = cells.map((each) =>
     each.cell.name ? each : { ...each, cell: { ...each.cell, name: nameOf(each) } },
   );
-  return sweepTables(
-    { ...sweep, cells: named },
-    columns,
-    ['read p99', 'read p50', 'reads/s', 'write p99', 'write p50'],
-    {
-      pageOnlyParts: ['max outage'],
-      note: `${runs === 1 ? 'One run' : `Medians of ${runs} runs`}; latencies in ms. ${describeLoadModel(cells)}`,
-      glossary: `Reads are linearizable.${runs === 2 ? ' The median of two runs is the lower value.' : ''}${cells.some(countHandovers) ? ' The figures include the handovers to a node with a higher priority.' : ''}`,
-    },
-  );
+  const expendable = ['read p99', 'read p50', 'reads/s', 'write p99', 'write p50'];
+  return sweepTables({ ...sweep, cells: named }, columns, expendable, {
+    pageOnlyParts: ['max outage'],
+    note: `${runs === 1 ? 'One run' : `Medians of ${runs} runs`}; latencies in ms. ${describeLoadModel(cells)}`,
+    glossary: `Reads are linearizable.${runs === 2 ? ' The median of two runs is the lower value.' : ''}${cells.some(countHandovers) ? ' The figures include the handovers to a node with a higher priority.' : ''}`,
+  });
 }
 
 /** Warns of the terms that began beyond the one that an injected fault causes. */

@@ -276,14 +276,15 @@ function checkThroughput(
     return !isOpenLoop || backlogMs - outageMs < 0.03 * load.sendingMs;
   });
   const name = result.cells.length === 1 ? '' : `${cell.name}: `;
+  const row = `─(?: [^─]*?)? ${cell.name.split(' ').at(-1)}`;
   const rates =
-    result.cells.length === 1
-      ? /Throughput: ([\d,.]+) writes/u
-      : new RegExp(`─(?: [^─]*?)? ${cell.name.split(' ').at(-1)} ([\\d,.]+)`, 'u');
+    result.cells.length === 1 ? /Throughput: ([\d,.]+) writes/u : new RegExp(`${row} ([\\d,.]+)`, 'u');
   check.says(`${name}the writes per second`, rates, Number(run.writes.perSecond.toPrecision(3)));
   if (cell.fault !== null) {
     const sentence = new RegExp(
-      `When the leader ${verbs[cell.fault]}, no write is acknowledged for ([\\d.]+)`,
+      result.cells.length > 1
+        ? `${row} [\\d,.]+ ([\\d.]+)`
+        : `When the leader ${verbs[cell.fault]}, no write is acknowledged for ([\\d.]+)`,
       'u',
     );
     const { outageMs = run.writes.longestGapMs } = run;
