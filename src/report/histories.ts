@@ -122,28 +122,23 @@ export function explorationReport(result: ExplorationResult, seconds: number): R
   };
 }
 
-const outcomeWords = {
-  recover: 'recovers',
-  livelock: 'livelock',
-  deadlock: 'deadlock',
-} as const;
-
 /** Builds the report of the `scenarios` command: the outcome of each partial partition under each profile. */
 export function partitionsReport(cells: readonly JudgedPartition[]): Report {
   const partitions = situations.filter(({ expected }) => expected !== null);
   const profiles = Object.keys(comparedProfiles);
   const all = partitions.flatMap(({ expected }) => Object.keys(expected ?? {})).length;
   const place = cells.length === all ? `In ${all} cases` : `Ended early: in ${cells.length} of ${all} cases`;
-  const [totals, recoveries] = partitionFindings(cells);
-  const findings = `${place}, ${totals}`;
+  const total = (outcome: 'deadlock' | 'livelock'): string =>
+    counted(cells.filter((cell) => cell.outcome === outcome).length, outcome);
+  const findings = `${place}, the simulation found ${total('deadlock')} and ${total('livelock')}.`;
+  const recoveries = describeRecoveries(cells);
   const unexpected = cells
     .filter(({ outcome, expected }) => outcome !== expected)
     .map(({ scenario, profile }) => `${scenario} (${profile})`);
   const wordsOf = (scenario: string, profile: string): string => {
     const cell = cells.find((each) => each.scenario === scenario && each.profile === profile);
     const times = cell?.verdicts.flatMap(({ stableAfterMs }) => stableAfterMs ?? []) ?? [];
-    if (cell === undefined) return '';
-    return `${outcomeWords[cell.outcome]}${cell.outcome === 'recover' ? `, ${digits(median(times))}` : ''}`;
+    return cell?.outcome === 'recover' ? `recovers, ${digits(median(times))}` : (cell?.outcome ?? '');
   };
   return {
     title: 'Partial partitions',
@@ -174,10 +169,8 @@ export function partitionsReport(cells: readonly JudgedPartition[]): Report {
   };
 }
 
-/** Counts the deadlocks and livelocks, and the recoveries of each profile, starting with the best. */
-function partitionFindings(cells: readonly JudgedPartition[]): [totals: string, recoveries: string] {
-  const total = (outcome: 'deadlock' | 'livelock'): string =>
-    counted(cells.filter((cell) => cell.outcome === outcome).length, outcome);
+/** Counts the recoveries of each profile, starting with the best. */
+function describeRecoveries(cells: readonly JudgedPartition[]): string {
   const recoveries = [...new Set(cells.map(({ profile }) => profile))]
     .map((profile) => {
       const own = cells.filter((cell) => cell.profile === profile);
@@ -193,8 +186,5 @@ function partitionFindings(cells: readonly JudgedPartition[]): [totals: string, 
         ? `${profile} profile recovers from ${recovered} of ${counted(of, 'partial partition')}`
         : `${profile} from ${recovered} of ${of}`,
     );
-  return [
-    `the simulation found ${total('deadlock')} and ${total('livelock')}.`,
-    `The ${listed(recoveries)}.`,
-  ];
+  return `The ${listed(recoveries)}.`;
 }

@@ -110,14 +110,12 @@ test('regression: a difference whose values vary between turns or cases has one 
     t.deepEqual(rows, [{ name: 'message latency', first: '0.10 ms', second: '100 ms; 101 ms' }]);
 });
 
+function late(lateMs: Election['lateMs']): Result {
+  const elections = times.map((ms) => electionOf(ms, { lateMs }));
+  return resultOf('bench', [cellOf({}, elections)]);
+}
+
 test('regression: the share and the count of stalled elections agree, also over several turns', (t) => {
-  const late = (lateMs: Election['lateMs']): Result =>
-    resultOf('bench', [
-      cellOf(
-        {},
-        times.map((ms) => electionOf(ms, { lateMs })),
-      ),
-    ]);
   const [a, b] = [
     [late({}), late({})],
     [late({ router: 30 }), late({ host: 30 })],

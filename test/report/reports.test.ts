@@ -263,14 +263,12 @@ test('advice states where and on how many elections it was tested, and claims no
   t.regex(few?.text ?? '', /with 5 elections: too few/u);
 });
 
-test('advice warns of a busy machine first', (t) => {
+test('advice warns of a busy machine before its headline', (t) => {
   const machine = { ...resultOf('advise', []).machine, busy: 0.6 };
-  const [warning, , answer] = blocksOf(
-    advised({ delayMs: 1, writeMs: 1, stalls: null }, { machine }),
-    'sentence',
+  t.regex(
+    renderText(advised({ delayMs: 1, writeMs: 1, stalls: null }, { machine })),
+    /60 %.*^Recommended/msu,
   );
-  t.deepEqual([warning?.tone, answer?.tone], ['warning', 'answer']);
-  t.true(warning?.text.includes('60 %'));
 });
 
 test('advice for other Raft implementations follows the rules of each, and predicts their latency', (t) => {

@@ -46,10 +46,10 @@ export function resolveOutputs(
 ): Paths<'json' | 'report' | 'svg' | 'csv'> {
   const { json, report, svg, csv, force } = given;
   const outputs = resolvePaths({ json, report, svg, csv });
-  const read = inputs.filter((file) => file !== '-').map((file) => identityOf(outputPath(file)));
+  const read = new Set(inputs.filter((file) => file !== '-').map((file) => identityOf(outputPath(file))));
   for (const [option, path] of Object.entries(outputs)) {
     if (path === null) continue;
-    if (read.includes(identityOf(path))) refuseOption(option, path, 'to differ from the result that is read');
+    if (read.has(identityOf(path))) refuseOption(option, path, 'to differ from the result that is read');
     checkOutput(option, path, force === true, kind);
   }
   if (outputs.svg !== null && isPictureFile(outputs.svg) && !existsSync(outputs.svg))

@@ -124,31 +124,17 @@ export function verdictOf(
     );
   if (better.length > 0 && isSecondUnstable)
     return judgement(describeChange(better, 1, ', but it has false elections'), 'warning');
-  if (campaign !== '')
-    return say(
-      better.length > 0
-        ? describeChange(better, 1, `, but ${campaign}`)
-        : `The second result is not significantly worse${bound} in any deciding figure, but ${campaign}.`,
-      'answer',
-    );
-  return better.length > 0
-    ? say(describeChange(better, 1, ''), 'good')
-    : say(
-        `The second result is not significantly worse${bound}${describeReach(cells, maxRegression)}.`,
-        'answer',
-      );
+  const but = campaign && `, but ${campaign}`;
+  if (better.length > 0) return say(describeChange(better, 1, but), but === '' ? 'good' : 'answer');
+  const reservation = but === '' ? describeReach(all, maxRegression) : ` in any deciding figure${but}`;
+  return say(`The second result is not significantly worse${bound}${reservation}.`, 'answer');
 }
 
 /** Returns a clause about the campaign that has slowed most, or nothing. It drifts with the disk, so it fails nothing. */
 function describeSlowerCampaign(cells: readonly ComparedCells[]): string {
   const [slowest] = cells
-    .flatMap(({ figures }) =>
-      figures
-        .filter(
-          ({ figure, statistic, shown }) => figure === 'campaign' && statistic !== 'p99' && shown === 'worse',
-        )
-        .slice(-1),
-    )
+    .map(({ figures }) => figures.filter(({ figure, shown }) => figure === 'campaign' && shown === 'worse'))
+    .flatMap((slower) => slower.findLast(({ statistic }) => statistic !== 'p99') ?? [])
     .toSorted((a, b) => b.difference - a.difference);
   return slowest === undefined
     ? ''
@@ -156,9 +142,8 @@ function describeSlowerCampaign(cells: readonly ComparedCells[]): string {
 }
 
 /** Says how large a regression of the main figure the samples leave open, if that is more than is tolerated. */
-function describeReach(cells: readonly ComparedCells[], maxRegression: number): string {
-  const [widest] = cells
-    .flatMap(({ figures }) => figures)
+function describeReach(figures: readonly ComparedFigure[], maxRegression: number): string {
+  const [widest] = figures
     .flatMap(({ figure, statistic, a, interval }) => {
       if (statistic !== 'mean' || interval === null || a <= 0) return [];
       if (figure === 'elected') return [{ share: interval[1] / a, what: 'higher election latency' }];
@@ -183,8 +168,7 @@ function doubled(cells: readonly ComparedCells[]): Block[] {
 /** Names the deciding figures that have too few samples for a verdict. */
 function undecided(cells: readonly ComparedCells[]): Block[] {
   const open = cells.filter(({ figures }) => figures.some(isUndecided));
-  const figures = open.flatMap((each) => each.figures.filter(isUndecided));
-  const names = listFigures(figures);
+  const names = listFigures(open.flatMap(({ figures }) => figures.filter(isUndecided)));
   const text = `Not judged${namesOf(open)}: ${names}. Each side needs at least three elections or runs, or three rounds if the machine drifts between them.`;
   return open.length === 0 ? [] : [judgement(text, 'warning')];
 }
@@ -211,14 +195,9 @@ function describeChange(
   // The first commit follows the election, so it needs no mention of its own then.
   if (names.has('electing')) names.delete('committing');
   const all = [...names].map((quality) => verdictWords[quality][side]);
-  const lists = all.map((_, omitted) =>
-    omitted === 0
-      ? all
-      : [
-          ...all.slice(0, -omitted),
-          `${side === 0 ? 'worse' : 'better'} in ${counted(omitted, 'other respect')}`,
-        ],
-  );
+  const rest = (count: number): string =>
+    `${['worse', 'better'][side]} in ${counted(count, 'other respect')}`;
+  const lists = all.map((_, omitted) => (omitted === 0 ? all : [...all.slice(0, -omitted), rest(omitted)]));
   return inTwoLines(
     ...endings.flatMap((ending) => lists.map((list) => `The second result is ${listed(list)}${ending}.`)),
   );

@@ -22,8 +22,7 @@ export function ablationReport(result: Result): Report {
   const [full, ...others] = cells;
   const incomplete = complete ? [] : cells.filter(isIncomplete);
   const finished = others.filter((side) => !incomplete.includes(side));
-  const parts =
-    incomplete.length === 0 ? '' : `Incomplete: ${listed(incomplete.map(({ cell }) => cell.name))}. `;
+  const parts = incomplete.length === 0 ? '' : `Incomplete: ${namesOf(incomplete)}. `;
   const missing = resultAlerts(
     result,
     ['endedEarly'],
@@ -35,10 +34,9 @@ export function ablationReport(result: Result): Report {
       cells,
       blocks: [...missing, say('Ended before any feature was fully measured.', 'answer')],
     };
-  const sides = finished.map((side): Variant => ({ side, difference: differenceOfMean(full, side) }));
-  const rows = sides
-    .filter(isSignificant)
-    .map(({ side, difference }) => rowOf(side, formatDifference(difference)));
+  const sides = finished.flatMap((side) => variantOf(full, side) ?? []);
+  const open = finished.filter((each) => !sides.some(({ side }) => side === each));
+  const rows = sides.filter(isSignificant).map((each) => rowOf(each.side, formatDifference(each)));
   const head = ['Election latency, ms', 'p50', 'max', 'mean', 'difference (95 % CI)'];
   return {
     title,
@@ -49,7 +47,7 @@ export function ablationReport(result: Result): Report {
       say(headline(sides, complete), 'answer'),
       say(describeFault(cells), 'quiet'),
       ...noteOmittedFaults(
-        [{ type: 'table', head, rows: [rowOf(full, ''), ...rows], ...notesOf(sides) }],
+        [{ type: 'table', head, rows: [rowOf(full, ''), ...rows], ...notesOf(sides, open) }],
         cells,
       ),
       ...unstableCases(cells),
@@ -64,42 +62,30 @@ function isIncomplete({ cell, elections }: CellResult): boolean {
   return elections.filter(isFaultInduced).length < (cell.elections ?? Infinity);
 }
 
-interface Variant {
+/** A case, and the difference between its mean latency and the baseline's. */
+interface Variant extends Difference {
   readonly side: CellResult;
-  /**
-   * The difference between this variant's mean latency and the baseline's. Null if there are too few
-   * elections.
-   */
-  readonly difference: KnownDifference | null;
+  readonly interval: NonNullable<Difference['interval']>;
 }
 
-type KnownDifference = Difference & { readonly interval: NonNullable<Difference['interval']> };
-
-function differenceOfMean(full: CellResult, side: CellResult): KnownDifference | null {
-  const [a = [], b = []] = [full, side].map(({ elections }) =>
-    byTime(elections).map(({ electedMs }) => electedMs),
-  );
+/** Returns null if there are too few elections. */
+function variantOf(full: CellResult, side: CellResult): Variant | null {
+  const [a = [], b = []] = [full, side].map((each) => byTime(each.elections).map((won) => won.electedMs));
   if (a.length === 0 || b.length === 0) return null;
   const { interval, ...difference } = differenceOf(a, b, 'mean', 0.95);
-  return interval === null ? null : { ...difference, interval };
+  return interval && { ...difference, interval, side };
 }
 
-/** Whether the confidence interval of the difference excludes 0. */
-function isSignificant(side: Variant): side is Variant & { readonly difference: KnownDifference } {
-  return side.difference !== null && side.difference.interval[0] * side.difference.interval[1] > 0;
+function isSignificant({ interval: [from, to] }: Variant): boolean {
+  return from * to > 0;
 }
 
 function headline(sides: readonly Variant[], complete: boolean): string {
-  if (sides.every(({ difference }) => difference === null))
-    return 'There are too few elections to measure the effect of any feature.';
+  if (sides.length === 0) return 'There are too few elections to measure the effect of any feature.';
   const largest = sides
     .filter(isSignificant)
-    .toSorted((a, b) => Math.abs(b.difference.difference) - Math.abs(a.difference.difference))
-    .slice(0, 3)
-    .map(
-      ({ side, difference: { difference: ms } }) =>
-        `${inMs(Math.abs(ms))} ${ms < 0 ? 'lower' : 'higher'} ${side.cell.name}${rankingMark(side)}`,
-    );
+    .toSorted((a, b) => Math.abs(b.difference) - Math.abs(a.difference))
+    .map(describeEffect);
   if (largest.length === 0)
     return `No feature${complete ? '' : ' that was fully measured'} changed election latency significantly.`;
   return inTwoLines(
@@ -107,28 +93,26 @@ function headline(sides: readonly Variant[], complete: boolean): string {
   );
 }
 
-function rankingMark(side: CellResult): string {
+function describeEffect({ side, difference: ms }: Variant): string {
   const findings = caseFindings(side, 'ranking');
-  return findings.length === 0 ? '' : ` (un${missingQuality(findings)})`;
+  const mark = findings.length === 0 ? '' : ` (un${missingQuality(findings)})`;
+  return `${inMs(Math.abs(ms))} ${ms < 0 ? 'lower' : 'higher'} ${side.cell.name}${mark}`;
 }
 
 /** Accounts for the variants that have no row. Only the page names those without a significant effect. */
-function notesOf(sides: readonly Variant[]): { note: string; glossary: string } {
-  const same = sides.filter((side) => side.difference !== null && !isSignificant(side));
-  const open = sides.filter(({ difference }) => difference === null);
-  const maxMs = Math.max(...same.flatMap(({ difference }) => difference?.interval.map(Math.abs) ?? []));
+function notesOf(sides: readonly Variant[], open: readonly CellResult[]): { note: string; glossary: string } {
+  const same = sides.filter((side) => !isSignificant(side));
+  const maxMs = Math.max(...same.flatMap(({ interval }) => interval.map(Math.abs)));
   const note = [
     ...(same.length === 0 ? [] : [`No significant difference (likely under ${inMs(maxMs)}): ${counted(same.length, 'variant')}.`]), // prettier-ignore
     ...(open.length === 0 ? [] : [`Too few elections to tell: ${namesOf(open)}.`]),
   ].join(' ');
-  return {
-    note,
-    glossary: `Differences are between means.${same.length === 0 ? '' : ` Not listed: ${namesOf(same)}.`}`,
-  };
+  const unlisted = same.length === 0 ? '' : ` Not listed: ${namesOf(same.map(({ side }) => side))}.`;
+  return { note, glossary: `Differences are between means.${unlisted}` };
 }
 
-function namesOf(variants: readonly Variant[]): string {
-  return listed(variants.map(({ side }) => side.cell.name));
+function namesOf(cells: readonly CellResult[]): string {
+  return listed(cells.map(({ cell }) => cell.name));
 }
 
 function rowOf({ cell, summary: { electedMs } }: CellResult, difference: string): string[] {
@@ -152,7 +136,7 @@ function situationsTable(full: CellResult, others: readonly CellResult[]): Block
   const kept = full.summary.situations.filter(({ outcome }) => outcome === 'recover').length;
   const where =
     kept === baseline.size ? 'every scenario' : `${kept} of ${counted(baseline.size, 'scenario')}`;
-  const untested = open.length === 0 ? '' : ` Not tested: ${listed(open.map(({ cell }) => cell.name))}.`;
+  const untested = open.length === 0 ? '' : ` Not tested: ${namesOf(open)}.`;
   const note = `With all features, the cluster reaches a stable leader in ${where}.${untested}`;
   const head = ['Under partial partitions', 'scenario', 'outcome', 'new terms'];
   const facts = [...new Set(rows.map(([, , outcome = '']) => outcome))].map((outcome) => {

@@ -146,22 +146,14 @@ function settingsForOtherRafts({ electionTimeoutMs, electionJitterMs, heartbeatM
     const ms = latencyInTimeouts[name] * ofMs + 5 * costs.delayMs + 2 * costs.writeMs;
     return `: election latency about ${Number(ms.toPrecision(2))} ms`;
   };
-  return [
-    [
-      'etcd',
+  return Object.entries({
+    etcd:
       timeout > 50_000
         ? 'does not accept an election timeout above 50 s'
         : `--heartbeat-interval=${heartbeat} --election-timeout=${timeout}${expected('etcd', timeout)}`,
-    ],
-    [
-      'hashicorp/raft',
-      `HeartbeatTimeout ${timeout} ms, ElectionTimeout ${timeout} ms, LeaderLeaseTimeout ${timeout} ms${expected('hashicorp/raft', timeout)}`,
-    ],
-    [
-      'SOFAJRaft',
-      `electionTimeoutMs ${longer}, maxElectionDelayMs ${jitter}, electionHeartbeatFactor ${factor}${expected('SOFAJRaft', longer)}`,
-    ],
-  ];
+    'hashicorp/raft': `HeartbeatTimeout ${timeout} ms, ElectionTimeout ${timeout} ms, LeaderLeaseTimeout ${timeout} ms${expected('hashicorp/raft', timeout)}`,
+    SOFAJRaft: `electionTimeoutMs ${longer}, maxElectionDelayMs ${jitter}, electionHeartbeatFactor ${factor}${expected('SOFAJRaft', longer)}`,
+  });
 }
 
 function describeCosts({ given, basis }: NonNullable<Result['advice']>, cells: Result['cells']): string {
@@ -178,25 +170,17 @@ function describeCosts({ given, basis }: NonNullable<Result['advice']>, cells: R
 function reasonsOf(advice: NonNullable<Result['advice']>): Facts {
   const { expected, predicted, electionTimeoutMs, heartbeatMs } = advice;
   const { costs, wishes, leastTimeoutMs } = advice.basis;
-  const falsePerHour = expected.falseElectionsPerHour;
-  return [
-    [
-      'election timeout',
-      `at least ${inMs(leastTimeoutMs)}, to cover 10 × (round trip + disk write)${costs.stalls === null ? ' and the stalls' : ''}` +
-        (costs.stalls !== null && electionTimeoutMs > roundUp(leastTimeoutMs)
-          ? `; raised to ${inMs(electionTimeoutMs)} for the longer stalls that the measured ones predict`
-          : '') +
-        (falsePerHour === null
-          ? ''
-          : `; expect ${counted(Number(falsePerHour.toPrecision(2)), 'false election')} per hour`),
-    ],
-    [
-      'heartbeat',
-      `tolerates ${wishes.lostHeartbeats} lost in a row: a heartbeat can be ${inMs(electionTimeoutMs - heartbeatMs)} late without causing an election`,
-    ],
-    [
-      'election latency',
-      `mean ${inMs(predicted.meanMs)}, p99 ${inMs(predicted.p99Ms)}, when followers detect a crash by timeout (no exit notice)`,
-    ],
+  const rate = expected.falseElectionsPerHour;
+  const timeout = [
+    `at least ${inMs(leastTimeoutMs)}, to cover 10 × (round trip + disk write)${costs.stalls === null ? ' and the stalls' : ''}`,
   ];
+  if (electionTimeoutMs > roundUp(leastTimeoutMs))
+    timeout.push(`raised to ${inMs(electionTimeoutMs)} for the longer stalls that the measured ones predict`);
+  if (rate !== null)
+    timeout.push(`expect ${counted(Number(rate.toPrecision(2)), 'false election')} per hour`);
+  return Object.entries({
+    'election timeout': timeout.join('; '),
+    heartbeat: `tolerates ${wishes.lostHeartbeats} lost in a row: a heartbeat can be ${inMs(electionTimeoutMs - heartbeatMs)} late without causing an election`,
+    'election latency': `mean ${inMs(predicted.meanMs)}, p99 ${inMs(predicted.p99Ms)}, when followers detect a crash by timeout (no exit notice)`,
+  });
 }
