@@ -56,7 +56,7 @@ const contended = (changes: Partial<Result> = {}): Report =>
   );
 
 test('contention: false elections are counted separately from those that pre-vote prevented', (t) => {
-  t.deepEqual(rowsOf(contended(), /false elections/u)['burners:4x'], ['2', '1', '8', '70', '200']);
+  t.deepEqual(rowsOf(contended(), /false elections/u)['burners:4x'], ['2', '70', '1', '8', '200']);
   t.true(
     blocksOf(contended(), 'sentence')
       .find(({ tone }) => tone === 'answer')
@@ -66,8 +66,9 @@ test('contention: false elections are counted separately from those that pre-vot
 
 test('the longest client wait is shown however short', (t) => {
   const cells = [12, 300].map((ms) => caseOf(`burners:${ms}`, { clients: clientsOf(ms) }));
-  const rows = Object.values(rowsOf(reportOf(resultOf('stress', cells)), /client wait/u));
-  t.deepEqual(rows.map((row) => row[1]), ['12', '300']); // prettier-ignore
+  const [table] = blocksOf(reportOf(resultOf('stress', cells)), 'table');
+  const waits = table?.rows.map((row) => row[table.head.indexOf('max client wait, ms')]);
+  t.deepEqual(waits, ['12', '300']);
 });
 
 test('each run shows its own longest stall and measured effect', (t) => {

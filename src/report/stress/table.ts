@@ -30,7 +30,7 @@ const layouts: Readonly<Record<string, Partial<Column>>> = {
   writesFailed: { isKept: true },
   saved: { omitted: 'always' },
   nearMisses: { omitted: 'always' },
-  longestGapShare: { of: longestGap },
+  longestGapShare: { of: longestGap, meaning: 'A timeout need not cause an election.' },
   withoutLeaderMs: { omitted: 'always' },
   cpuPercent: { isKept: true, omitted: 'ifTooWide' },
   throttledPercent: { omitted: 'ifTooWide' },
@@ -69,6 +69,8 @@ export function figureTable(cells: readonly Contended[], grid: Grid | null): Blo
   const shown = [...columnsOf(cells), recoveryColumn].filter(
     ({ of, isKept }) => isKept ?? cells.some((each) => !['', '0'].includes(of(each))),
   );
+  // A narrow page shows the first columns without scrolling.
+  shown.sort((a, b) => Number(a.omitted === 'always') - Number(b.omitted === 'always'));
   const remarks = areSystems(cells) ? [] : hiddenGapNote(cells);
   const hasFaults = cells.some(({ of }) => of.cell.fault !== null);
   if (hasFaults)
