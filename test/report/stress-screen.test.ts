@@ -134,3 +134,11 @@ test('a full screen keeps the threshold and its evidence, and the page has what 
   for (const words of ['Main cause', 'write max', 'no leader', '1 per hour'])
     t.deepEqual([text.includes(words), page.includes(words)], [false, true], words);
 });
+
+test('regression: the page of a stress test with faults has the ratio of each p50 to that of the control', (t) => {
+  const table = reportOf(resultOf('stress', withControl(faults))).blocks.find(
+    (block) => block.type === 'table',
+  );
+  const ratios = table?.rows.map((row) => row[table.head.indexOf('ratio')]);
+  t.deepEqual(ratios, ['1.00', '1.42', '2.83']);
+});

@@ -48,7 +48,7 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
   const undisturbed = cells.filter(({ of }) => of.cell.fault === null);
   const faulted = measured
     .filter(({ of }) => of.cell.fault !== null)
-    .map(({ of, name }) => ({ ...of, cell: { ...of.cell, name } }));
+    .map(({ of, name }) => (of.cell.name === name ? of : { ...of, cell: { ...of.cell, name } }));
   const isAboutLatency = undisturbed.length === 0 && faulted.length > 0;
   const grid = measured.length === 0 ? null : gridOf(cells);
   const judgedGrid = undisturbed.length === cells.length ? grid : gridOf(undisturbed);
