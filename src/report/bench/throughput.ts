@@ -82,17 +82,13 @@ function headline(sweep: ComparedSweep): Block[] {
 function throughputTables(sweep: ComparedSweep): Block[] {
   const { cells } = sweep;
   const runs = Math.min(...cells.map(({ throughput }) => throughput.length));
-  const latencies = (call: 'write' | 'read'): Column[] => [
-    [`${call} p50`, ({ summary }) => digits(summary[`${call}s`]?.p50Ms.p50)],
-    [`${call} p99`, ({ summary }) => digits(summary[`${call}s`]?.p99Ms.p50)],
-  ];
   const columns: Column[] = [
     ['writes/s', ({ summary }) => rounded(rateOf(summary.writes))],
     ['write outage', ({ cell, throughput }) => digits(cell.fault && outagesOf(throughput).p50)],
     ['max outage', ({ cell, throughput }) => digits(cell.fault && outagesOf(throughput).max)],
-    ...latencies('write'),
+    ...latencyColumns('write'),
     ['reads/s', ({ summary }) => rounded(rateOf(summary.reads))],
-    ...latencies('read'),
+    ...latencyColumns('read'),
     ['refused', (each) => String(countRefused(each, 'writes') + countRefused(each, 'reads') || '')],
     ['handovers', (each) => String(countHandovers(each) || '')],
   ];
@@ -105,6 +101,13 @@ function throughputTables(sweep: ComparedSweep): Block[] {
     note: `${runs === 1 ? 'One run' : `Medians of ${runs} runs`}; latencies in ms. ${describeLoadModel(cells)}`,
     glossary: `Reads are linearizable.${runs === 2 ? ' The median of two runs is the lower value.' : ''}${cells.some(countHandovers) ? ' The figures include the handovers to a node with a higher priority.' : ''}`,
   });
+}
+
+function latencyColumns(call: 'write' | 'read'): Column[] {
+  return [
+    [`${call} p50`, ({ summary }) => digits(summary[`${call}s`]?.p50Ms.p50)],
+    [`${call} p99`, ({ summary }) => digits(summary[`${call}s`]?.p99Ms.p50)],
+  ];
 }
 
 /** Warns of the terms that began beyond the one that an injected fault causes. */
