@@ -125,7 +125,10 @@ function checkLatency(
   check.near(`${cell.name}: the maximum in the summary`, summary.electedMs?.max, Math.max(...won));
   if (scenario.command === 'stress' || result.cells.length > 1) {
     // Each option that varies has its own column.
-    const key = cell.name.replace(/^(?:fault|contention) /u, '').replace(', fault ', '(?:, fault)? ');
+    const varied = (['contention', 'fault'] as const).filter((name) =>
+      result.cells.some((other) => other.cell[name] !== cell[name]),
+    );
+    const key = varied.map((name) => cell[name]).join(' ') || cell.name;
     const row = new RegExp(`Election latency, ms [^─]*─+[^─]*? ${key} ([\\d.∞]+)`, 'u');
     check.says(`${cell.name}: the p50`, row, medianOf(all));
   } else {
