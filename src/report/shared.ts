@@ -11,11 +11,10 @@ import type { CellResult } from '../lab/result/result.js';
 import { medianInterval, minSamplesForP99, type Summary } from '../lab/result/statistics.js';
 import { hasFinding } from '../lab/verdict/findings.js';
 import { latencyInMs } from '../base/text/format.js';
-import { say, type Block, type Chart, type Line } from './blocks.js';
+import type { Block, Chart, Line } from './blocks.js';
 import { noteOmittedFaults } from './findings/omitted-faults.js';
 import { counted, digits } from './words.js';
 import { latenciesOf } from '../lab/result/latency.js';
-import { inTwoLines } from '../base/text/two-lines.js';
 
 /** The minimum number of elections for a comparison with a published figure. */
 export const minSamplesToCompare = 30;
@@ -98,11 +97,6 @@ export function withoutLatency(cells: readonly CellResult[]): string {
   return cells.some(({ summary }) => summary.unelected > 0)
     ? 'No leader was elected.'
     : 'No election latency was measured.';
-}
-
-/** Returns a headline. If `full` is too long for one, `brief` takes its place and `omitted` follows. */
-export function headlineBlocks(full: string, brief: string, omitted: string): Block[] {
-  return inTwoLines(full, brief) === full ? [say(full, 'answer')] : [say(brief, 'answer'), say(omitted)];
 }
 
 /** Returns the elections that followed an injected fault and had a winner, sorted by latency. */

@@ -95,11 +95,16 @@ test.serial(
     const line = `${simulated} --elections 5 --profile standard,vanilla --election-timeout 100,200,400`.split(
       ' ',
     );
-    t.regex(flat((await inProcess(line)).stdout), /Plain Raft draws its timeout from T to T \+ 150 ms/u);
+    t.regex(
+      flat((await inProcess([...line, '--report', '-'])).stdout),
+      /Plain Raft draws its timeout from T to T \+ 150 ms/u,
+    );
     const { stdout } = await inProcess([
       ...line,
       '--election-jitter',
       '100%',
+      '--report',
+      '-',
       '--svg',
       folder.path,
       '--json',

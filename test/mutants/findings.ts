@@ -12,7 +12,10 @@ export const findings: MutantsByFile = {
     ['the finding notTested is missed', 'whyNotTested(run)', 'run.system?.notTested'],
     ['the finding noLeader is missed', 'summary.unelected > 0 && summary.electedMs === null', 'false'],
     ['the finding unelected is missed', 'summary.unelected > 0,', 'summary.unelected > 1,'],
-    ['the finding noWrite is missed', 'unansweredFailovers(measured)', '[]'],
+    ['the finding noWrite is missed', '= unansweredFailovers(measured)', '= []'],
+    ['the finding snapshotFailed is missed', 'find: failedUserSnapshots', 'find: () => null'],
+    ['the finding mostWritesFailed is missed', 'find: whyMostWritesFailed', 'find: () => null'],
+    ['the finding failedWrites is missed', 'describeFailedWrites(measured)', 'null'],
     ['the finding unstable is missed', 'lostLeadersOf(measured) > 0 ||', 'lostLeadersOf(measured) > 0 &&'],
     ['the finding droppedTrials is missed', 'droppedTrials > 0', 'false'],
     [

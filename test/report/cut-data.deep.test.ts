@@ -107,9 +107,9 @@ const cuts: Readonly<Record<string, (result: Result) => Result>> = {
 const answers: Readonly<Record<string, readonly string[]>> = {
   bench: [
     'Nothing was measured.',
-    'Election latency: 120 ms (1 election)',
-    'Election latency: p50 136 ms (95 % CI 133–140), p90 154 ms, max 159 ms (100 elections)',
-    'Election latency: p50 137 ms (95 % CI 131–144), p90 152 ms, max 155 ms (36 elections)',
+    'Election latency: 120 ms',
+    'Election latency: p50 136 ms (95 % CI 133–140), p90 154 ms, max 159 ms',
+    'Election latency: p50 137 ms (95 % CI 131–144), p90 152 ms, max 155 ms',
   ],
   sweep: [
     'Nothing was measured.',

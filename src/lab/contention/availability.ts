@@ -12,7 +12,7 @@ export interface Unavailable {
   readonly caveat: string | null;
 }
 
-const quotaCaveat = 'The pause is the worst case: a process that always uses up its quota';
+const quotaCaveat = 'That `stop` load is the worst case: a process that always uses up its quota';
 
 /**
  * Tries each load of a contention. Resolves with null if all of them work.

@@ -17,8 +17,9 @@ export function whyClusterStoppedServing({ cell, runs, trouble = [] }: CellResul
       (run) => run.stoppedServing === true || (run.clients?.acknowledged === 0 && run.clients.sent > 0),
     ) ?? {};
   if (cell.system !== undefined || clients?.method === undefined) return null;
-  const cause = trouble.some((each) => each.class === 'halt') ? ', after a state machine had halted' : '';
-  return `a run acknowledged ${clients.acknowledged.toLocaleString('en')} of ${counted(clients.sent, 'write')}, and in ${clients.method.deadlineMs / 1000} s none of those that were open at its end${cause}`;
+  const hint = cell.clientCommands === undefined ? '' : '. If `apply` is slow, raise `clientIntervalMs`';
+  const cause = trouble.some((each) => each.class === 'halt') ? ', after a state machine had halted' : hint;
+  return `a run acknowledged ${clients.acknowledged.toLocaleString('en')} of ${counted(clients.sent, 'write')}, and none in the ${clients.method.deadlineMs / 1000} s after its end${cause}`;
 }
 
 /** Counts the writes that missed their deadline. A client without `method` did not retry, and lost writes in sound runs. */

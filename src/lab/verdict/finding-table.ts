@@ -131,7 +131,7 @@ export type ResultFindingType =
  * - `limits`: no limit is met.
  * - `countLimits`: no limit on false elections or interruptions is met.
  * - `comparison`: no comparison passes, whichever side has the finding.
- * - `ranking`: a sweep does not rank the case.
+ * - `ranking`: a sweep does not compare the case or, if it is only `unstable`, counts its false elections beside it.
  * - `timeout`: the case confirms no election timeout, however quiet it was.
  */
 export type Check = 'command' | 'limits' | 'countLimits' | 'comparison' | 'ranking' | 'timeout';

@@ -58,11 +58,11 @@ export function describeStalls(result: Result): string | null {
   const stalls = excessiveStalls(result);
   if (stalls === null) return null;
   const { cells } = result;
-  const scope = cells.some(({ cell }) => (cell.contention ?? 'none') !== 'none') ? ' without contention' : '';
+  const scope = cells.some(({ cell }) => (cell.contention ?? 'none') !== 'none') ? ' without load' : '';
   const what = cells.some(({ cell }) => cell.system !== undefined)
-    ? 'the polling timer was more than 5 ms late'
-    : 'a thread or timer was more than 5 ms late, or a disk write took more than 20 ms';
-  return `The machine was too busy for reliable results: in ${stalls.disturbed} of ${counted(stalls.all, 'election')}${scope} (${percent(stalls.disturbed / stalls.all)}) ${what}. ${remedyOf(result, 'other programs')}`;
+    ? 'a poll over 5 ms late'
+    : 'a stall (a thread over 5 ms, the disk over 20)';
+  return `The machine was too busy for reliable results: ${stalls.disturbed} of ${counted(stalls.all, 'election')}${scope} (${percent(stalls.disturbed / stalls.all)}) had ${what}. ${remedyOf(result, 'other programs')}`;
 }
 
 /** Detects other programs that used the CPUs before the run, unless the stalls show whether they had an effect. */
@@ -89,9 +89,7 @@ function remedyOf(result: Result, programs: string): string {
   // Nothing inside a virtual machine wins back the time that its hypervisor withholds.
   if (describeSteal(result) !== null && busy <= Math.max(busyShare, 2 * stolen))
     return 'Measure again later, or on a machine with dedicated CPUs.';
-  const priority = canRaisePriority(result)
-    ? ` or raise the priority of the cluster (\`--niceness ${raisedNiceness}\`)`
-    : '';
+  const priority = canRaisePriority(result) ? ` or use \`--niceness ${raisedNiceness}\`` : '';
   if (busy > busyShare) return `Close ${programs}${priority}, and measure again.`;
   return cpuQuota?.throttled
     ? 'Raise the CPU quota, and measure again.'

@@ -106,7 +106,7 @@ function withoutPageParts(table: Extract<Block, { type: 'table' }>): Block {
   return {
     ...table,
     head: shown(head),
-    rows: rows.filter(([name = '']) => !pageOnlyParts.includes(name)).map(shown),
+    rows: rows.filter(([name = '']) => head.includes(name) || !pageOnlyParts.includes(name)).map(shown),
   };
 }
 

@@ -142,7 +142,7 @@ export function lostHeartbeats({ cells }: Result): Block[] {
 export function conditions(result: Result): Block[] {
   const { machine, cells, version } = result;
   const settings = sharedSettings(cells, machine);
-  const shown = fittingSettings(cells, settings);
+  const shown = fittingSettings(settings);
   const rest = settings.filter((setting) => !shown.includes(setting));
   // Simulation results do not depend on the machine, so it is not named.
   const where = cells.some(({ cell }) => cell.engine === 'threads') ? ` ${describeMachine(machine)}` : '';
@@ -164,7 +164,7 @@ export function conditions(result: Result): Block[] {
   );
   return [
     ...onPage({ type: 'heading', text: 'Setup' }),
-    say(setupLine(cells, shown, rest.length), 'quiet'),
+    say(setupLine(shown, rest.length), 'quiet'),
     ...onPage(
       ...(further === '' ? [] : [say(further.trim(), 'quiet')]),
       ...preparedDataNotes(result),
@@ -188,7 +188,7 @@ function coarseTimers({ timerResolutionMs: ms = 1 }: Machine): Block[] {
 /** Lists the main settings that all benchmark cases share. */
 export function settingOf(cells: readonly CellResult[], machine: Machine): string {
   const settings = sharedSettings(cells, machine);
-  return `${setupLine(cells, settings, 0)}${describeJitter(cells, settings)}`;
+  return `${setupLine(settings, 0)}${describeJitter(cells, settings)}`;
 }
 
 function sharedSettings(cells: readonly CellResult[], machine: Machine): string[] {
@@ -196,21 +196,23 @@ function sharedSettings(cells: readonly CellResult[], machine: Machine): string[
   return first.filter((setting) => others.every((settings) => settings.includes(setting)));
 }
 
-function setupLine(cells: readonly CellResult[], settings: readonly string[], omitted: number): string {
-  return `${cells.length === 1 ? 'Setup' : 'Common setup'}: ${settings.join(', ')}${omitted === 0 ? '' : `, and ${omitted} more`}.`;
+function setupLine(settings: readonly string[], omitted: number): string {
+  return `Setup: ${settings.join(', ')}${omitted === 0 ? '' : ` (${omitted} more in HTML)`}.`;
 }
 
-/** Leaves out settings until the rest fits two lines: first the minor timings, and then the longest. */
-function fittingSettings(
-  cells: readonly CellResult[],
-  all: readonly string[],
-  shown = all,
-): readonly string[] {
-  if (wrap(setupLine(cells, shown, all.length - shown.length), 80).length <= 2) return shown;
-  const spare =
-    shown.find((text) => /^ranked|heartbeat/u.test(text)) ?? shown.toSorted((a, b) => b.length - a.length)[0];
+/** The settings that leave the terminal first, in this order. The last pattern spares those that define a run. */
+const spareSettings = [
+  /^ranked|^one process each/u,
+  /heartbeat|^jitter|on disk|^writes taking/u,
+  /^(?!\d+ (?:node|member)|profile|rule|system|virtual|seed|.*election timeout|.* lost)/u,
+];
+
+/** Leaves out settings, the longest of a kind first, until the rest fits two lines. */
+function fittingSettings(all: readonly string[], shown = all): readonly string[] {
+  if (wrap(setupLine(shown, all.length - shown.length), 80).length <= 2) return shown;
+  const longest = shown.toSorted((a, b) => b.length - a.length);
+  const [spare = longest[0]] = spareSettings.flatMap((kind) => longest.filter((text) => kind.test(text)));
   return fittingSettings(
-    cells,
     all,
     shown.filter((setting) => setting !== spare),
   );
@@ -244,6 +246,7 @@ function settingsOf({ cell, hasPreparedData }: CellResult, { fileSystem }: Machi
   const load = isLoadedBench(cell) ? [`contention ${cell.contention}`] : [];
   if (system !== undefined)
     return [
+      `system ${system.name}`,
       counted(cluster.voters.length, 'member'),
       'one process each',
       // An adapter decides what these mean for its system.

@@ -4,6 +4,7 @@ import { inTwoLines } from '../../base/text/two-lines.js';
 import type { Difference } from '../../lab/result/difference.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';
+import { lossNoun } from '../../lab/verdict/words.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { countFalseElections, isComparable, isExcluded } from './exclusions.js';
 import { formatRange, formatRatio, tieShare } from './medians.js';
@@ -44,7 +45,7 @@ export function describeDefects({ cells }: ComparedSweep): string {
   const bound = cells.some(({ cell }) => cell.system) ? 'at least ' : '';
   const excluded = cells.filter(isExcluded).length;
   return (
-    (elections === 0 ? '' : `; ${bound}${counted(elections, 'false election')} occurred`) +
+    (elections === 0 ? '' : `; ${bound}${counted(elections, lossNoun(cells))} occurred`) +
     (excluded === 0
       ? ''
       : `; ${counted(excluded, 'unsound case')} ${excluded === 1 ? 'is' : 'are'} not compared`)

@@ -1,5 +1,6 @@
 /** Builds the tables of a sweep: one row for each case, and for the page every difference in full. */
 import type { CellResult } from '../../lab/result/result.js';
+import { lossNoun } from '../../lab/verdict/words.js';
 import { onPage, type Block } from '../blocks.js';
 import { digits, formatDifference, percent } from '../words.js';
 import { countFalseElections } from './exclusions.js';
@@ -26,7 +27,7 @@ export function sweepTables(
 ): [Table, ...Block[]] {
   const table = tableOf(sweep, sweep.cells, [
     ...figures,
-    ['false elections', (each) => String(countFalseElections(each) || '')],
+    [`${lossNoun(sweep.cells)}s`, (each) => String(countFalseElections(each) || '')],
     differenceColumn(sweep),
   ]);
   const pageOnlyParts = [...(parts.pageOnlyParts ?? [])];

@@ -35,7 +35,7 @@ const clockSlackMs = 25;
 /** Returns one sentence for each figure on which the command and the observer disagree. */
 export function disagreementsOf(observed: Observed): string[] {
   const { scenario, result, logs } = observed;
-  const check = new Check(observed.report);
+  const check = new Check(`${observed.report} ${observed.page}`);
   check.equal(
     'whether the report names the profile',
     /profile vanilla/u.test(observed.report),
@@ -164,9 +164,11 @@ function checkTotals(
     for (const fault of faultsOf(scenario)) {
       const count = latencies.filter((_, at) => result.cells[at]?.cell.fault === fault).flat().length;
       const sentence =
-        fault === 'start'
-          ? /Cold start of (\d+) new/u
-          : new RegExp(`the leader ${verbs[fault]} \\((\\d+) time`, 'u');
+        faultsOf(scenario).length > 1
+          ? new RegExp(`(\\d+) × ${fault}`, 'u')
+          : fault === 'start'
+            ? /Cold start of (\d+) new/u
+            : new RegExp(`The leader ${verbs[fault]} (\\d+|once)`, 'u');
       check.says(`the number of faults of the kind ${fault}`, sentence, count);
     }
   }
@@ -194,7 +196,7 @@ function checkStarts(check: Check, { elections }: CellResult, logs: readonly Log
 
 function checkRun(
   check: Check,
-  { csv, report, result, scenario }: Observed,
+  { csv, page, result }: Observed,
   measured: CellResult,
   log: Log,
   counted: readonly Failover[],
@@ -219,12 +221,10 @@ function checkRun(
     run?.withoutLeaderMs ?? 0,
   );
   const ms = run?.withoutLeaderMs ?? 0;
-  const table = /Contention [^─]*─+ [^─]*/u.exec(report)?.[0] ?? '';
-  // A sweep of timeouts leaves this figure to the page.
-  if (ms >= 1 && scenario.timeouts === undefined)
+  if (ms >= 1)
     check.equal(
-      `${cell.name}: whether the report shows ${ms} ms without a leader`,
-      table.split(' ').some((word) => Math.abs(Number(word) - ms) <= 0.51),
+      `${cell.name}: whether the page shows ${ms} ms without a leader`,
+      page.split(' ').some((word) => Math.abs(Number(word) - ms) <= 0.51),
       true,
     );
   check.equal(`${cell.name}: the faults in the CSV`, Number(row['faults']), counted.length);
@@ -331,7 +331,9 @@ class Check {
   says(what: string, pattern: RegExp, seen: number): void {
     const text = pattern.exec(this.#report)?.[1];
     const reported =
-      text === undefined ? undefined : Number(text.replaceAll(',', '').replace('∞', 'Infinity'));
+      text === undefined
+        ? undefined
+        : Number(text.replaceAll(',', '').replace('∞', 'Infinity').replace('once', '1'));
     this.near(`${what}, in the report`, reported, seen, seen >= 99 ? 0.51 : 0.06);
   }
 }

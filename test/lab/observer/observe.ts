@@ -31,6 +31,8 @@ export interface Observed {
   readonly result: Result;
   /** The text report, with each run of white space as one space. */
   readonly report: string;
+  /** The tables and paragraphs of the HTML page, in the same form. */
+  readonly page: string;
   readonly csv: readonly Readonly<Record<string, string>>[];
   /** One log for each cluster, in the order in which they ran. */
   readonly logs: readonly Log[];
@@ -57,7 +59,15 @@ export async function observe(scenario: Scenario): Promise<Observed> {
   mkdirSync(logs);
   try {
     const preload = ['--import', new URL('probe.js', import.meta.url).href];
-    const args = [...argumentsOf(scenario), '--json', 'result.json', '--csv', 'result.csv'];
+    const args = [
+      ...argumentsOf(scenario),
+      '--json',
+      'result.json',
+      '--csv',
+      'result.csv',
+      '--report',
+      'result.html',
+    ];
     const entry = pathToFileURL(join(root, 'dist/src/index.js')).href;
     const child = spawn(process.execPath, [...preload, join(root, 'dist/src/cli/main.js'), ...args], {
       cwd: folder,
@@ -83,6 +93,9 @@ export async function observe(scenario: Scenario): Promise<Observed> {
       scenario,
       result: JSON.parse(read('result.json')) as Result,
       report: stdout.replaceAll(/\s+/gu, ' '),
+      page: (read('result.html').match(/<(table|p)\b.*?<\/\1>/gsu) ?? [])
+        .join('')
+        .replaceAll(/(?:<[^>]*>|\s)+/gu, ' '),
       csv: rowsOf(read('result.csv')),
       logs: readdirSync(logs)
         .toSorted()
