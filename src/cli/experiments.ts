@@ -89,6 +89,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'bench --elections 300 --fail-above p99=200ms',
       'bench --fault hang --duration 2min --json elections.json',
       'bench --engine simulation --election-timeout 50,150,500',
+      'bench --rule pre-vote=off,on --link-delay 10',
       'bench --system electorate,etcd --elections 20',
       'bench --writes --clients 1,64,1024',
       'bench --writes --rate 5000 --fault crash',

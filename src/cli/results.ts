@@ -96,6 +96,9 @@ function cellNamed(cells: readonly CellResult[], which: string): CellResult {
   const found = cells.filter(({ cell }) => cell.name.includes(which));
   const [only] = found;
   if (only !== undefined && found.length === 1) return only;
+  // A headline writes the case "pre vote on" as `pre-vote=on`.
+  const spaced = which.replaceAll(/[a-z-]+=/gu, (option) => option.replaceAll(/[-=]/gu, ' '));
+  if (spaced !== which && found.length === 0) return cellNamed(cells, spaced);
   const rule =
     cells.length === 1
       ? 'to be omitted, because the result has only one benchmark case'

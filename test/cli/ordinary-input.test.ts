@@ -73,6 +73,7 @@ for (const [which, elections] of [
   ['30', 1],
   ['twin', 5],
   ['twin #2', 6],
+  ['twin=#2', 6],
 ] as const) {
   test.serial(
     `--cell "${which}" prefers an exact name to a number, and that to a part of a name`,

@@ -51,7 +51,7 @@ for (const options of simulations)
     } as const;
     const text = screenOf(await runExperiment('bench', [cell]));
     t.true(fits(text, 20), text);
-    t.regex(text, /\n\nSetup: .*\n?.*$/u);
+    t.regex(text, /\n\nSetup.*\n?.*$/u);
     t.regex(text, /virtual\stime.*\sseed\s1/su);
   });
 
@@ -73,4 +73,20 @@ test('regression: a merged finding shows the figures of its worst case, and the 
   t.regex(text, /^The case "severe" .* 20 of 21 writes.* Also affected: "mild"\./u);
   t.notRegex(text, /1 of 24/u);
   t.regex(JSON.stringify(report.blocks), /1 of 24/u);
+});
+
+test('regression: of several lossy cases, the warning describes the one that suffered most', async (t) => {
+  const cases = [0.3, 0.6].map(
+    (linkLoss) => ({ engine: 'simulation', elections: 10, linkLoss, cluster: { seed: 1 } }) as const,
+  );
+  const text = renderText(reportOf(await runExperiment('bench', cases)), { columns: 500 });
+  t.regex(text, /With 60% message loss/u);
+  t.notRegex(text, /With 30% message loss/u);
+});
+
+test('regression: a sweep of faults does not say that followers detect a transfer by timeout', (t) => {
+  const cells = (['crash', 'transfer'] as const).map((fault) =>
+    cellOf({ name: fault, fault }, [electionOf(9, { fault })]),
+  );
+  t.regex(screenOf(resultWith(...cells)), /detect a crash by timeout/u);
 });

@@ -167,7 +167,7 @@ for (const [title, loads, expected] of sweeps)
 
 test('settings that differ only by noise are called a tie', (t) => {
   const rules = [false, true].map((slowLeaderHandover) => ({ slowLeaderHandover }));
-  const tie = /a tie between .*handover off and .*handover on/u;
+  const tie = /a tie between .*handover=off and .*handover=on/u;
   t.regex(textOf(rules.map((rule, at) => caseOf(pause, writes(20 + 50 * at), rule))), tie);
   t.regex(textOf(rules.flatMap((rule) => sweep({ [pause]: [writes(20), writes(20)] }, rule))), tie);
   t.notRegex(textOf(sweep({ [pause]: [writes(20), writes(20)] })), /a tie/u);
@@ -232,7 +232,7 @@ test('each variant of a sweep has its own shortest stable timeout', (t) => {
     ...sweep({ [pause]: [broke, broke] }, { slowLeaderHandover: false }),
     ...sweep({ [pause]: [{}, {}] }, { slowLeaderHandover: true }),
   ];
-  t.regex(textOf(cells), /is 100 ms with slow leader handover on/u);
+  t.regex(textOf(cells), /is 100 ms with slow-leader-handover=on/u);
 });
 
 test('only a fixed election timeout is named as the shortest', (t) => {
@@ -252,7 +252,7 @@ test('a rule can win by taking the leadership from a loaded node, with a note on
   const load = 'disk:50@leader';
   const off = caseOf(load, { ...writes(900), ...led(load, 10, 0) }, { slowLeaderHandover: false });
   const on = caseOf(load, { ...writes(20), ...led(load, 1, 9), ...gap(0.9) }, { slowLeaderHandover: true });
-  t.regex(textOf([off, on]), /^Clients did[^(]* handover on.*\nThe margin was small.*left the leader/su);
+  t.regex(textOf([off, on]), /^Clients did[^(]*handover=on.*\nThe margin was small.*left the leader/su);
 });
 
 test('settings are no tie if one was not tested or had no writes', (t) => {

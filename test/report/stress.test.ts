@@ -172,7 +172,7 @@ test('other options get a grid too, and split the rows of a grid of timeouts', (
   const crossed = [3, 5].flatMap((nodes) =>
     ['adaptive', 50].map((electionTimeoutMs) => ({ nodes, electionTimeoutMs })),
   );
-  t.deepEqual(gridFor(crossed), [['50', 'adaptive'], ['disk:20, nodes 3', 'disk:20, nodes 5']]); // prettier-ignore
+  t.deepEqual(gridFor(crossed), [['50', 'adaptive'], ['disk:20, nodes=3', 'disk:20, nodes=5']]); // prettier-ignore
   const paired = [50, 100].map((ms) => ({ heartbeatMs: ms / 10, electionTimeoutMs: ms }));
   t.deepEqual(gridFor(paired), [['50', '100'], ['disk:20']]);
 });

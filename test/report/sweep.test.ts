@@ -115,7 +115,7 @@ test('a trend with faults that got no leader is drawn without an undefined coord
 test('each case of a sweep opens its distribution, phases and elections, and exports its own charts', async (t) => {
   const folds = ofType(bySize, 'fold').filter(({ label }) => label.startsWith('nodes'));
   t.is(folds.length, 6);
-  for (const { blocks } of folds) t.deepEqual(unfolded(blocks).map(({ type }) => type), ['table', 'sentence', 'lines', 'bars', 'table']); // prettier-ignore
+  for (const { blocks } of folds) t.deepEqual(unfolded(blocks).map(({ type }) => type), ['table', 'lines', 'sentence', 'bars', 'table']); // prettier-ignore
   t.is((await renderPage(reportOf(bySize))).match(/ data-opens=/gu)?.length, 60);
   const alike = sweepOf([{ name: '甲' }, around(100)], [{ name: '乙' }, around(200)]);
   t.is(
@@ -141,7 +141,7 @@ test('a case that failed is named above the headline, with its reason', (t) => {
 test('the report says why no leader was elected, and describes the network', (t) => {
   const text = textOf(sweepOf([{ linkDelay: { type: 'fixed', ms: 200 }, linkLoss: 0.01 }, lost(3)]));
   t.regex(text, /no stable leader: The round trip to a quorum \(400 ms\) exceeds the election timeout/mu);
-  t.regex(text, /^Setup: .*1 ?% of messages lost/mu);
+  t.regex(text, /^Setup.*1 ?% of messages lost/mu);
 });
 
 test('a phase that never took time has no row', (t) => {

@@ -1,6 +1,13 @@
 /** Explains in words why an election began and why it took as long as it did. No side effects. */
 import type { RefusalReason } from '../../raft/messages.js';
-import { countOrNull, isWon, type Election, type Timeline, type WonElection } from '../result/election.js';
+import {
+  countOrNull,
+  isWon,
+  stallMs,
+  type Election,
+  type Timeline,
+  type WonElection,
+} from '../result/election.js';
 import { losses } from '../faults/losses.js';
 import { electionDelays, slowFirstEntry, unfitFindings } from './election-delays.js';
 import { lostCampaigns, victoryOf, type Clause } from './lost-campaigns.js';
@@ -61,6 +68,9 @@ export function explain(
   // Without injected load, a node's stall is one of the machine, and counts by the same rule.
   const isQuiet =
     cell !== undefined && expectsIdleMachine({ cell }) && election.blame === null && !hasStalled;
+  // A timeline names its own writes.
+  const diskMs = timeline === null ? (election.lateMs.disk ?? 0) : 0;
+  const stallSource = diskMs > stallMs ? `: a disk write was ${inMs(diskMs)} late` : '';
   const outcome = outcomeOf(election);
   const causes = mainCauses(election, { trigger, campaigns, delays, lost, summary });
   // A node id keeps its letter case.
@@ -87,7 +97,7 @@ export function explain(
       ...delays.voting,
       ...lost.voting,
       ...(isQuiet ? [] : delays.stalls),
-      ...(hasStalled ? [clause('a machine stall affected this election')] : []),
+      ...(hasStalled ? [clause(`a machine stall affected this election${stallSource}`)] : []),
       ...(hasDetails
         ? [...endOf(election, timeline, outcome), ...slowFirstEntry(election, timeline, costs)]
         : [outcome, ...figuresOf(election)].map(clause)),

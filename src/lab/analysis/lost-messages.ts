@@ -30,7 +30,9 @@ export function lostMessages(
   );
   const repeatedIn = (round: TimelineRound): Clause[] => repeatedRequest(round, timeline, isLossy);
   return {
-    detect: isLossy ? repeatedTransfer(election, timeline) : [],
+    detect: isLossy
+      ? [...lateTransfer(election, timeline, costs), ...repeatedTransfer(election, timeline)]
+      : [],
     lostRounds: [
       ...(isLossy && cell !== undefined
         ? [
@@ -42,6 +44,19 @@ export function lostMessages(
     ],
     voting: campaign?.rounds.flatMap(repeatedIn) ?? [],
   };
+}
+
+/** A leader sends its transfer once the successor has its whole log, which takes one round trip if nothing is lost. */
+function lateTransfer(
+  { leader }: WonElection,
+  { takeovers: [first] }: Timeline,
+  { message }: Costs,
+): Clause[] {
+  if (first?.sentAfterMs === undefined || message.length === 0) return [];
+  const transitMs = message.reduce((a, b) => Math.max(a, b), sendMs);
+  const lostMs = first.atMs - first.sentAfterMs - medianOrZero(message);
+  const text = `${leader} waited ${inMs(lostMs)} for ${first.node} to acknowledge its log`;
+  return lostMs > 4 * transitMs ? [{ text, lostMs }] : [];
 }
 
 function repeatedTransfer({ leader }: WonElection, { takeovers: [first] }: Timeline): Clause[] {

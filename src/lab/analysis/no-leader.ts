@@ -38,7 +38,7 @@ export function whyNoLeader(cell: Cell): string | null {
   if (roundMs >= timeoutMs) return `${round}, which does not fit in ${timeout}; raise the timeout.`;
   const unanswered = 1 - (1 - linkLoss) ** 2;
   if (unanswered >= heavyLoss)
-    return `With ${percent(linkLoss)} message loss, ${percent(unanswered)} of the heartbeats and vote requests get no reply, so a quorum rarely replies in time.`;
+    return `With ${percent(linkLoss)} message loss, ${percent(unanswered)} of the heartbeats and vote requests get no reply; send more heartbeats per election timeout.`;
   // Rivals are unaware of a candidate until its write is done and its request has arrived.
   const windowMs = writeMs + tripMs / 2;
   if (!rules.retryWait && (!rules.rankedSuccessors || cell.fault === 'start') && electionJitterMs <= windowMs)

@@ -210,8 +210,8 @@ export type Lateness = 'timer' | 'survivor' | 'router' | 'observer' | 'host' | '
 export const stallMs = 5;
 
 /**
- * Whether any monitored thread was late, even one that takes no part in the election. Only JSON and CSV count by this
- * rule. Reports use `isDisturbed`.
+ * Whether any monitored thread was late, even one that takes no part in the election. Only result files and the CSV
+ * count by this rule. Reports use `isDisturbed`.
  */
 export function isStalled({ lateMs }: Pick<Election, 'lateMs'>): boolean {
   return Object.values(lateMs).some((ms) => ms > stallMs);

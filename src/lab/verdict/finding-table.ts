@@ -493,6 +493,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   unworkableTiming: {
     what: 'may get no stable leader',
     find: describeUnworkableTiming,
+    severity: ({ summary }) => summary.unelected + summary.falseElections + (summary.marks.leaderLost ?? 0),
     fails: [],
   },
   unusedQuota: {

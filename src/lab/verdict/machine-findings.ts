@@ -50,7 +50,9 @@ export function describeSteal(result: Result): string | null {
   const explainsStalls =
     stolen >= stallingStealShare && busy <= busyShare && excessiveStalls(result) !== null;
   if (stolen <= notableShare && !explainsStalls) return null;
-  return `The hypervisor withheld ${percent(stolen)} of the CPU time during this measurement.`;
+  // The warning about stalls has its own remedy.
+  const remedy = excessiveStalls(result) === null ? ' Measure again later.' : '';
+  return `The hypervisor withheld ${percent(stolen)} of the CPU time during this measurement.${remedy}`;
 }
 
 /** Detects stalls in so many elections that the figures are unreliable. */

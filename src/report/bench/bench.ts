@@ -112,7 +112,7 @@ function slowestElection(measured: CellResult, won: readonly TimedElection[]): B
   );
 }
 
-/** Returns the phases, the distribution and the slowest elections of one case. `remarks` follow the phases. */
+/** Returns the phases, the distribution and the slowest elections of one case. `remarks` follow the distribution. */
 export function caseDetails(
   measured: CellResult,
   won: readonly TimedElection[] = timedInOrder(measured.elections),
@@ -186,13 +186,13 @@ export function caseDetails(
   const table = times.map((block) => ({ ...block, pageOnlyParts, glossary }));
   return [
     ...noteOmittedFaults(noteOmittedFaults(table, [measured]), [measured], 'outageMs'),
-    ...remarks,
-    ...(system === undefined ? anomaliesOf(measured) : []),
     // The curve sorts the elections, which takes little time if they are in order already.
     ...cellCurves(
       [{ ...measured, elections: [...won, ...elections.filter(({ electedMs }) => electedMs === null)] }],
       expectedCurve(measured),
     ),
+    ...remarks,
+    ...(system === undefined ? anomaliesOf(measured) : []),
     ...noteOmittedFaults(singleElections, [measured]),
   ];
 }

@@ -217,7 +217,7 @@ function stalledShares(a: readonly Result[], b: readonly Result[]): SetupDiffere
     });
     const [first = '', second = ''] = shares.map(percent);
     const name = `elections affected by machine stalls${cell.name && ` (${cell.name})`}`;
-    return Math.max(...shares) <= maxDisturbedShare(cell) || first === second ? [] : { name, first, second };
+    return Math.max(...shares) <= maxDisturbedShare(cell) ? [] : { name, first, second };
   });
 }
 

@@ -18,7 +18,11 @@ export function caseTable(compared: ComparedCells): Block {
     pageOnlyParts: figures
       .filter((figure) => !isMain(figure) && figure.shown === 'none')
       .map((figure) => labelOf(figure, compared)),
-    note: [describeSamples(compared), ...omittedFaults(figures, a.samples, b.samples)].join(' '),
+    note: [
+      describeSamples(compared),
+      ...undecidingNote(figures),
+      ...omittedFaults(figures, a.samples, b.samples),
+    ].join(' '),
     // On a real machine, drift alone makes the distributions of identical setups differ.
     glossary:
       distanceP === null || a.cell.engine !== 'simulation'
@@ -40,8 +44,17 @@ export function overviewTable(cells: readonly ComparedCells[]): Block {
     type: 'table',
     head: [cells.every(({ sampled }) => sampled === 'run') ? '' : 'Times in ms', ...columns],
     rows: [...groups].flatMap(([label, rows]) => [[`${label}:`, ...columns.map(() => '')], ...rows]),
-    note: [...new Set(cells.map(describeSamples))].join(' '),
+    note: [
+      ...new Set(cells.map(describeSamples)),
+      ...undecidingNote(cells.flatMap(({ figures }) => figures.filter(isMain))),
+    ].join(' '),
   };
+}
+
+function undecidingNote(figures: readonly ComparedFigure[]): string[] {
+  return figures.some(({ decides, shown }) => !decides && shown !== 'none')
+    ? ['A verdict in parentheses decides nothing.']
+    : [];
 }
 
 function isMain({ figure }: ComparedFigure): boolean {
@@ -105,5 +118,10 @@ function labelOf({ figure, statistic }: ComparedFigure, { sampled }: ComparedCel
 
 function valuesOf(figure: ComparedFigure): string[] {
   const verdict = isOnlyDoubled(figure) ? 'doubled' : figure.shown === 'none' ? '' : figure.shown;
-  return [digits(figure.a), digits(figure.b), formatDifference(figure), verdict];
+  return [
+    digits(figure.a),
+    digits(figure.b),
+    formatDifference(figure),
+    verdict && !figure.decides ? `(${verdict})` : verdict,
+  ];
 }

@@ -5,6 +5,7 @@ import { caseRules, findingRules, type CaseFindingType } from '../../lab/verdict
 import { findingsOf, type Finding } from '../../lab/verdict/findings.js';
 import { findingAlert } from './alerts.js';
 import { onPage, type Block } from '../blocks.js';
+import { wrap } from '../render/wrap.js';
 
 /** Whether a block is a warning or an error. */
 export function isAlert(block: Block): boolean {
@@ -52,10 +53,11 @@ function mergedAlerts({ cells }: Result, findings: readonly Finding[]): Block[] 
   const shown = findings.filter(({ cellIndex }) => cellIndex === worst?.cellIndex);
   const rest = findings.filter((each) => !shown.includes(each));
   const names = [...new Set(rest.map(({ cellIndex }) => `"${cells[cellIndex ?? -1]?.cell.name}"`))];
-  const also =
-    rest.length === 0
-      ? ''
-      : ` Also affected: ${listed(names).length > maxNamesLength ? counted(names.length, 'other case') : listed(names)}.`;
+  const endings = [listed(names), counted(names.length, 'other case')].map(
+    (text) => ` Also affected: ${text}.`,
+  );
+  const fits = (ending: string): boolean => wrap(`${shown.at(-1)?.message}${ending}`, 80).length <= 3;
+  const also = rest.length === 0 ? '' : (endings.find(fits) ?? ` (${names.length + 1} cases)`);
   const prefix = worst?.type === 'unsafe' ? 'SAFETY VIOLATION. ' : '';
   return [
     ...shown.map((each) =>
@@ -64,6 +66,3 @@ function mergedAlerts({ cells }: Result, findings: readonly Finding[]): Block[] 
     ...onPage(...rest.map((each) => findingAlert(each))),
   ];
 }
-
-/** Longer names would push a warning beyond three lines. */
-const maxNamesLength = 30;

@@ -123,7 +123,7 @@ export function describeExitNotice(cells: readonly CellResult[]): string {
   if (ended.length === 0 || areExternal(cells)) return '';
   const { length } = ended.filter(({ cell }) => cell.cluster.rules.exitNotice);
   if (length === ended.length) return 'Followers get an exit notice, which a failed machine would not send.';
-  return `Followers detect that by timeout${length === 0 ? ' (no exit notice)' : ', unless they get an exit notice'}.`;
+  return `Followers detect ${ended.length === cells.length ? 'that' : 'a crash'} by timeout${length === 0 ? ' (no exit notice)' : ', unless they get an exit notice'}.`;
 }
 
 /**
@@ -164,7 +164,7 @@ export function conditions(result: Result): Block[] {
   );
   return [
     ...onPage({ type: 'heading', text: 'Setup' }),
-    say(setupLine(shown, rest.length), 'quiet'),
+    say(setupLine(shown, rest.length > 0), 'quiet'),
     ...onPage(
       ...(further === '' ? [] : [say(further.trim(), 'quiet')]),
       ...preparedDataNotes(result),
@@ -188,7 +188,7 @@ function coarseTimers({ timerResolutionMs: ms = 1 }: Machine): Block[] {
 /** Lists the main settings that all benchmark cases share. */
 export function settingOf(cells: readonly CellResult[], machine: Machine): string {
   const settings = sharedSettings(cells, machine);
-  return `${setupLine(settings, 0)}${describeJitter(cells, settings)}`;
+  return `${setupLine(settings)}${describeJitter(cells, settings)}`;
 }
 
 function sharedSettings(cells: readonly CellResult[], machine: Machine): string[] {
@@ -196,8 +196,8 @@ function sharedSettings(cells: readonly CellResult[], machine: Machine): string[
   return first.filter((setting) => others.every((settings) => settings.includes(setting)));
 }
 
-function setupLine(settings: readonly string[], omitted: number): string {
-  return `Setup: ${settings.join(', ')}${omitted === 0 ? '' : ` (${omitted} more in HTML)`}.`;
+function setupLine(settings: readonly string[], isPartial = false): string {
+  return `Setup${isPartial ? ' (in part)' : ''}: ${settings.join(', ')}.`;
 }
 
 /** The settings that leave the terminal first, in this order. The last pattern spares those that define a run. */
@@ -209,7 +209,7 @@ const spareSettings = [
 
 /** Leaves out settings, the longest of a kind first, until the rest fits two lines. */
 function fittingSettings(all: readonly string[], shown = all): readonly string[] {
-  if (wrap(setupLine(shown, all.length - shown.length), 80).length <= 2) return shown;
+  if (wrap(setupLine(shown, shown !== all), 80).length <= 2) return shown;
   const longest = shown.toSorted((a, b) => b.length - a.length);
   const [spare = longest[0]] = spareSettings.flatMap((kind) => longest.filter((text) => kind.test(text)));
   return fittingSettings(

@@ -81,9 +81,11 @@ function numbersFirst(a: Value, b: Value): number {
   return Number(typeof b === 'number') - Number(typeof a === 'number');
 }
 
-/** Names an option with its value, such as `nodes 3`. The name of a system stands alone. */
+/** Names an option with its value, such as `nodes=3`. The name of a system stands alone. */
 export function describeValue(option: string, value: Value): string {
-  return option === 'system' ? formatValue(value) : `${optionWords(option).words} ${formatValue(value)}`;
+  return option === 'system'
+    ? formatValue(value)
+    : `${optionWords(option).words.replaceAll(' ', '-')}=${formatValue(value)}`;
 }
 
 export function gridChart({ option, values, rows }: Grid): Block {

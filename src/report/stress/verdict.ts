@@ -363,7 +363,7 @@ function countVerdict(cases: readonly Contended[]): Verdict {
         ? `without contention${worst.name === 'none' ? '' : ` (${worst.name})`}`
         : `under ${worst.name}`;
     const total = describeCount(cases).replace(/^at/u, 'At');
-    const clients = clientsOf(cases, withoutControls(cases).length > 1 ? 'worst case: ' : '');
+    const clients = clientsOf(cases, withoutControls(cases).length > 1 ? 'worst of all cases: ' : '');
     return {
       wordings: word(
         `${total}, ${most === all ? '' : `${most} of them `}${place}${clients}`,

@@ -137,8 +137,9 @@ function describeCaveats(
 
 function describePhase(effects: readonly Effect[]): string {
   const growths = effects.flatMap((effect) => largestGrowth(effect) ?? []);
-  if (growths.length < effects.length) return '';
-  const phases = [...new Set(growths.flatMap(({ names }) => names))].join(' or ');
+  const names = new Set(growths.flatMap((growth) => growth.names));
+  if (growths.length < effects.length || names.size > 2) return '';
+  const phases = [...names].join(' or ');
   return `, mostly in ${/^(?:failure detection|failed rounds)/u.test(phases) ? '' : 'the '}${phases}`;
 }
 

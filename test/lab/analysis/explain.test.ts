@@ -485,3 +485,23 @@ test('an election with very many rounds is explained quickly', (t) => {
   );
   t.regex(explained({ rounds: [...rounds, ...straight.rounds] }).sentence, /n3 was elected/u);
 });
+
+test('regression: a transfer that waited for lost entries, and a stalled write without a timeline, are named', async (t) => {
+  const { cells } = await runExperiment('bench', [
+    {
+      engine: 'simulation',
+      elections: 30,
+      clients: 2,
+      linkLoss: 0.3,
+      fault: 'transfer',
+      cluster: { seed: 1 },
+    },
+  ]);
+  const cell = cells[0] ?? t.fail();
+  t.regex(
+    cell.elections.map((each) => explain(each, cell).sentence).join(' '),
+    /waited .* to acknowledge its log/u,
+  );
+  const stalled = { ...(cell.elections[0] ?? t.fail()), timeline: null, lateMs: { disk: 146 } };
+  t.regex(JSON.stringify(explain(stalled, cell).findings), /a disk write was 146 ms late/u);
+});

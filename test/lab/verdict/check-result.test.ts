@@ -78,7 +78,7 @@ test('regression: the fastest system is not ranked if it fails, and its lost lea
     const fast = called('fast', withElections(slow, { electedMs: 10 }));
     for (const [defect, headline] of [
       [{}, /than\swith\s"?fast/u],
-      [{ lostLeaders: 3 }, /with "fast"; at least 3 false elections/u],
+      [{ lostLeaders: 3 }, /with "fast"; at least 3 interruptions/u],
       [{ failure: { code: 'trialTimedOut', message: 'Stuck.' } }, /case "slow"; 1 unsound case/u],
     ] as const)
       t.regex(
