@@ -95,22 +95,21 @@ test.serial(
     const line = `${simulated} --elections 5 --profile standard,vanilla --election-timeout 100,200,400`.split(
       ' ',
     );
-    t.regex(
-      flat((await inProcess([...line, '--report', '-'])).stdout),
-      /Plain Raft draws its timeout from T to T \+ 150 ms/u,
-    );
-    const { stdout } = await inProcess([
+    const page = join(folder.path, 'a.html');
+    await inProcess([...line, '--report', page]);
+    t.regex(flat(await readFile(page, 'utf8')), /Plain Raft draws its timeout from T to T \+ 150 ms/u);
+    await inProcess([
       ...line,
       '--election-jitter',
       '100%',
       '--report',
-      '-',
+      page,
       '--svg',
       folder.path,
       '--json',
       join(folder.path, 'a.json'),
     ]);
-    t.regex(flat(stdout), /Plain Raft draws its timeout from T to 2T/u);
+    t.regex(flat(await readFile(page, 'utf8')), /Plain Raft draws its timeout from T to 2T/u);
     const { cells } = JSON.parse(await readFile(join(folder.path, 'a.json'), 'utf8'));
     for (const { cell } of cells) t.is(cell.cluster.electionJitterMs, cell.cluster.electionTimeoutMs);
     const trends = (await readdir(folder.path)).filter((name) => name.startsWith('election-latency-by'));

@@ -63,11 +63,12 @@ test('the terminal omits stalls that move no percentile, and a slowest election 
   t.regex(JSON.stringify(reportOf(result).blocks), /Excluding machine stalls.*Slowest election/u);
 });
 
+const rejecting = (name: string, count: number, applied: number): CellResult => ({
+  ...named(kinds.bench, name),
+  rejectedWrites: { count, applied, firstError: name },
+});
+
 test('regression: a merged finding shows the figures of its worst case, and the page those of all', (t) => {
-  const rejecting = (name: string, count: number, applied: number): CellResult => ({
-    ...named(kinds.bench, name),
-    rejectedWrites: { count, applied, firstError: name },
-  });
   const report = reportOf(resultWith(rejecting('mild', 1, 24), rejecting('severe', 20, 21)));
   const text = renderText(report, { columns: 500 });
   t.regex(text, /^The case "severe" .* 20 of 21 writes.* Also affected: "mild"\./u);

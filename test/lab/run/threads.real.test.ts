@@ -10,9 +10,9 @@ import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { injectLeaderFaults } from '../../../src/lab/run/leader-faults.js';
 import { createRandom } from '../../../src/raft/random.js';
 import { reportOf } from '../../../src/report/report.js';
-import { renderText } from '../../../src/report/render/text.js';
 import { quick } from '../../cluster/support.js';
 import { measure, sampleFaults, small, testFault } from './measure.js';
+import { pageTextOf } from '../../report/page-text.js';
 
 for (const fault of sampleFaults) testFault(fault);
 
@@ -114,7 +114,7 @@ test.serial('on threads a wide-area election takes a round trip over the long li
     { signal: ending.signal, onResult: () => ending.abort() },
   );
   const { cells } = result;
-  t.regex(renderText(reportOf(result), { columns: 1000 }), /On threads, a crash also drops/u);
+  t.regex(pageTextOf(result), /On threads, a crash also drops/u);
   t.like(cells[0]?.cell, { engine: 'threads', cluster: { store: 'memory' } });
   const election = cells[0]?.elections.find(({ fault }) => fault === 'crash');
   // After a stall the vote may have begun before the crash, and only its rest is counted.

@@ -30,7 +30,7 @@ test.serial('writeReport writes the files of the command, and resolves with its 
   await writeReport(result, { json });
   const { stdout } = await inProcess(['report', json, '--report', html, '--svg', svg, '--csv', csv]);
   const text = await writeReport(await readResult(json), pathsIn(ofScript));
-  t.is(text, stdout.slice(0, stdout.indexOf('\n\nCSV: ')));
+  t.is(text, stdout.slice(0, stdout.indexOf('\nCSV: ')));
   t.deepEqual(
     { ...(await filesIn(ofScript)), 'a.json': '' },
     { ...(await filesIn(ofCommand)), 'a.json': '' },

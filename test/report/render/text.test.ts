@@ -80,9 +80,9 @@ test('a curve climbs from the lower left to the upper right', (t) => {
 test('regression: a table never cuts a name inside a word', (t) => {
   const label = 'quota:10@leader+burners:1@follower, election timeout 15000 ms';
   const head = ['Case', 'elections', 'acknowledged', 'leaderless', 'throttled'];
-  const table: Block = { type: 'table', head, rows: [[label, '1', '2', '3', '4']] };
+  const named: Block = { type: 'table', head, rows: [[label, '1', '2', '3', '4']] };
   for (let columns = 34; columns <= 80; columns += 1) {
-    const shown = lines([table], columns);
+    const shown = lines([named], columns);
     const words = [...label.split(/\W+/u), ...head];
     t.deepEqual(
       words.filter((word) => !shown.join(' ').includes(word)),

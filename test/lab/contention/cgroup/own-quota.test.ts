@@ -5,6 +5,7 @@ import { reportOf } from '../../../../src/report/report.js';
 import { setupDifferences } from '../../../../src/report/compare/setup-differences.js';
 import { renderText } from '../../../../src/report/render/text.js';
 import { cellOf, electionOf, resultOf } from '../../../report/fixture.js';
+import { pageTextOf } from '../../../report/page-text.js';
 
 function quotaIn(version: 1 | 2, files: Record<string, string>): ReturnType<typeof ownQuota> {
   const read = (path: string): string => {
@@ -76,7 +77,7 @@ test('a quota, a memory limit, niceness and steal time are in the report and in 
     text,
     /^A CPU quota of 0\.4 CPUs throttled this measurement in 80 % .*\n\nThe hypervisor withheld 20 %/u,
   );
-  t.regex(text, /CPU quota of 0\.4 CPUs, memory limit of 0\.5 GB, process niceness 19/u);
+  t.regex(pageTextOf(limited), /CPU quota of 0\.4 CPUs, memory limit of 0\.5 GB, process niceness 19/u);
   t.notRegex(renderText(reportOf(free)), /quota|hypervisor|niceness/u);
   t.deepEqual(setupDifferences([free], [limited]).map(Object.values), [
     ['CPU quota', 'none', '0.4 CPUs'],
