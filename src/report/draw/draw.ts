@@ -5,6 +5,7 @@
 import * as Plot from '../../base/libraries/plot.cjs';
 import { parseHTML } from '../../base/libraries/linkedom.cjs';
 import type { Chart } from '../blocks.js';
+import { xmlText } from '../browser/escape.js';
 import { drawGrid } from './grid.js';
 import { drawLines } from './lines.js';
 import { drawMarks } from './marks.js';
@@ -128,17 +129,14 @@ function panelOf(
   }) as unknown as Element;
   const [x, y] = [drawn.scale('x'), drawn.scale('y')];
   return {
-    svg: shorten(drawn.outerHTML),
+    svg: shorten(xmlText(drawn.outerHTML)),
     width,
     height: Number(drawn.getAttribute('height')),
     places: points.flatMap((point) => [Math.round(x.apply(point.x)), Math.round(y.apply(point.y))]),
   };
 }
 
-/**
- * Shrinks the SVG: truncates coordinates to one decimal and removes Plot's style sheet, since the page has
- * its own.
- */
+/** Truncates coordinates to one decimal, and removes Plot's style sheet, since the page has its own. */
 function shorten(svg: string): string {
   return svg
     .replace(/<style>.*?<\/style>/su, '')

@@ -87,3 +87,18 @@ test('each chart is a self-contained, labelled image file', async (t) => {
     t.notRegex(svg.replaceAll('http://www.w3.org/', ''), /https?:|href="[^#]/u);
   }
 });
+
+test('regression: no chart holds a character that XML forbids', async (t) => {
+  const { result } = await benchmark();
+  const forbidden = ['\uFFFF', '\uFFFE', '\0', '\v', '\uD800'];
+  const cells = result.cells.flatMap((each) =>
+    forbidden.map((sign, at) => ({ ...each, cell: { ...each.cell, name: `${at}${sign}😀` } })),
+  );
+  const pictures = await renderPictures(reportOf({ ...result, cells }));
+  const signs = new Set([...pictures.values()].join(''));
+  t.deepEqual(
+    forbidden.filter((sign) => signs.has(sign)),
+    [],
+  );
+  t.true(signs.has('😀'));
+});
