@@ -11,7 +11,11 @@ export const clusterSignatures: Readonly<Record<string, Signature>> = {
   now: { parameters: [], refusal: 'throws' },
   status: { parameters: [limits] },
   subscribe: { parameters: ['listener'] },
-  stop: { parameters: [] },
+  stop: {
+    parameters: [],
+    surplusHint:
+      'this call stops every node; to stop one, call `cluster.crash(id)` or `cluster.shutDown(id)`',
+  },
 
   waitForLeader: { parameters: [['afterTerm', ...limits]] },
   waitFor: { parameters: ['match', ['node', 'where', ...limits]], refusal: 'rejects' },

@@ -66,7 +66,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
       changeMembers: { parameters: ['members', limits] },
       status: { parameters: [limits] },
       subscribe: { parameters: ['listener'] },
-      stop: { parameters: [] },
+      stop: { parameters: [], surplusHint: 'this call stops this replica, and no other' },
     });
   }
 

@@ -19,6 +19,8 @@ export interface Signature {
   readonly shorthand?: 'string' | 'number';
   /** The right form for options that belong to another call, by option name. */
   readonly hints?: Readonly<Record<string, string>>;
+  /** What the call does in spite of a surplus argument, if the caller may expect something else. */
+  readonly surplusHint?: string;
   /** How a wrong call fails. Without it, the call only warns, because an earlier release accepted it. */
   readonly refusal?: 'rejects' | 'throws';
   /** Whether the function rejects with the very error that a callback has thrown. */
@@ -172,6 +174,8 @@ function brokenRule(
 
 /** Returns the rule for a surplus argument, or for a bare value in the place of the `known` options. */
 function placeRule(value: unknown, known: readonly string[] | undefined, signature: Signature): string {
+  if (known === undefined && signature.surplusHint !== undefined)
+    return `to be omitted (${signature.surplusHint})`;
   if (known === undefined)
     return `to be omitted${hintFor(isOptions(value) ? Object.keys(value) : [], signature) ?? ''}`;
   const fitting = known.filter((name) => {

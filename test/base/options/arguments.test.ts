@@ -59,3 +59,13 @@ test.serial('a wrong value of `paced` causes a warning, because 0.4.0 accepted t
   await setImmediate();
   t.regex(warnings.join(), /Expected `paced` to be true or false, got 'yes'/u);
 });
+
+for (const value of ['n2', ['n2'], { node: 'n2' }])
+  test.serial(`regression: stop(${JSON.stringify(value)}) warns that it stops every node`, async (t) => {
+    const cluster = await Cluster.start({ engine: 'simulation', nodes: 3 });
+    const warnings = collectWarnings(t);
+    await Reflect.apply(cluster.stop, cluster, [value]);
+    await setImmediate();
+    t.regex(warnings.join(), /stops every node.*cluster\.crash\(id\).*cluster\.shutDown\(id\)/u);
+    await t.throwsAsync(cluster.propose(1), { message: /stopped/u });
+  });
