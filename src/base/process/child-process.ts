@@ -15,13 +15,12 @@ export function ignoreInterruptions(): void {
 
 /**
  * Keeps this process from changing the terminal when it ends. Node.js would restore the mode that the terminal had
- * at this process's start, although the command or the shell may have changed it since.
+ * at this process's start, although the command or the shell may have changed it since. The caller must also
+ * call {@link ignoreInterruptions}, because the default signal handlers of Node.js restore the mode too.
  */
 export function leaveTerminalAlone(): void {
   const terminals = process.platform === 'win32' ? [] : [1, 2].filter((fd) => isatty(fd));
   if (terminals.length === 0) return;
-  // Removing a signal's last listener installs the system's default action in place of Node's, which restores the mode.
-  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, Boolean).off(signal, Boolean);
   // Node.js prints an uncaught error only after the exit hooks.
   if (terminals.includes(2))
     process.on('uncaughtExceptionMonitor', (error) => writeSync(2, `${inspect(error)}\n`));

@@ -17,12 +17,12 @@ import { NodeThread, type NodeSettings } from '../../runtime/supervision/node-th
 
 /** The entry point of a node process. The process exits when its node or its parent process does. */
 export function hostNode(): void {
+  // A script that handles Ctrl-C still needs its nodes.
+  ignoreInterruptions();
   leaveTerminalAlone();
   let hosted: HostedNode | null = null;
   process.on('message', (message: ToHosted) => {
     if (message.type !== 'start') return hosted?.take(message);
-    // An interrupted measurement still needs its nodes, and must not see Ctrl-C as their crash.
-    if (message.settings.isMeasured === true) ignoreInterruptions();
     hosted = new HostedNode(message.settings, message.reach);
   });
   process.once('disconnect', () => process.exit());

@@ -19,8 +19,8 @@ testRequiring('linux', { program: 'script' })(
       const load = ['${urlOf('workers/neighbour.js')}', '{"type":"spawn"}'];
       const ends = [
         [node, (child) => child.disconnect()],
-        [node, (child) => child.kill('SIGTERM')],
-        [node, (child) => child.kill('SIGINT')],
+        [node, (child) => child.kill('SIGTERM') && child.disconnect()],
+        [node, (child) => child.kill('SIGINT') && child.disconnect()],
         [node, (child) => child.send({ type: 'start', settings: null })],
         [load, (child) => child.stdin.end()],
       ];

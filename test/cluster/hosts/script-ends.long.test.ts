@@ -70,6 +70,24 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGKILL'] as const) {
   }
 }
 
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+  withProcesses(`regression: the nodes outlive a ${signal} to the group that the script handles`, (t) => {
+    const script = `
+      const { Cluster } = await import('${library}');
+      const cluster = await Cluster.start({ nodes: 2, placement: 'processes' });
+      let exits = 0;
+      cluster.subscribe(({ type }) => type === 'exited' && (exits += 1));
+      process.once('${signal}', async () => {
+        await cluster.propose('last', { timeoutMs: 60_000 });
+        process.exit(exits);
+      });
+      ${waits}`;
+    return leavesNothing(t, script, async (child) => {
+      process.kill(-child.pid, signal);
+      t.deepEqual(await once(child, 'exit'), [0, null]);
+    });
+  });
+
 withProcesses('a worker thread that is terminated leaves nothing, while its process runs on', async (t) => {
   const inWorker = `(async () => { ${hangs} cluster.subscribe(() => {}); require('node:worker_threads').parentPort.postMessage(0); })()`;
   const script = `
