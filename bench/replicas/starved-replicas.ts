@@ -27,6 +27,8 @@ const ids = Array.from({ length: size(5, 3) }, (_, at) => `n${at + 1}`);
 const settings = { ids, electionTimeoutMs: size(150, 500), heartbeatMs: size(30, 100) };
 /** How long the client writes to a running group. */
 const writingMs = size(10_000, 500);
+/** A running group is measured just after its start, and after this much use, in which V8 compiles its code. */
+const warmUpMs = size(30_000, 100);
 /** A group has stopped making progress if its first write takes longer than this. */
 const limitsMs = { failover: 20_000, start: 80_000 };
 /**
@@ -143,9 +145,18 @@ try {
   console.log(`Measuring without etcd: ${messageOf(error)}.`);
 }
 const behind = new Set<number>();
-for (const [name, measure] of Object.entries({ running, starting })) {
+const situations: [name: string, words: string, measure: typeof starting][] = [
+  ['running', 'has just started', (groups, loops) => running(groups, loops, 0)],
+  [
+    'running',
+    `has been in use for ${warmUpMs / 1000} s`,
+    (groups, loops) => running(groups, loops, warmUpMs),
+  ],
+  ['starting', 'is starting', starting],
+];
+for (const [name, words, measure] of situations) {
   if ((values.only ?? name) !== name) continue;
-  console.log(`\nA group that is ${name}`);
+  console.log(`\nA group that ${words}`);
   for (const loops of loads) {
     const rows = await withGroups((groups) => measure(groups, loops));
     for (const { system, text } of rows)
@@ -159,12 +170,13 @@ if (systems.includes(etcd)) {
   console.log(`\n${verdict}  progress at every load at which etcd makes progress${where}`);
 }
 
-/** Starts the groups on an idle machine, writes to them under load, and then kills their leaders. */
-async function running(groups: readonly Group[], loops: number): Promise<Row[]> {
+/** Starts the groups and uses them for `usedMs` on an idle machine, writes to them under load, and then kills their leaders. */
+async function running(groups: readonly Group[], loops: number, usedMs: number): Promise<Row[]> {
   for (const group of groups) await group.start();
   const before = await Promise.all(
     groups.map(async (group) => {
       await group.settle();
+      if (usedMs > 0) await group.write(ids, usedMs);
       return await group.write(ids, limitsMs.start, 1);
     }),
   );
