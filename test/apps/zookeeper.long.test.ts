@@ -4,6 +4,7 @@ import { readResult } from '../../src/lab.js';
 import { testRequiring } from '../support/requirements.js';
 import { folderFor, runnerOf } from '../lab/systems/run-command.js';
 import { packageRoot } from './program.js';
+import { pageTextOf } from '../report/page-text.js';
 
 const [bench, stress] = [runnerOf('bench'), runnerOf('stress')];
 const system = '--system examples/zookeeper.js';
@@ -16,7 +17,7 @@ for (const fault of ['kill', 'hang'])
     const line = `${system} --fault ${fault} --elections 2 --election-timeout 1000`;
     const { code, output, json } = await bench(t, line);
     t.is(code, 0, output);
-    t.regex(output, /version 3\.\d+\.\d+.*`tickTime=200` `syncLimit=5`/u);
+    t.regex(pageTextOf(await readResult(json)), /version 3\.\d+\.\d+.*`tickTime=200` `syncLimit=5`/u);
     const [cell] = (await readResult(json)).cells;
     t.like(cell?.summary, { electedMs: { count: 2 }, outageMs: { count: 2 } });
     t.true(cell?.elections.every(({ winner, leader }) => winner !== leader));

@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { compare, explain, readResult } from '../../../src/lab.js';
 import { folderFor, needing, runnerOf } from './run-command.js';
+import { pageTextOf } from '../../report/page-text.js';
 
 const bench = runnerOf('bench');
 
@@ -19,12 +20,10 @@ for (const [system, program, faults] of [
       // etcd refuses to start if a setting is given both as a variable and as a flag.
       const { code, output, json } = await bench(t, line, { ETCD_NAME: 'other' });
       t.is(code, 0, output);
-      t.regex(
-        output,
-        /Election latency: .* client write outage .* Measured externally.* CPU time per election is \d/u,
-      );
+      t.regex(output, /Election latency: .* client write outage /u);
       t.notRegex(output, /split vote|thread|(?<!process )niceness|undefined|null|NaN/u);
       const result = await readResult(json);
+      t.regex(pageTextOf(result), /Measured externally.* CPU time per election is \d/u);
       t.like(result.cells[0]?.summary, {
         electedMs: { count },
         outageMs: { count },
