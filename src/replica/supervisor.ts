@@ -17,12 +17,12 @@ import { NodeThread, type NodeIncarnation, type NodeSettings } from '../runtime/
 import { NodeSupervisor } from '../runtime/supervision/node-supervisor.js';
 import { Router } from '../runtime/supervision/routing/router.js';
 import { deriveSeed } from '../runtime/supervision/seeds.js';
-import { ElectorateError, messageOf } from '../base/errors.js';
+import { ElectorateError } from '../base/errors.js';
 import type { FlatMessage } from '../base/flat-entries.js';
 import type { Applicant } from '../runtime/network/admission.js';
 import type { ExitSocketSupport } from '../runtime/network/exit-socket/handshake.js';
 import type { Hello } from '../runtime/network/hello.js';
-import { Keyring, trustingHost } from '../runtime/network/tls/keyring.js';
+import { Keyring } from '../runtime/network/tls/keyring.js';
 import { Network, type RemoteIncarnation } from '../runtime/network/network.js';
 import { PeerHistory } from '../runtime/network/peer-history.js';
 import { fetchPeerInfo } from '../runtime/network/peer-info.js';
@@ -34,7 +34,7 @@ import type { ConfigurationInForce } from '../raft/log.js';
 import { LeaseManager } from '../runtime/lease/lease-manager.js';
 import { machineClocks } from '../runtime/lease/suspension.js';
 import { beforeAllEntries, Bootstrap } from './joining/bootstrap.js';
-import { introductionOf } from './joining/discovery.js';
+import { identifyApplicant } from './joining/applicant.js';
 import { EventPort } from './event-port.js';
 import { ExitNotices, exitSocketSupport } from './exit-notices.js';
 import { Generations } from './joining/generations.js';
@@ -257,35 +257,9 @@ export class ReplicaSupervisor {
     this.#leaseManager.confirm(term);
   }
 
-  /**
-   * Queries a process that is about to be added for its store and configuration.
-   *
-   * @throws {ElectorateError} `nodeDown` if the process is unreachable or has another id. `storeLost` if its
-   * folder is an old copy, or was excluded by a recovery.
-   */
-  async identify(id: NodeId, address: string): Promise<Applicant> {
-    try {
-      const { store, configuration, founding, oldCopy } = await introductionOf(id, address, {
-        ...this.#init.options,
-        credentials: trustingHost(this.#keyring, address),
-      });
-      this.#generations.checkAdded(id, store);
-      if (oldCopy !== undefined) {
-        const why = `Replica ${id} cannot be added, because it waits for ${oldCopy}`;
-        throw new ElectorateError('storeLost', why, { details: { node: id } });
-      }
-      // The replica's folder is empty now, but it could still form a separate group.
-      if (founding === null) {
-        const why = `Replica ${id} at ${address} has not found this group. Start it with this group's members in \`members\``;
-        throw new ElectorateError('nodeDown', why, { details: { node: id } });
-      }
-      // Version 0.1.0 reports only its bootstrap configuration.
-      return { id, store, configuration: configuration ?? founding };
-    } catch (error) {
-      if (error instanceof ElectorateError) throw error;
-      const why = `Replica ${id} is unreachable at ${address}: ${messageOf(error)}. Start it first`;
-      throw new ElectorateError('nodeDown', why, { details: { node: id }, cause: error });
-    }
+  /** Identifies a process that is about to be added, and rejects if it cannot become a member. */
+  identify(id: NodeId, address: string): Promise<Applicant> {
+    return identifyApplicant(id, address, this.#init.options, this.#generations);
   }
 
   /** Sets the fault policy of a link to or from this process. Used by tests. */

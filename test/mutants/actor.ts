@@ -243,16 +243,18 @@ export const actor: MutantsByFile = {
       'if (failure !== undefined) return null;',
     ],
   ],
+  'runtime/actor/load-injector.ts': [
+    [
+      'a write does not wait for the code of a stalled disk',
+      'this.#loading?.then(({ disk }) => disk.waitUntilWritable(isLight))',
+      'this.#burdens?.disk.waitUntilWritable(isLight)',
+    ],
+  ],
   'runtime/actor/actor.ts': [
     [
       'pitfall 1: an expiry goes before what waits in the port',
       'if (needsDrain(expiry.timer)) this.#drain();',
       '',
-    ],
-    [
-      'a write does not wait for the code of a stalled disk',
-      'this.#loading?.then(({ disk }) => disk.waitUntilWritable(isLight))',
-      'this.#burdens?.disk.waitUntilWritable(isLight)',
     ],
     ['what comes before the beginning is heard', 'if (!this.#mailboxLoop.hasBegun) return;', ''],
     ['the end does not wait for the write under way', 'await lastWrite;', 'void lastWrite;'],

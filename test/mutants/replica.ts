@@ -12,6 +12,8 @@ export const replica: MutantsByFile = {
       '{ fromStore: store, ...message }',
     ],
     ['identity rule 4: a goodbye names no store', 'incarnation, term, fromStore)', 'incarnation, term)'],
+  ],
+  'replica/joining/applicant.ts': [
     [
       'identity rule 7: a process that may yet form a group is added',
       'if (founding === null) {',

@@ -7,7 +7,6 @@ import { ElectorateError } from '../../base/errors.js';
 import { failureOf } from '../../base/failure.js';
 import { maxApplyLag } from '../../base/limits.js';
 import { learnTimerResolution } from '../../base/time/timer-resolution.js';
-import { Outcomes, type Difference } from '../machine/outcomes.js';
 import type { NodeId } from '../../raft/brands.js';
 import { otherMembers } from '../../raft/configuration.js';
 import type { CoreEvent } from '../../raft/events.js';
@@ -20,14 +19,14 @@ import { storedConfiguration } from '../../raft/replication/snapshots.js';
 import { createState, type RaftState } from '../../raft/state.js';
 import { waits } from '../../base/text/waits.js';
 import { Applier } from './apply/applier.js';
-import type { BurdenDeps, Burdens } from './burdens/burdens.js';
 import { Control } from './control.js';
-import { FinalComparison } from './apply/final-comparison.js';
+import { OutcomeComparison } from './apply/outcome-comparison.js';
 import type { ActorEvent } from './node-events.js';
 import type { Reply } from './node-requests.js';
 import type { NodeStatus, Strain } from './node-status.js';
 import { HeartbeatGaps } from './stalls/heartbeat-gaps.js';
 import { Interpreter } from './interpreter.js';
+import { LoadInjector } from './load-injector.js';
 import { needsDrain, laneOf, type LaneName, type Mail } from './mail.js';
 import { MailboxLoop } from './mailbox-loop.js';
 import { Mailbox } from './mailbox.js';
@@ -92,7 +91,6 @@ interface Resources extends Opened {
 
 class Actor {
   readonly #init: NodeInit;
-  readonly #runtime: Runtime;
   readonly #resources: Resources;
   readonly #peers = new Set<NodeId>();
 
@@ -105,19 +103,11 @@ class Actor {
   readonly #interpreter: Interpreter;
   readonly #state: RaftState;
   readonly #applier: Applier;
-  readonly #outcomes: Outcomes | null;
-  readonly #differences = new Map<NodeId, Difference>();
-  readonly #finalComparison: FinalComparison;
+  /** Null if the node has no state machine. */
+  readonly #comparison: OutcomeComparison | null;
+  readonly #injector: LoadInjector;
   #lastTurn: LastTurn;
   readonly #gaps = new HeartbeatGaps();
-  /**
-   * The load injector. It is null until the first load or disk fault is injected, so its module is usually
-   * not loaded.
-   */
-  #burdens: Burdens | null = null;
-  #loading: Promise<Burdens> | null = null;
-  readonly #beforeWrite = (isLight: boolean): Promise<void> | null =>
-    this.#loading?.then(({ disk }) => disk.waitUntilWritable(isLight)) ?? null;
   /** The configuration that was last checked for reporting to the supervisor, or null before the first turn. */
   #reportedMembers: ConfigurationInForce | null = null;
 
@@ -132,15 +122,12 @@ class Actor {
     const { loop } = runtime;
     const { rules, heartbeatMs } = init.options;
     this.#init = init;
-    this.#runtime = runtime;
     this.#resources = resources;
     this.#setRoster(init.roster);
     this.#state = createState({ ...init, ...resources.store.initial });
-    this.#stallReporter = new StallReporter(
-      loop,
-      runtime.monitorGc(),
-      { overlapMs: (fromMs, untilMs) => this.#burdens?.overlapMs(fromMs, untilMs) ?? 0 },
-      (event, atMs) => this.#report(event, atMs),
+    this.#injector = this.#createInjector(init, runtime, resources);
+    this.#stallReporter = new StallReporter(loop, runtime.monitorGc(), this.#injector, (event, atMs) =>
+      this.#report(event, atMs),
     );
     this.#clock = new NodeClock(
       loop,
@@ -165,29 +152,46 @@ class Actor {
     });
     this.#mailbox = new Mailbox(init.mailbox, this.#peers, rules);
     this.#lastTurn = lastTurnOf(this.#state);
-    this.#outcomes = init.stateMachine === null ? null : new Outcomes();
+    this.#comparison = init.stateMachine === null ? null : this.#createComparison(runtime);
     this.#applier = this.#createApplier(init, runtime, resources);
     this.#watchMachine(init.stateMachineTimeoutMs);
     this.#interpreter = this.#createInterpreter(runtime, resources);
     this.#mailboxLoop = this.#createMailboxLoop(init, runtime, resources);
-    this.#finalComparison = new FinalComparison({
-      loop,
-      appliedIndex: () => this.#applier.appliedIndex,
-      followers: () =>
-        this.#successors().filter((id) => !this.#mailboxLoop.isStopping && !this.#differences.has(id)),
-    });
     this.#control = this.#createControl(init, runtime);
     runtime.exposeStatus?.(() => this.#status());
+  }
+
+  #createInjector(init: NodeInit, { loop, createBurdens }: Runtime, { transport }: Resources): LoadInjector {
+    return new LoadInjector({
+      loop,
+      init,
+      createBurdens,
+      peers: this.#peers,
+      // Flood messages bypass the core and the vote log. That is safe because receivers ignore them.
+      send: (messages) => transport.send(messages, loop.nowMs()),
+      isStopping: () => this.#mailboxLoop.isStopping,
+      onBug: (error) => this.#fail(error),
+    });
+  }
+
+  #createComparison({ loop }: Runtime): OutcomeComparison {
+    return new OutcomeComparison({
+      loop,
+      appliedIndex: () => this.#applier.appliedIndex,
+      followers: () => this.#successors(),
+      isStopping: () => this.#mailboxLoop.isStopping,
+      report: (event) => this.#report(event),
+    });
   }
 
   #createApplier(init: NodeInit, { loop }: Runtime, resources: Resources): Applier {
     return new Applier({
       ...resources,
       loop,
-      beforeWrite: this.#beforeWrite,
+      beforeWrite: this.#injector.beforeWrite,
       snapshotAfter: init.snapshotAfter,
       maxDeferredBytes: init.scalesSnapshots === true ? maxDeferredBytes[init.store.kind] : 0,
-      outcomes: this.#outcomes,
+      outcomes: this.#comparison?.outcomes ?? null,
       halted: (index, waitsFor) => this.#reportMachine({ type: 'machineHalted', index, waitsFor }),
       report: (event) => this.#report(event),
       hasSuccessor: () => this.#successors().length > 0,
@@ -217,7 +221,7 @@ class Actor {
   }
 
   #createInterpreter({ loop }: Runtime, resources: Resources): Interpreter {
-    const outcomes = this.#outcomes;
+    const outcomes = this.#comparison?.outcomes ?? null;
     return new Interpreter({
       ...resources,
       loop,
@@ -230,7 +234,7 @@ class Actor {
           );
         },
       },
-      beforeWrite: this.#beforeWrite,
+      beforeWrite: this.#injector.beforeWrite,
       timers: this.#timers,
       snapshots: this.#applier,
       reply: (requestId, outcome) => {
@@ -261,7 +265,7 @@ class Actor {
 
   #createControl(init: NodeInit, { loop }: Runtime): Control {
     return new Control(loop, init, {
-      comparison: this.#outcomes === null ? undefined : this.#finalComparison,
+      comparison: this.#comparison ?? undefined,
       status: () => this.#status(),
       log: (from, limit) => ({
         entries: this.#interpreter.flushedFrom(from, limit),
@@ -303,7 +307,7 @@ class Actor {
       });
       const lastWrite = this.#mailboxLoop.stop();
       // An injected disk stall would hold up that write.
-      this.#burdens?.close();
+      this.#injector.close();
       await lastWrite;
       this.#applier.close();
       this.#control.close();
@@ -318,7 +322,7 @@ class Actor {
       this.#mailboxLoop.close();
       this.#applier.close();
       this.#timers.close();
-      this.#burdens?.close();
+      this.#injector.close();
       this.#stallReporter.close();
       this.#resources.voteLog.close();
     }
@@ -366,13 +370,9 @@ class Actor {
         this.#mailboxLoop.blockWhileHung();
         break;
       case 'stallDisk':
-        this.#withBurdens(({ disk }) => disk.set(input.untilMs));
-        break;
       case 'slowDisk':
-        this.#withBurdens(({ disk }) => disk.slow(input.delay));
-        break;
       case 'burden':
-        this.#withBurdens((burdens) => burdens.set(input.burden));
+        this.#injector.inject(input);
         break;
       default:
         unreachable(input);
@@ -423,7 +423,7 @@ class Actor {
     const arrived = this.#clock.read();
     for (const { message, sentMs } of messages) {
       const isStale = message.term < this.#state.currentTerm;
-      if (this.#outcomes !== null) this.#compareOutcomes(this.#outcomes, message);
+      this.#comparison?.observe(message);
       this.#offer({ type: 'message', message, sentMs, arrived, isStale });
       if (message.dropped !== undefined) this.#countDropsBefore(message, arrived.nowMs);
     }
@@ -435,14 +435,6 @@ class Actor {
     const isRunning = this.#applier.waitsFor === null && this.#applier.stuck === null;
     this.#offer({ type: isRunning ? 'resumed' : 'halted', arrived: this.#clock.read() });
     this.#mailboxLoop.run();
-  }
-
-  #compareOutcomes(outcomes: Outcomes, message: Message): void {
-    this.#finalComparison.observe(message);
-    const difference = outcomes.compare(message);
-    if (difference === null) return;
-    this.#differences.set(difference.peer, difference);
-    this.#report({ type: 'outcomesDiffer', ...difference });
   }
 
   /**
@@ -482,6 +474,7 @@ class Actor {
   #status(): NodeStatus {
     const { lostMs, ...time } = this.#clock.peek();
     const { progress } = this.#resources.machine;
+    const differences = this.#comparison?.differences ?? [];
     return statusAt(this.#state, time, this.#lastTurn, {
       appliedIndex: this.#applier.appliedIndex,
       applyLagMs: this.#applier.lagMs(time),
@@ -489,7 +482,7 @@ class Actor {
       ...(progress === undefined ? {} : { machineProgress: progress }),
       ...(this.#applier.stuck === null ? {} : { waitsFor: this.#applier.stuck }),
       ...(this.#applier.waitsFor === null ? {} : { waitsFor: this.#applier.waitsFor }),
-      ...(this.#differences.size === 0 ? {} : { differences: [...this.#differences.values()] }),
+      ...(differences.length === 0 ? {} : { differences }),
       mailbox: { ...this.#mailbox.counts, rejected: this.#rejected.total },
       lostMs,
       strain: this.#takeLoadStats(time.nowMs),
@@ -499,25 +492,7 @@ class Actor {
   #takeLoadStats(nowMs: number): Strain {
     const maxAgeMs = this.#mailboxLoop.takeMaxAgeMs(nowMs);
     const maxWaiting = this.#mailbox.takeMaxWaiting();
-    const strain = this.#burdens?.takeStrain() ?? { blockedMs: 0, allocatedMb: 0 };
-    return { maxWaiting, maxAgeMs, ...strain, ...this.#gaps.take() };
-  }
-
-  /**
-   * Applies injected load in call order. Writes wait until the module has loaded, because the load may be a
-   * disk stall.
-   */
-  #withBurdens(set: (burdens: Burdens) => void): void {
-    this.#loading ??= this.#loadBurdens();
-    this.#loading.then((burdens) => this.#mailboxLoop.isStopping || set(burdens)).catch(this.#fail);
-  }
-
-  async #loadBurdens(): Promise<Burdens> {
-    const { loop, createBurdens } = this.#runtime;
-    // Flood messages bypass the core and the vote log. That is safe because receivers ignore them.
-    const send: BurdenDeps['send'] = (messages) => this.#resources.transport.send(messages, loop.nowMs());
-    this.#burdens = await createBurdens({ loop, init: this.#init, peers: this.#peers, send });
-    return this.#burdens;
+    return { maxWaiting, maxAgeMs, ...this.#injector.takeStrain(), ...this.#gaps.take() };
   }
 
   /**

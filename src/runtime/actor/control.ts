@@ -10,7 +10,7 @@ import { unreachable } from '../../raft/invariant.js';
 import type { ProposalRequest } from '../../raft/inputs.js';
 import { bytesOf, maxBatchBytes } from '../../raft/log.js';
 import type { EventLoop } from '../../base/time/event-loop.js';
-import type { FinalComparison } from './apply/final-comparison.js';
+import type { OutcomeComparison } from './apply/outcome-comparison.js';
 import { bufferOf, HeldResults } from './apply/held-results.js';
 import type { Mail } from './mail.js';
 import {
@@ -32,7 +32,7 @@ type Request<Type extends Mail['type'] = 'propose' | 'read' | 'changeMembers' | 
 
 interface Controlled extends Pick<NodeControl, 'status' | 'log' | 'forgetFailures'> {
   /** Absent if the node has no state machine, and so no results to compare. */
-  readonly comparison?: FinalComparison | undefined;
+  readonly comparison?: OutcomeComparison | undefined;
   /** Puts a request in the mailbox. Returns the refusal if it was dropped, or null if it was queued. */
   enqueue(request: Request): Reply | null;
   /** Queries the state machine after it has applied the log up to `index`. */
@@ -73,7 +73,7 @@ export class Control {
       log: controlled.log,
       forgetFailures: controlled.forgetFailures,
       compareOutcomes: async (limitMs) =>
-        await controlled.comparison?.run(limitMs, () => {
+        await controlled.comparison?.finish(limitMs, () => {
           // A read starts a round of heartbeats.
           void this.#call((requestId) => ({ type: 'read', requestIds: [requestId] }));
         }),

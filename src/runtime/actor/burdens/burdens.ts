@@ -1,6 +1,6 @@
 /**
- * Generates and measures injected load on a node's own event loop. The actor imports this folder only when
- * load or a disk fault is first injected, so production replicas never load it.
+ * Generates and measures injected load on a node's own event loop. `load-injector.ts` imports this folder only
+ * when load or a disk fault is first injected, so production replicas never load it.
  */
 import { drawGapMs } from '../../../base/options/delay.js';
 import { maxDurationMs, maxKeptMb } from '../../../base/limits.js';
@@ -26,7 +26,7 @@ const floodMs = 100;
 /** Blocks the thread until a time on its clock. */
 type Spin = (loop: EventLoop, untilMs: number) => void;
 
-/** What the load injector needs of its node. */
+/** What the load generator needs of its node. */
 export interface BurdenDeps {
   readonly loop: EventLoop;
   readonly init: NodeInit;
@@ -34,7 +34,7 @@ export interface BurdenDeps {
   send(messages: readonly Message[]): void;
 }
 
-/** Creates the load injector of a node. */
+/** Creates the load generator of a node. */
 export function createBurdens({ loop, init, peers, send }: BurdenDeps, spin?: Spin): Burdens {
   const { id: from, group, incarnation, mailbox, seed } = init;
   return new Burdens(
