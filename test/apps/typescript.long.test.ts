@@ -142,7 +142,7 @@ test.serial(
     const files = { ...erasable, 'double.ts': compiled['math/index.ts'], 'app.ts': app(esm, 'processes') };
     const folder = writeProgram(t, { ...manifest('module'), ...files });
     const { stdout } = await runProgram(folder, [await node(24), 'app.ts']);
-    t.regex(stdout, /^stateMachineFailed .*enum.*run the program with tsx, or compile/su);
+    t.regex(stdout, /^stateMachineFailed .*enum.*run the program with tsx \(`--import tsx`\), or compile/su);
     await expectResult(t, folder, [await node(24), '--experimental-transform-types', 'app.ts']);
   },
 );
@@ -174,3 +174,34 @@ for (const [type, module] of [
     await runProgram(folder, [process.execPath, tsc, ...flags, 'app.ts', ...Object.keys(erasable)]);
     await expectResult(t, folder, [process.execPath, 'out/app.js']);
   });
+
+const commonJsCounter = (head: string): string => counter(head).replace('export default', 'module.exports =');
+const commonJsEnum = `require('node:os');\n${compiled['math/index.ts'].replace('export ', '')}`;
+
+for (const [what, entry, files] of [
+  ['an imported enum', 'counter.js', { ...manifest('module'), ...compiled }],
+  ['an enum in a package without a type', 'counter.js', { 'package.json': '{}', ...compiled }],
+  ['an enum in a .cts class', 'counter.cts', { 'counter.cts': commonJsCounter(commonJsEnum) }],
+  [
+    'a required enum',
+    'counter.cts',
+    {
+      'counter.cts': commonJsCounter("const { double } = require('./double.cts');"),
+      'double.cts': `${commonJsEnum}\nexports.double = double;`,
+    },
+  ],
+] as const)
+  for (const [version, compiler] of [
+    [22, 'tsx'],
+    [24, 'typescript'],
+    [26, 'tsx'],
+  ] as const)
+    test.serial(`regression: ${compiler} compiles ${what}, which Node.js ${version} refuses`, async (t) => {
+      const script = app(`new URL('./${entry}', import.meta.url)`);
+      const folder = writeProgram(
+        t,
+        { ...files, 'app.mjs': script },
+        { [compiler]: await installed(compiler) },
+      );
+      await expectResult(t, folder, [await node(version), 'app.mjs']);
+    });

@@ -21,13 +21,15 @@ interface TypeScript {
   transpileModule?(source: string, options: object): { outputText: string };
 }
 
-/** Returns the file as an ES module, or null if there is no compiler. Each one reads `tsconfig.json`. */
-export function compile(url: string): string | null {
+type Format = 'module' | 'commonjs';
+
+/** Returns the file as JavaScript, or null if there is no compiler. Each one reads `tsconfig.json`. */
+export function compile(url: string, format: Format): string | null {
   const path = fileURLToPath(url);
-  return withRolldown(path) ?? withEsbuild(path) ?? withTypeScript(path);
+  return withRolldown(path) ?? withEsbuild(path, format) ?? withTypeScript(path, format);
 }
 
-/** Rolldown is the compiler of Vite 8. */
+/** Rolldown is the compiler of Vite 8. It keeps the format in which the file is written. */
 function withRolldown(path: string): string | null {
   const rolldown = installed<Rolldown>(path, ['vitest', 'vite'], 'rolldown/utils');
   if (rolldown === null) return null;
@@ -37,7 +39,7 @@ function withRolldown(path: string): string | null {
 }
 
 /** esbuild is the compiler of tsx and of earlier versions of Vite. */
-function withEsbuild(path: string): string | null {
+function withEsbuild(path: string, format: Format): string | null {
   // Otherwise esbuild keeps a thread and a process for each state machine. It reads the variable as it loads.
   const before = process.env['ESBUILD_WORKER_THREADS'];
   process.env['ESBUILD_WORKER_THREADS'] = '0';
@@ -46,17 +48,23 @@ function withEsbuild(path: string): string | null {
   if (before === undefined) delete process.env['ESBUILD_WORKER_THREADS'];
   else process.env['ESBUILD_WORKER_THREADS'] = before;
   const target = `node${process.versions.node}`;
-  const options = { entryPoints: [path], write: false, format: 'esm', target, logLevel: 'silent' };
+  const output = format === 'module' ? { format: 'esm' } : { format: 'cjs', platform: 'node' };
+  const options = { entryPoints: [path], write: false, ...output, target, logLevel: 'silent' };
   return esbuild?.buildSync(options).outputFiles[0].text ?? null;
 }
 
-function withTypeScript(path: string): string | null {
+function withTypeScript(path: string, format: Format): string | null {
   const ts = installed<TypeScript>(path, [], 'typescript');
   if (ts?.transpileModule === undefined) return null;
   const file = ts.findConfigFile(dirname(path), ts.sys.fileExists);
   const { config } = file === undefined ? { config: {} } : ts.readConfigFile(file, ts.sys.readFile);
   const { options } = ts.parseJsonConfigFileContent(config, ts.sys, dirname(file ?? path));
-  const compilerOptions = { target: 'es2022', ...options, module: 'es2022', sourceMap: false };
+  const compilerOptions = {
+    target: 'es2022',
+    ...options,
+    module: format === 'module' ? 'es2022' : 'commonjs',
+    sourceMap: false,
+  };
   return ts.transpileModule(readFileSync(path, 'utf8'), { compilerOptions }).outputText;
 }
 

@@ -15,9 +15,12 @@ import {
   findSource,
   isTypeScript,
   loadCompiled,
+  loadRetried,
   loadSync,
   resolve,
+  resolveRetried,
   resolveStripped,
+  retryUrlOf,
 } from './typescript-hooks.js';
 
 /** The default export of a state machine module. */
@@ -56,8 +59,14 @@ export async function importClass(module: string, app: Application = application
   return loaded as MachineClass;
 }
 
+// `registerHooks` exists since Node.js 22.15, and later versions deprecate `register`.
+const { registerHooks, register } = nodeModule as typeof nodeModule & {
+  registerHooks?(hooks: object): void;
+};
+
 /** This thread's module hooks, which are registered only once. */
 let hooks: Promise<void> | undefined;
+let hasRetryHooks = false;
 
 async function importModule(url: string, app: Application): Promise<unknown> {
   const tsx = findTsx(app);
@@ -76,7 +85,15 @@ async function importModule(url: string, app: Application): Promise<unknown> {
       }
     hooks ??= Promise.resolve(addHooks(app));
   }
-  return await loadModule(url);
+  try {
+    return await loadModule(url);
+  } catch (error) {
+    if (codeOf(error) !== 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX' || registerHooks === undefined) throw error;
+    // A compiler is only the fallback, because it may change the meaning of a module that Node.js can run.
+    if (!hasRetryHooks) registerHooks({ resolve: resolveRetried, load: loadRetried });
+    hasRetryHooks = true;
+    return await loadModule(retryUrlOf(url));
+  }
 }
 
 /** Returns a place from which the application's tsx can be required, or null if it does not run under tsx. */
@@ -101,10 +118,6 @@ async function registerTsx(from: string): Promise<void> {
 
 function addHooks({ isCompiledByTool }: Application): void {
   const stripsTypes = Boolean((process.features as { typescript?: unknown }).typescript);
-  // `registerHooks` exists since Node.js 22.15, and later versions deprecate `register`.
-  const { registerHooks, register } = nodeModule as typeof nodeModule & {
-    registerHooks?(hooks: object): void;
-  };
   if (registerHooks === undefined) register(packageFiles.typescriptHooks());
   else if (!stripsTypes) registerHooks({ resolve, load: loadSync });
   // Code that a tool compiles may use what type stripping cannot handle, such as enums.
@@ -117,7 +130,8 @@ function addHooks({ isCompiledByTool }: Application): void {
 /** Returns a sentence on what to do about an error that comes from how TypeScript is run, or nothing. */
 function remedy(url: string, error: unknown): string {
   const code = codeOf(error);
-  const underTsx = 'run the program with tsx, or compile the state machine and pass its .js file';
+  const underTsx =
+    'run the program with tsx (`--import tsx`), or compile the state machine and pass its .js file';
   const isUnsupported = /^ERR_(?:UNSUPPORTED_\w*TYPE|UNKNOWN_FILE_EXTENSION)/u.test(code);
   if (isUnsupported)
     return `. Node.js cannot run this module, or one that it imports, by itself: ${underTsx}`;

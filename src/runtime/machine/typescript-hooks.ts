@@ -57,9 +57,45 @@ export function resolveStripped<C extends { readonly parentURL?: string | undefi
   const { url, format } = resolved;
   if (!/^file:[^?#]*\.ts(?:[?#]|$)/u.test(url) || (format && format !== 'commonjs-typescript'))
     return resolved;
+  return isWrittenAsModule(url) ? { ...resolved, format: 'module-typescript' } : resolved;
+}
+
+function isWrittenAsModule(url: string): boolean {
   const source = readFileSync(new URL(url), 'utf8');
-  const isModule = moduleSyntax.test(source) && !commonJsExport.test(source);
-  return isModule ? { ...resolved, format: 'module-typescript' } : resolved;
+  return moduleSyntax.test(source) && !commonJsExport.test(source);
+}
+
+const retryParameter = 'electorate-compiled';
+
+/** Returns the URL for a second import of a module, because Node.js caches the failure of the first. */
+export function retryUrlOf(module: string): string {
+  const url = new URL(module);
+  url.searchParams.set(retryParameter, '1');
+  return url.href;
+}
+
+/** Gives the TypeScript imports of a retried module new URLs too. */
+export function resolveRetried<C extends { readonly parentURL?: string | undefined }>(
+  specifier: string,
+  context: C,
+  next: (specifier: string, context: C) => Resolved,
+): Resolved {
+  const resolved = resolve(specifier, context, next);
+  const isRetried = URL.parse(context.parentURL ?? '')?.searchParams.has(retryParameter);
+  return isRetried && isTypeScript(resolved.url) ? { ...resolved, url: retryUrlOf(resolved.url) } : resolved;
+}
+
+/** Compiles TypeScript after type stripping has refused it. A CommonJS file stays one, as under type stripping. */
+export function loadRetried<C extends Pick<Resolved, 'format'>>(
+  url: string,
+  context: C,
+  next: (url: string, context: C) => LoadFnOutput,
+): LoadFnOutput {
+  if (!isTypeScript(url)) return next(url, context);
+  const isModule =
+    !new URL(url).pathname.endsWith('.cts') &&
+    (context.format?.startsWith('module') || isWrittenAsModule(url));
+  return compiled(url, isModule ? 'module' : 'commonjs') ?? next(url, context);
 }
 
 /** Compiles the TypeScript files that the application's own loaders do not. */
@@ -113,7 +149,7 @@ function orCompiled(url: string, loaded: LoadFnOutput | null): LoadFnOutput {
   );
 }
 
-function compiled(url: string): LoadFnOutput | null {
-  const source = compile(url);
-  return source === null ? null : { format: 'module', source, shortCircuit: true };
+function compiled(url: string, format: 'module' | 'commonjs' = 'module'): LoadFnOutput | null {
+  const source = compile(url, format);
+  return source === null ? null : { format, source, shortCircuit: true };
 }
