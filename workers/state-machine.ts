@@ -1,7 +1,7 @@
 /** Entry point of the thread that runs a user's state machine. */
 import { workerData } from 'node:worker_threads';
 import { setHostedMachine } from '../src/base/process/hosted-machine.js';
-import { runThread } from '../src/base/process/launch.js';
+import { application, runThread } from '../src/base/process/launch.js';
 import { userFramesOf } from '../src/base/stack-text.js';
 import { CurrentCall } from '../src/runtime/machine/call-watch.js';
 import { loadClass } from '../src/runtime/machine/load-class.js';
@@ -16,7 +16,11 @@ process.once('exit', () =>
   init.port.postMessage({ exitFrames: userFramesOf(new Error()) } satisfies ExitCall),
 );
 let call: CurrentCall | null = null;
-setHostedMachine({ module: init.module, isCalled: () => call !== null && call.method !== null });
+setHostedMachine({
+  module: init.module,
+  parentModule: application().machineModule,
+  isCalled: () => call !== null && call.method !== null,
+});
 runThread(async () => {
   const Machine = await safePoint.run(() => loadClass(init));
   await safePoint.run(() => {

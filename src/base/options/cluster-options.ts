@@ -2,7 +2,7 @@
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
-import { isRunByImportOf } from '../process/hosted-machine.js';
+import { isRunByNestedImportOf } from '../process/hosted-machine.js';
 import { randomUint32 } from '../real-random.js';
 import { checkAddress } from './address.js';
 import { clusterTable } from './cluster-table.js';
@@ -134,7 +134,7 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
   if (keep && dataDir !== null)
     refuseOption('keep', keep, 'to be false when `dataDir` is set, because that folder is always kept');
   const stateMachine = moduleFrom(given.stateMachine);
-  if (stateMachine !== null && engine !== 'simulation' && isRunByImportOf(stateMachine))
+  if (stateMachine !== null && engine !== 'simulation' && isRunByNestedImportOf(stateMachine))
     refuseOption(
       'stateMachine',
       stateMachine,

@@ -5,6 +5,8 @@
 
 interface HostedMachine {
   readonly module: string;
+  /** The module of the state machine that has started this one's node, if any. */
+  readonly parentModule: string | undefined;
   /** Whether one of its methods is running. */
   readonly isCalled: () => boolean;
 }
@@ -16,8 +18,16 @@ export function setHostedMachine(machine: HostedMachine): void {
   Reflect.set(globalThis, key, machine);
 }
 
-/** Whether the caller runs because a node has imported this module, and not because it has called a method. */
-export function isRunByImportOf(module: string): boolean {
-  const machine = Reflect.get(globalThis, key) as HostedMachine | undefined;
-  return machine?.module === module && !machine.isCalled();
+/** Returns the state machine that this thread runs, if any. */
+export function hostedMachine(): HostedMachine | undefined {
+  return Reflect.get(globalThis, key) as HostedMachine | undefined;
+}
+
+/**
+ * Whether the caller runs because a node that this module has started imports the module again. A state machine may
+ * nest one cluster of its own class, and its methods may start any.
+ */
+export function isRunByNestedImportOf(module: string): boolean {
+  const machine = hostedMachine();
+  return machine?.module === module && machine.parentModule === module && !machine.isCalled();
 }

@@ -6,6 +6,7 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { checkCanStartProcesses } from '../installation.js';
+import { hostedMachine } from './hosted-machine.js';
 import './linked-coverage.js';
 import {
   acceptedByWorkers,
@@ -24,6 +25,8 @@ export interface Application {
   readonly nodeOptions: string | null;
   /** Whether a tool that no flag names compiles its TypeScript: Vitest, Jest or ts-node. */
   readonly isCompiledByTool: boolean;
+  /** The application's module, if the application is itself the state machine of a node. */
+  readonly machineModule?: string | undefined;
 }
 
 /** Options for `new Worker`. */
@@ -59,6 +62,7 @@ export function application(): Application {
       'VITEST' in process.env ||
       'JEST_WORKER_ID' in process.env ||
       Symbol.for('ts-node.register.instance') in process,
+    machineModule: hostedMachine()?.module,
   };
 }
 

@@ -17,7 +17,7 @@ const imports = `import fs from 'node:fs';
     await cluster.propose(1).finally(() => cluster.stop());
   }`;
 
-/** Runs `script.mjs`, which stops by itself at the second level of nesting. */
+/** Runs `script.mjs`, which stops by itself at the third level of nesting. */
 async function run(t: ExecutionContext, start: string, declaration = machine) {
   const cwd = await folderOf(t);
   writeFileSync(join(cwd, 'class.mjs'), `import './script.mjs'; ${machine}`);
@@ -28,12 +28,12 @@ async function run(t: ExecutionContext, start: string, declaration = machine) {
     const [stateMachine, level] = [import.meta.url, Number(process.env.LEVEL ?? 0)];
     process.env.LEVEL = level + 1;
     fs.appendFileSync('levels', String(level));
-    if (level < 2) { ${start} }`,
+    if (level < 3) { ${start} }`,
   );
   const { status, stderr } = spawnSync(process.execPath, ['script.mjs'], {
     cwd,
     encoding: 'utf8',
-    timeout: 60_000,
+    timeout: 240_000,
   });
   return { status, stderr, levels: readFileSync(join(cwd, 'levels'), 'utf8') };
 }
@@ -44,10 +44,13 @@ const bench = (options: string): string =>
 for (const [what, start] of Object.entries({
   'a cluster': 'await use({ stateMachine })',
   'a cluster of processes': "await use({ stateMachine, placement: 'processes' })",
-  'a cluster without awaiting it': 'use({ stateMachine })',
+  'a cluster without awaiting it': `Cluster.start({ nodes: 1, stateMachine })
+    .then((cluster) => cluster.waitFor('exited', { timeoutMs: 200_000 }))
+    .then(({ reason }) => { throw new Error(reason); })`,
   'a cluster whose class imports the script':
     "await use({ stateMachine: new URL('class.mjs', stateMachine) })",
-  'a cluster after its first command': `if (level > 0) globalThis.onApply = () => setImmediate(use, { stateMachine });
+  'a cluster after its first command': `if (level > 1) await use({ stateMachine });
+    else if (level > 0) globalThis.onApply = () => setImmediate(use, { stateMachine });
     else {
       const cluster = await Cluster.start({ nodes: 1, stateMachine });
       const exited = cluster.waitFor('exited');
@@ -59,7 +62,7 @@ for (const [what, start] of Object.entries({
     const replica = await Replica.start({ id: 'a', group: 'g', members, dataDir: 'data' + level, stateMachine });
     await replica.propose(1).finally(() => replica.stop())`,
   'a benchmark': bench(''),
-  'a benchmark under load': bench("contention: 'burners:1',"),
+  'a benchmark under load': bench("contention: 'hog:1/500@all',"),
 }))
   test.serial(
     `regression: a script that is its own state machine and starts ${what} gets the remedy`,
@@ -67,7 +70,7 @@ for (const [what, start] of Object.entries({
       const { status, stderr, levels } = await run(t, start);
       t.not(status, null, 'the script ends by itself');
       t.regex(stderr, /the class to a file of its own/u);
-      t.notRegex(levels, /2/u);
+      t.notRegex(levels, /3/u);
     },
   );
 
@@ -78,14 +81,24 @@ test.serial('a state machine may start a cluster of another class when it is imp
 });
 
 test.serial('a command may start a cluster of its own class', async (t) => {
-  const nesting = machine.replace(
-    'apply() {',
-    'async apply() { if (level === 1) await use({ stateMachine });',
-  );
-  t.like(await run(t, 'if (level === 0) await use({ stateMachine })', nesting), { status: 0, levels: '012' });
+  const nesting = machine.replace('apply() {', 'async apply() { if (level < 3) await use({ stateMachine });');
+  t.like(await run(t, 'if (level === 0) await use({ stateMachine })', nesting), {
+    status: 0,
+    levels: '0123',
+  });
 });
 
 test.serial('a state machine may start a cluster of its own class under another URL', async (t) => {
-  const start = "await use({ stateMachine: level === 0 ? stateMachine : stateMachine + '?inner' })";
+  const start =
+    "if (level < 2) await use({ stateMachine: level === 0 ? stateMachine : stateMachine + '?inner' })";
   t.like(await run(t, start), { status: 0, levels: '012' });
 });
+
+for (const placement of ['threads', 'processes'])
+  test.serial(
+    `regression: a state machine may nest one cluster of its own class on ${placement}`,
+    async (t) => {
+      const start = `if (level < 2) await use({ stateMachine, placement: '${placement}' })`;
+      t.like(await run(t, start), { status: 0, levels: '012' });
+    },
+  );
