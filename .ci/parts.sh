@@ -55,6 +55,7 @@ tools_of() {
     user | paused) echo strace promtool ;;
     system) echo strace go ;;
     manual) echo promtool ip nft openssl ;;
+    long-apps) echo curl ;;
     long-replica) echo ip nft haproxy ;;
     long-operations | long-released) echo strace ;;
     long-storage) echo strace ;;
