@@ -205,3 +205,22 @@ for (const [what, entry, files] of [
       );
       await expectResult(t, folder, [await node(version), 'app.mjs']);
     });
+
+test.serial(
+  "regression: compiling a simulated state machine leaves the application's TypeScript to Node.js",
+  async (t) => {
+    const files = {
+      ...manifest('module'),
+      ...compiled,
+      'effect.ts': "console.log('loaded'); export const unused = 1;",
+      // A compiler drops this import, and type stripping keeps it.
+      'later.ts': "import { unused } from './effect.ts';",
+      'app.mjs': `import { Cluster } from 'electorate';
+      const stateMachine = new URL('./counter.js', import.meta.url);
+      await (await Cluster.start({ engine: 'simulation', nodes: 1, stateMachine })).stop();
+      await import('./later.ts');`,
+    };
+    const folder = writeProgram(t, files, { tsx: await installed('tsx') });
+    t.regex((await runProgram(folder, [await node(26), 'app.mjs'])).stdout, /^loaded$/mu);
+  },
+);

@@ -65,12 +65,21 @@ function isWrittenAsModule(url: string): boolean {
   return moduleSyntax.test(source) && !commonJsExport.test(source);
 }
 
-const retryParameter = 'electorate-compiled';
+/**
+ * The paths of the retried modules and of what they import. The hooks stay registered, in a simulation on the
+ * application's thread, and must leave other files alone. The query of a URL cannot mark them, because `require` drops it.
+ */
+const retriedPaths = new Set<string>();
 
-/** Returns the URL for a second import of a module, because Node.js caches the failure of the first. */
+function isRetried(url = ''): boolean {
+  return retriedPaths.has(URL.parse(url)?.pathname ?? '');
+}
+
+/** Marks a module for compiling. Returns a new URL for it, because Node.js caches the failure of its first import. */
 export function retryUrlOf(module: string): string {
   const url = new URL(module);
-  url.searchParams.set(retryParameter, '1');
+  retriedPaths.add(url.pathname);
+  url.searchParams.set('electorate-compiled', '1');
   return url.href;
 }
 
@@ -81,8 +90,12 @@ export function resolveRetried<C extends { readonly parentURL?: string | undefin
   next: (specifier: string, context: C) => Resolved,
 ): Resolved {
   const resolved = resolve(specifier, context, next);
-  const isRetried = URL.parse(context.parentURL ?? '')?.searchParams.has(retryParameter);
-  return isRetried && isTypeScript(resolved.url) ? { ...resolved, url: retryUrlOf(resolved.url) } : resolved;
+  const { url } = resolved;
+  if (!isRetried(context.parentURL)) return resolved;
+  if (isTypeScript(url)) return { ...resolved, url: retryUrlOf(url) };
+  // A JavaScript file of the project may import TypeScript in turn.
+  if (specifier.startsWith('.')) retriedPaths.add(new URL(url).pathname);
+  return resolved;
 }
 
 /** Compiles TypeScript after type stripping has refused it. A CommonJS file stays one, as under type stripping. */
@@ -91,7 +104,7 @@ export function loadRetried<C extends Pick<Resolved, 'format'>>(
   context: C,
   next: (url: string, context: C) => LoadFnOutput,
 ): LoadFnOutput {
-  if (!isTypeScript(url)) return next(url, context);
+  if (!isTypeScript(url) || !isRetried(url)) return next(url, context);
   const isModule =
     !new URL(url).pathname.endsWith('.cts') &&
     (context.format?.startsWith('module') || isWrittenAsModule(url));
