@@ -7,7 +7,7 @@ import { ablationReport } from './experiments/ablate.js';
 import { adviceReport } from './experiments/advise.js';
 import { benchReport } from './bench/bench.js';
 import { aboutCases, isChart, onPage, say, type Block, type Report } from './blocks.js';
-import { isAlert, withFindingsFirst } from './findings/findings.js';
+import { findingNotes, isAlert, withFindingsFirst } from './findings/findings.js';
 import { endedEarly, failedCases, isMeasured } from './setup/conditions.js';
 import { dynatuneReport } from './experiments/dynatune.js';
 import { figure16Report } from './experiments/figure-16.js';
@@ -36,7 +36,7 @@ export function reportOf(given: Result): Report {
   const all = withFindingsFirst(result, [
     ...endedEarly(result),
     ...failedCases(result),
-    ...blocks.toSpliced(setup === -1 ? blocks.length : setup, 0, ...coverage),
+    ...blocks.toSpliced(setup === -1 ? blocks.length : setup, 0, ...findingNotes(result), ...coverage),
     ...memberExits(result),
   ]);
   return { title, cells, result, blocks: fitToScreen(all) };

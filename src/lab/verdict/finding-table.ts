@@ -160,6 +160,8 @@ export interface FindingRule<Subject> {
   readonly warns?: true;
   /** Set if a report shows the finding as an error, and not as a warning. */
   readonly isError?: true;
+  /** Set if the finding qualifies only one row of a table. A report then adds a note below it, and no warning. */
+  readonly isNote?: true;
   /** Set if the headlines and tables show the finding wherever it matters, so that a report adds no sentence. */
   readonly isShownByFigures?: true;
   /** A report adds no sentence if the same case or the whole result has one of these findings, which say the same. */
@@ -528,7 +530,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     find: (measured) => driftOf(measured)?.text ?? null,
     fails: [],
     severity: (measured) => driftOf(measured)?.ratio ?? 0,
-    remedy: 'Measure again on an idle machine.',
+    isNote: true,
   },
 };
 

@@ -4,7 +4,7 @@ import type { Result } from '../../lab/result/result.js';
 import { caseRules, findingRules, type CaseFindingType } from '../../lab/verdict/finding-table.js';
 import { findingsOf, type Finding } from '../../lab/verdict/findings.js';
 import { findingAlert } from './alerts.js';
-import { onPage, type Block } from '../blocks.js';
+import { onPage, say, type Block } from '../blocks.js';
 import { wrap } from '../render/wrap.js';
 
 /** Whether a block is a warning or an error. */
@@ -21,9 +21,10 @@ export function withFindingsFirst(result: Result, blocks: readonly Block[]): Blo
   const hasFigures = blocks.some(({ type }) => type !== 'sentence');
   const findings = findingsOf(result);
   const isNeedless = ({ type, cellIndex, fails }: Finding): boolean => {
-    const { isShownByFigures = false, impliedBy = [] } = findingRules[type];
+    const { isShownByFigures = false, isNote = false, impliedBy = [] } = findingRules[type];
     return (
       isShownByFigures ||
+      isNote ||
       (!hasFigures && cellIndex === null && fails.length === 0) ||
       findings.some((other) => impliedBy.includes(other.type) && [null, cellIndex].includes(other.cellIndex))
     );
@@ -41,6 +42,16 @@ export function withFindingsFirst(result: Result, blocks: readonly Block[]): Blo
     ...types.flatMap(alertsOf),
     ...blocks.filter((block) => !isAlert(block)),
   ];
+}
+
+/** Returns the findings that are notes as plain sentences. */
+export function findingNotes(result: Result): Block[] {
+  const notes = findingsOf(result).filter(({ type }) => findingRules[type].isNote);
+  return mergedAlerts(result, notes).flatMap((block) =>
+    block.type === 'sentence'
+      ? { ...say(block.text), pageOnly: block.pageOnly === true, needsRoom: true }
+      : [],
+  );
 }
 
 /** Shows the findings of one type in the worst case, and names the other cases. The page has their figures too. */

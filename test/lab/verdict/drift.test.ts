@@ -35,6 +35,7 @@ test('a drift of the campaign time is reported with both medians, in every forma
   const sweep = [campaigns(60, () => 2, { name: 'a' }), campaigns(60, warming, { name: 'b' })];
   for (const cells of [[campaigns(60, warming)], sweep]) {
     const report = reportOf(resultOf('bench', cells));
+    t.regex(renderText(report), /^Election latency/u, 'a drift is a note, and no warning');
     const expected = `drifted in the time for pre-vote and vote: p50 3.5 ms in the first 20 elections, and 1.5 ms in the last 20.`;
     for (const text of [renderText(report), renderMarkdown(report), await renderPage(report)])
       t.true(text.replaceAll(/\s+/gu, ' ').includes(expected));
