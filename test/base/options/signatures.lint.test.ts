@@ -64,7 +64,7 @@ test.serial('every public signature reports a surplus argument and an unknown op
         return warned;
       };
       const surplus = await complaintOf(parameters.length, 'surplus');
-      t.regex(surplus, /to be omitted, got 'surplus'/u, name);
+      t.regex(surplus, /to be omitted(?: \(this call stops .*\))?, got 'surplus'/u, name);
       const usage = /Usage: .*\((.*)\)$/mu.exec(surplus)?.[1]?.match(/\{.*?\}|\w+/gu) ?? [];
       t.is(usage.length, parameters.length, name);
       for (const [position, parameter] of parameters.entries()) {
