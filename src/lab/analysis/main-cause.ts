@@ -21,7 +21,7 @@ interface Evidence {
 /** Unfitness is the main cause from this share of the latency. Its shortest wait, one timeout, adds to two or three. */
 const unfitShare = 0.2;
 
-/** A plain timeout is long or short by chance, so its excess counts less than that of a part with a known cause. */
+/** A plain timeout varies at random, so its excess counts less than that of a part with a known cause. */
 const chanceWeight = 0.25;
 
 /** Returns clauses that name the main cause, from the most detailed wording to the shortest. */

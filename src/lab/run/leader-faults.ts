@@ -13,7 +13,6 @@ import type { InjectedLeaderFault } from '../analysis/find-elections.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
 import { isLeading } from '../faults/settle.js';
 import { pause, pausePrecisely, pauseUnless, within } from '../faults/waiting.js';
-import type { StartedCluster } from './threads.js';
 
 const everyMs = 1_000;
 /** The minimum duration of each fault. */
@@ -35,7 +34,7 @@ interface FaultSchedule {
   /** Called if a fault is left out, because the leader changed during the wait for its moment. */
   readonly dropped?: () => void;
   /** Delays the fault of a leader whose state machine is stuck, because a restart would erase that defect. */
-  readonly awaitProgress?: StartedCluster['awaitProgress'] | undefined;
+  readonly awaitProgress?: ((id: Leader['id'], signal: AbortSignal) => Promise<void>) | undefined;
 }
 
 /**

@@ -74,7 +74,7 @@ type MeasuredStart = Pick<StartOptions, 'signal' | 'onEvent'> &
   Pick<Task, 'recordTrouble' | 'recordSnapshot'>;
 
 /** A cluster under measurement. Disposing of it stops the cluster. */
-export interface StartedCluster extends AsyncDisposable {
+interface StartedCluster extends AsyncDisposable {
   readonly cluster: Cluster;
   /**
    * Records the nodes that are stuck, unless the signal aborts first. Every runner calls it once it has its figures.

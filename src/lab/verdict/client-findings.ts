@@ -1,5 +1,6 @@
 /** Detects what the figures of a case's clients hide. Each function returns a clause, or null. No side effects. */
 import { counted, inMs } from '../../base/text/format.js';
+import { failedWritesOf } from '../analysis/system-figures.js';
 import { measuredFaults } from '../result/latency.js';
 import type { CellResult } from '../result/result.js';
 import type { Run } from '../result/run.js';
@@ -26,7 +27,7 @@ export function whyClusterStoppedServing({ cell, runs, trouble = [] }: CellResul
 export function describeFailedWrites({ runs }: Pick<CellResult, 'runs'>): string | null {
   const all = runs.flatMap(({ clients }) => clients ?? []);
   const sent = all.reduce((sum, clients) => sum + clients.sent, 0);
-  const failed = sent - all.reduce((sum, { acknowledged }) => sum + acknowledged, 0);
+  const failed = failedWritesOf(runs) ?? 0;
   const method = all[0]?.method;
   if (failed <= 0 || method === undefined) return null;
   return `${failed.toLocaleString('en')} of ${counted(sent, 'write')} got no acknowledgement within ${method.deadlineMs / 1000} s`;
