@@ -4,13 +4,15 @@ import { devNull } from 'node:os';
 import { isatty } from 'node:tty';
 import { inspect } from 'node:util';
 
+/** The signals that a terminal or a service manager sends to all processes of a command. */
+export const interruptions: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+
 /**
- * Ignores the signals that a terminal or a service manager sends to all processes of a command. The command decides
- * what they mean, and may need this process to complete a measurement or to clean up. The caller must exit by itself
- * when its parent is gone.
+ * Ignores the {@link interruptions}. The command decides what they mean, and may need this process to complete a
+ * measurement or to clean up. The caller must exit by itself when its parent is gone.
  */
 export function ignoreInterruptions(): void {
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
+  for (const signal of interruptions) process.on(signal, () => {});
 }
 
 /**

@@ -3,8 +3,8 @@ import { isRecord } from '../../base/guards.js';
 import { connectToRelay } from '../../runtime/machine/output.js';
 import { invariant } from '../../raft/invariant.js';
 import { Watchdog } from '../watchdog.js';
-import { forkNode } from './fork-node.js';
 import type { ListenSettings } from './hosted-messages.js';
+import { LocalProcess } from './local-process.js';
 import { NodeProcess, SocketChannels, type Hosting } from './node-process.js';
 
 const loopback: ListenSettings = { host: '127.0.0.1', name: '127.0.0.1', credentials: null };
@@ -23,7 +23,7 @@ export function localHosting(temporaryFolder: string | null): Hosting {
     },
     createIncarnation(settings, listener) {
       invariant(watchdog !== null, 'the hosting is prepared before a node starts');
-      const child = forkNode(watchdog).on('message', (message) => {
+      const child = new LocalProcess(watchdog).on('message', (message: unknown) => {
         if (isRecord(message) && message['type'] === 'printed') output?.postMessage(message);
       });
       return new NodeProcess(settings, listener, child, loopback);

@@ -62,7 +62,6 @@ export interface Hosting {
 export class NodeProcess implements NodeIncarnation {
   readonly id: NodeId;
   readonly incarnation: number;
-  readonly pid: number | undefined;
   readonly controlPort: MessagePort;
   readonly requestPort: MessagePort;
   readonly eventPort: MessagePort;
@@ -99,7 +98,6 @@ export class NodeProcess implements NodeIncarnation {
     this.eventPort = events.port1;
     this.#ports = { control: control.port2, requests: requests.port2, events: events.port2 };
     this.#child = child;
-    this.pid = child.pid;
     this.deliver = windowedPipe(new SendWindow(settings, 'from'), (messages, done) =>
       this.#post({ type: 'call', verb: 'deliver', values: [messages] }, done),
     );
@@ -112,6 +110,10 @@ export class NodeProcess implements NodeIncarnation {
     this.opened = this.#listen(listener, startTimeoutMs(settings.stateMachineTimeoutMs));
     // Prevent an unhandled rejection if the start fails before the supervisor awaits it.
     this.opened.catch(() => undefined);
+  }
+
+  get pid(): number | undefined {
+    return this.#child.pid;
   }
 
   begin: NodeIncarnation['begin'] = () => this.#call('begin');

@@ -88,6 +88,31 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     });
   });
 
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+  withProcesses(`regression: a ${signal} to the group fails none of twenty nodes that are loading`, (t) => {
+    // The supervisor counts the new incarnation as soon as its process exists, long before Node.js has loaded it.
+    const script = `
+      const { Cluster } = await import('${library}');
+      const cluster = await Cluster.start({ nodes: 2, placement: 'processes' });
+      let exits = 0;
+      cluster.subscribe(({ type }) => type === 'exited' && (exits += 1));
+      process.on('${signal}', () => {});
+      ${waits}
+      for (let crashes = 1; crashes <= 20; crashes += 1) {
+        await cluster.crash('n2');
+        const restarted = cluster.restart('n2');
+        while ((await cluster.status()).nodes[1].incarnation <= crashes);
+        process.kill(-process.pid, '${signal}');
+        await restarted;
+      }
+      await cluster.propose('last', { timeoutMs: 60_000 });
+      process.exit(exits - 20);`;
+    return leavesNothing(t, script, async (child) => {
+      child.stdin?.end();
+      t.deepEqual(await once(child, 'exit'), [0, null]);
+    });
+  });
+
 withProcesses('a worker thread that is terminated leaves nothing, while its process runs on', async (t) => {
   const inWorker = `(async () => { ${hangs} cluster.subscribe(() => {}); require('node:worker_threads').parentPort.postMessage(0); })()`;
   const script = `
