@@ -138,8 +138,8 @@ const answers: Readonly<Record<string, readonly string[]>> = {
   'figure-16': [
     'Nothing was measured.',
     'There are too few elections to compare with the paper.',
-    '0 of 2 comparable timeout ranges match the paper; 2 differ.',
-    '0 of 2 comparable timeout ranges match the paper; 2 differ.',
+    '0 of 2 timeout ranges match the paper; 2 differ unexpectedly.',
+    '0 of 4 timeout ranges match the paper; 2 differ unexpectedly; 2 differ as expected.',
   ],
   advise: [
     'Nothing was measured.',
@@ -181,7 +181,7 @@ test('an aborted ablation lists what is missing, and does not warn of a busy mac
       columns: 10_000,
     });
   t.regex(textOf('most'), /Incomplete: with exit notice\./u);
-  for (const share of ['one', 'half', 'most']) t.regex(textOf(share), /under partial partitions/u);
+  for (const share of ['one', 'half', 'most']) t.regex(textOf(share), /in the failure scenarios/u);
   for (const experiment of ['ablate', 'advise']) t.notRegex(textOf('half', experiment), /busy/u);
 });
 

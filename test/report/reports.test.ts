@@ -187,6 +187,17 @@ test('an ablation lists a scenario whose election takes much longer without a fe
   });
 });
 
+test('regression: an ablation counts its failure scenarios, and its page describes them', async (t) => {
+  const cells = (['recover', 'deadlock'] as const).map((outcome): CellResult => {
+    const side = sideOf(outcome, 0);
+    const situations = [{ name: 'lost vote', outcome, elections: 1, termSteps: 1, stableAfterMs: 140 }];
+    return { ...side, summary: { ...side.summary, situations } };
+  });
+  const report = reportOf(resultOf('ablate', cells));
+  t.regex(renderText(report), /^What changes in 1 failure scenario/mu);
+  t.regex(await renderPage(report), /the first vote reply is lost/u);
+});
+
 test('figure 16: the paper’s samples match themselves, and slower ones are reported as different', (t) => {
   const cluster = { nodes: 5, profile: 'vanilla', electionTimeoutMs: 150, electionJitterMs: 150 } as const;
   const verdictOf = (laterMs: number): string | undefined => {
@@ -195,6 +206,28 @@ test('figure 16: the paper’s samples match themselves, and slower ones are rep
     return rowsOf(reportOf(result), /verdict/u)['150–300']?.at(-2);
   };
   t.deepEqual([verdictOf(0), verdictOf(60)], ['as in the paper', 'DIFFERS']);
+});
+
+const paperCase = (fromMs: number, toMs: number, laterMs: number): CellResult => {
+  const range = `${fromMs}-${toMs}`;
+  const timeouts = { electionTimeoutMs: fromMs, electionJitterMs: toMs - fromMs, heartbeatMs: fromMs / 2 };
+  return cellOf(
+    { name: range, logs: 'different', cluster: { nodes: 5, profile: 'vanilla', ...timeouts } },
+    (raftFigure16().get(range) ?? []).map((ms) => electionOf(ms + laterMs)),
+  );
+};
+
+test('regression: the headline of figure 16 counts every row of its table', (t) => {
+  const cases = [
+    paperCase(150, 300, 0),
+    paperCase(25, 50, 0),
+    paperCase(12, 24, 60),
+    paperCase(100, 200, 60),
+  ];
+  t.is(
+    blocksOf(reportOf(resultOf('figure-16', cases)), 'sentence').find(({ tone }) => tone === 'answer')?.text,
+    '2 of 4 timeout ranges match the paper; 1 differs unexpectedly; 1 differs as expected.',
+  );
 });
 
 const wishes = {

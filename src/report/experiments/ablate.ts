@@ -2,6 +2,7 @@
  * The ablation report: compares election latency with all protocol features against runs with one feature
  * toggled.
  */
+import { situations } from '../../lab/core-simulator/situations.js';
 import { isFaultInduced } from '../../lab/result/election.js';
 import type { CellResult, JudgedSituation, Result } from '../../lab/result/result.js';
 import { differenceOf, type Difference } from '../../lab/result/difference.js';
@@ -26,7 +27,7 @@ export function ablationReport(result: Result): Report {
   const missing = resultAlerts(
     result,
     ['endedEarly'],
-    `${parts}Not every feature was tested under partial partitions.`,
+    `${parts}Not every feature was tested in the failure scenarios.`,
   );
   if (full === undefined || incomplete.includes(full) || finished.length === 0)
     return {
@@ -120,8 +121,7 @@ function rowOf({ cell, summary: { electedMs } }: CellResult, difference: string)
 }
 
 /**
- * Lists the partial-partition scenarios whose outcome differs from the baseline. Most features matter in only
- * one or two.
+ * Lists the failure scenarios whose outcome differs from the baseline. Most features matter in only one or two.
  */
 function situationsTable(full: CellResult, others: readonly CellResult[]): Block[] {
   const baseline = new Map(full.summary.situations.map((situation) => [situation.name, situation]));
@@ -134,20 +134,25 @@ function situationsTable(full: CellResult, others: readonly CellResult[]): Block
   );
   if (rows.length === 0) return [];
   const kept = full.summary.situations.filter(({ outcome }) => outcome === 'recover').length;
-  const where =
-    kept === baseline.size ? 'every scenario' : `${kept} of ${counted(baseline.size, 'scenario')}`;
+  const where = kept === baseline.size ? 'each scenario' : `${kept} of them`;
   const untested = open.length === 0 ? '' : ` Not tested: ${namesOf(open)}.`;
   const note = `With all features, the cluster reaches a stable leader in ${where}.${untested}`;
-  const head = ['Under partial partitions', 'scenario', 'outcome', 'new terms'];
+  const shapes = situations
+    .filter(({ name }) => baseline.has(name))
+    .map(({ name, shape }) => [name, shape] as const);
+  const head = ['Variant', 'scenario', 'outcome', 'new terms'];
   const facts = [...new Set(rows.map(([, , outcome = '']) => outcome))].map((outcome) => {
     const names = rows.flatMap(([name = '', , own]) => (own === outcome ? name : []));
     return [outcome, [...new Set(names)].join(', ')] as const;
   });
   return [
-    { type: 'heading', text: 'Other outcomes under partial partitions' },
+    {
+      type: 'heading',
+      text: `What changes in ${counted(baseline.size, 'failure scenario')}, such as a flapping link or a lost vote`,
+    },
     { type: 'facts', facts },
     say(note, 'quiet'),
-    ...onPage({ type: 'table', head, rows }),
+    ...onPage({ type: 'table', head, rows }, { type: 'facts', facts: shapes }),
   ];
 }
 

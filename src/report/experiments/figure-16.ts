@@ -76,19 +76,22 @@ function verdictOf(range: string, times: readonly number[], paper: readonly numb
   return isNear ? 'too few to tell' : differs;
 }
 
-function headline(all: readonly Row[]): string {
-  const rows = all.filter(({ range }) => isExpected(range.replace('–', '-')));
+/** Counts the verdicts of the table. */
+function headline(rows: readonly Row[]): string {
   const count = (verdict: Row['verdict']): number => rows.filter((row) => row.verdict === verdict).length;
-  const [missed, open] = [count('DIFFERS'), count('too few to tell')];
-  if (rows.length === 0) return 'None of these timeout ranges is expected to match the paper.';
-  if (open === rows.length) return 'There are too few elections to compare with the paper.';
-  const others = [
-    ...(missed === 0 ? [] : [`${missed} ${missed === 1 ? 'differs' : 'differ'}`]),
-    ...(open === 0 ? [] : [`${open} with too few elections to tell`]),
-  ];
+  if (rows.length === 0) return 'Only plain Raft can be compared with the paper, and it was not measured.';
+  if (count('too few to tell') === rows.length)
+    return 'There are too few elections to compare with the paper.';
+  const clause = (verdict: Row['verdict'], one: string, several: string): string[] =>
+    count(verdict) === 0 ? [] : [`${count(verdict)} ${count(verdict) === 1 ? one : several}`];
   const matching = count('as in the paper');
-  const answer = `${matching} of ${counted(rows.length, 'comparable timeout range')} ${matching === 1 ? 'matches' : 'match'} the paper`;
-  return `${[answer, ...others].join('; ')}.`;
+  const clauses = [
+    `${matching} of ${counted(rows.length, 'timeout range')} ${matching === 1 ? 'matches' : 'match'} the paper`,
+    ...clause('DIFFERS', 'differs unexpectedly', 'differ unexpectedly'),
+    ...clause('differs, as expected', 'differs as expected', 'differ as expected'),
+    ...clause('too few to tell', 'has too few elections to tell', 'have too few elections to tell'),
+  ];
+  return `${clauses.join('; ')}.`;
 }
 
 function paperTable(rows: readonly Row[], others: readonly Row[]): Block {
