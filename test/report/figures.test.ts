@@ -5,7 +5,7 @@ import type { Calls, Result, Throughput } from '../../src/lab/result/result.js';
 import { summarize } from '../../src/lab/result/statistics.js';
 import type { CellOptions } from '../../src/lab/run/cell-options.js';
 import { reportOf } from '../../src/report/report.js';
-import { settingOf } from '../../src/report/setup/conditions.js';
+import { settingOf } from '../../src/report/setup/settings.js';
 import { unfolded } from '../../src/report/blocks.js';
 import { cellOf, electionOf, resultOf, runOf, throughputOf } from './fixture.js';
 

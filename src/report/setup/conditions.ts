@@ -1,13 +1,11 @@
 /**
  * Describes how a result was measured: the options, the machine, and how far it got.
  */
-import type { Delay } from '../../base/options/delay.js';
 import { isFaultInduced } from '../../lab/result/election.js';
 import { faults } from '../../lab/faults/faults.js';
 import type { FaultName } from '../../lab/faults/names.js';
 import { listed } from '../../base/text/format.js';
 import type { Machine } from '../../lab/result/machine.js';
-import { isLoadedBench, type Cell } from '../../lab/result/cell.js';
 import { stressRunsOf } from '../../lab/result/loads.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { describeCommands } from '../../lab/run/client-commands.js';
@@ -15,11 +13,10 @@ import { caseAlert, resultAlerts } from '../findings/alerts.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { areExternal, describeExternalMethod } from './external.js';
 import { describeMachine } from './machine.js';
-import { describeFailedLeaders, describeNetwork } from './network.js';
-import { describeProtocol } from './protocol-options.js';
-import { wrap } from '../render/wrap.js';
-import { describeLogs, preparedDataNotes } from './storage.js';
-import { counted, jitterShareOf, percent } from '../words.js';
+import { describeFailedLeaders } from './network.js';
+import { describeJitter, shortSetup } from './settings.js';
+import { preparedDataNotes } from './storage.js';
+import { counted } from '../words.js';
 
 /** Returns a warning that says how far an interrupted experiment got, or nothing for a complete one. */
 export function endedEarly(result: Result): Block[] {
@@ -141,12 +138,10 @@ export function lostHeartbeats({ cells }: Result): Block[] {
  */
 export function conditions(result: Result): Block[] {
   const { machine, cells, version } = result;
-  const settings = sharedSettings(cells, machine);
-  const shown = fittingSettings(settings);
-  const rest = settings.filter((setting) => !shown.includes(setting));
+  const { line, rest } = shortSetup(cells, machine);
   // Simulation results do not depend on the machine, so it is not named.
   const where = cells.some(({ cell }) => cell.engine === 'threads') ? ` ${describeMachine(machine)}` : '';
-  const further = `${rest.length === 0 ? '' : `Further settings: ${rest.join(', ')}.`}${describeJitter(cells, settings)}${where}`;
+  const further = `${rest.length === 0 ? '' : `Further settings: ${rest.join(', ')}.`}${describeJitter(cells)}${where}`;
   const [first = [], ...others] = cells.map(({ cell }) =>
     flatten(
       cell.system === undefined
@@ -164,7 +159,7 @@ export function conditions(result: Result): Block[] {
   );
   return [
     ...onPage({ type: 'heading', text: 'Setup' }),
-    say(setupLine(shown, rest.length > 0), 'quiet'),
+    say(line, 'quiet'),
     ...onPage(
       ...(further === '' ? [] : [say(further.trim(), 'quiet')]),
       ...preparedDataNotes(result),
@@ -183,132 +178,6 @@ export function conditions(result: Result): Block[] {
 function coarseTimers({ timerResolutionMs: ms = 1 }: Machine): Block[] {
   const text = `Timers on this machine tick every ${ms} ms. Heartbeats can be that much late, and shorter stalls are not detected.`;
   return ms > 1 ? [say(text, 'quiet')] : [];
-}
-
-/** Lists the main settings that all benchmark cases share. */
-export function settingOf(cells: readonly CellResult[], machine: Machine): string {
-  const settings = sharedSettings(cells, machine);
-  return `${setupLine(settings)}${describeJitter(cells, settings)}`;
-}
-
-function sharedSettings(cells: readonly CellResult[], machine: Machine): string[] {
-  const [first = [], ...others] = cells.map((each) => settingsOf(each, machine));
-  return first.filter((setting) => others.every((settings) => settings.includes(setting)));
-}
-
-function setupLine(settings: readonly string[], isPartial = false): string {
-  return `Setup${isPartial ? ' (in part)' : ''}: ${settings.join(', ')}.`;
-}
-
-/** The settings that leave the terminal first, in this order. The last pattern spares those that define a run. */
-const spareSettings = [
-  /^ranked|^one process each/u,
-  /heartbeat|^jitter|on disk|^writes taking/u,
-  /^(?!\d+ (?:node|member)|profile|rule|system|virtual|seed|.*election timeout|.* lost)/u,
-];
-
-/** Leaves out settings, the longest of a kind first, until the rest fits two lines. */
-function fittingSettings(all: readonly string[], shown = all): readonly string[] {
-  if (wrap(setupLine(shown, shown !== all), 80).length <= 2) return shown;
-  const longest = shown.toSorted((a, b) => b.length - a.length);
-  const [spare = longest[0]] = spareSettings.flatMap((kind) => longest.filter((text) => kind.test(text)));
-  return fittingSettings(
-    all,
-    shown.filter((setting) => setting !== spare),
-  );
-}
-
-/** States the range from which the cases without ranked successors draw their timeouts, if they have one range. */
-function describeJitter(cells: readonly CellResult[], settings: readonly string[]): string {
-  const drawing = cells
-    .filter(({ cell }) => cell.system === undefined && !cell.cluster.rules.rankedSuccessors)
-    .map(({ cell }) => cell.cluster);
-  const [first] = drawing;
-  if (first === undefined || settings.some((setting) => setting.startsWith('jitter'))) return '';
-  const subject = drawing.every(({ profile }) => profile === 'vanilla')
-    ? 'Plain Raft'
-    : 'A node without ranked successors';
-  const range = (end: string): string =>
-    ` ${subject} draws its timeout from T to ${end}, where T is the election timeout`;
-  const share = jitterShareOf(first);
-  if (drawing.every((cluster) => jitterShareOf(cluster) === share))
-    return `${range(`${Number((1 + share).toPrecision(3))}T`)} (${percent(share)} jitter).`;
-  return drawing.every(({ electionJitterMs }) => electionJitterMs === first.electionJitterMs)
-    ? `${range(`T + ${first.electionJitterMs} ms`)}. To draw from T to 2T, as etcd does, use \`--election-jitter 100%\`.`
-    : '';
-}
-
-function settingsOf({ cell, hasPreparedData }: CellResult, { fileSystem }: Machine): string[] {
-  const { cluster, engine, writes, clients, linkDelay, storeDelay, system } = cell;
-  const logs = describeLogs(cell, fileSystem);
-  const writers =
-    clients === null ? [] : [`${counted(clients.count, 'client')} writing every ${clients.intervalMs} ms`];
-  const load = isLoadedBench(cell) ? [`contention ${cell.contention}`] : [];
-  if (system !== undefined)
-    return [
-      `system ${system.name}`,
-      counted(cluster.voters.length, 'member'),
-      'one process each',
-      // An adapter decides what these mean for its system.
-      `requested election timeout ${cluster.electionTimeoutMs} ms`,
-      `requested heartbeat ${cluster.heartbeatMs} ms`,
-      ...writers,
-      ...load,
-      logs,
-      `seed ${cluster.seed}`,
-    ];
-  const { voters, learners, rules, adaptiveTimeout } = cluster;
-  return [
-    counted(voters.length, 'node'),
-    ...(learners.length === 0 ? [] : [counted(learners.length, 'learner')]),
-    adaptiveTimeout === null
-      ? `election timeout ${cluster.electionTimeoutMs} ms`
-      : `adaptive election timeout between ${adaptiveTimeout.minMs} and ${adaptiveTimeout.maxMs} ms`,
-    rules.rankedSuccessors
-      ? `ranked successors ${cluster.successorSlotMs} ms apart`
-      : `jitter up to ${cluster.electionJitterMs} ms`,
-    `heartbeat every ${cluster.heartbeatMs} ms`,
-    ...describeProtocol(cluster),
-    ...(cell.logs === 'different' ? ['logs that differ'] : []),
-    ...(writes === null
-      ? []
-      : [
-          counted(writes.clients, 'client'),
-          ...(writes.perSecond === undefined ? [] : [`${counted(writes.perSecond, 'request')} per second`]),
-          `values of ${counted(writes.valueBytes, 'byte')}`,
-        ]),
-    ...writers,
-    ...(cell.clientCommands === undefined
-      ? []
-      : [`client commands ${describeCommands(cell.clientCommands)}`]),
-    ...load,
-    ...(linkDelay === null
-      ? []
-      : [`messages ${cell.regions === undefined ? '' : 'within a region '}${delayOf(linkDelay, engine)}`]),
-    ...describeNetwork(cell),
-    ...(storeDelay === null ? [] : [`writes ${delayOf(storeDelay, engine)}`]),
-    engine === 'simulation' ? 'virtual time' : logs,
-    ...(hasPreparedData === true ? ['prepared data'] : []),
-    ...(cluster.placement === 'processes' ? ['one process per node'] : []),
-    ...(cluster.routing === 'supervisor' ? ['messages routed by the supervisor'] : []),
-    `seed ${cluster.seed}`,
-  ];
-}
-
-function delayOf(delay: Delay, engine: Cell['engine']): string {
-  const verb = engine === 'simulation' ? 'taking' : 'delayed by';
-  switch (delay.type) {
-    case 'fixed':
-      return `${verb} ${delay.ms} ms`;
-    case 'uniform':
-      return `${verb} ${delay.minMs} to ${delay.maxMs} ms`;
-    case 'lognormal':
-      return `${verb} a median of ${delay.medianMs} ms (lognormal, sigma ${delay.sigma})`;
-    case 'longTailed':
-      return `${verb} ${delay.minMs} to ${delay.maxMs} ms (long-tailed)`;
-    case 'sampled':
-      return `${verb} times sampled from earlier measurements`;
-  }
 }
 
 /** Flattens nested options into name-value pairs, e.g. `['rules.preVote', 'true']`. */

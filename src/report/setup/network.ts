@@ -6,13 +6,17 @@ import type { CellResult } from '../../lab/result/result.js';
 import type { Delay } from '../../base/options/delay.js';
 import { listed } from '../../base/text/format.js';
 
-/** Returns one phrase each for the loss, the regions, their delays and the priorities, if the case has them. */
-export function describeNetwork({ linkLoss = 0, regions, regionDelay, cluster }: Cell): string[] {
+/** Returns a phrase for the loss of messages, if the case has any. */
+export function describeLoss({ linkLoss = 0 }: Cell): string[] {
+  return linkLoss === 0 ? [] : [`${Number((100 * linkLoss).toPrecision(10))}% of messages lost`];
+}
+
+/** Returns one phrase each for the regions, their delays and the priorities, if the case has them. */
+export function describeTopology({ regions, regionDelay, cluster }: Cell): string[] {
   // The case of an external system has no priorities.
   const priorities = Object.entries(cluster.priorities ?? {}).toSorted(([, a], [, b]) => b - a);
   const places = Object.entries(regions ?? {}).map(([name, ids]) => `${name} (${ids.join(', ')})`);
   return [
-    ...(linkLoss === 0 ? [] : [`${Number((100 * linkLoss).toPrecision(10))}% of messages lost`]),
     ...(places.length === 0 ? [] : [`regions ${listed(places)}`]),
     ...(regionDelay === undefined ? [] : [describeRegionDelay(regionDelay)]),
     ...(priorities.length === 0 ? [] : [`priorities ${listed(priorities.map((pair) => pair.join('=')))}`]),

@@ -6,14 +6,22 @@ import { optionLines } from '../../base/options/option-table.js';
 import { standardRules, vanillaRules, type Rules } from '../../raft/options.js';
 import { plainText } from '../../base/text/plain-text.js';
 
-/** Returns one phrase for the profile, for each rule that differs from it, and for each other setting off its default. */
-export function describeProtocol(cluster: ResolvedClusterOptions): string[] {
-  const { profile, rules, electionTimeoutMs, adaptiveTimeout } = cluster;
+/** Returns one phrase for a profile other than the default, and one for each rule that differs from the profile. */
+export function describeRules({ profile, rules }: ResolvedClusterOptions): string[] {
   // A benchmark turns the exit notice off unless it is asked for.
   const ofProfile = { ...(profile === 'vanilla' ? vanillaRules : standardRules), exitNotice: false };
   const changed = (Object.keys(ofProfile) as (keyof Rules)[]).filter(
     (rule) => rules[rule] === !ofProfile[rule],
   );
+  return [
+    ...(profile === 'vanilla' ? ['profile vanilla (plain Raft)'] : []),
+    ...changed.map((rule) => `rule ${rule} ${rules[rule] ? 'on' : 'off'}`),
+  ];
+}
+
+/** Returns one phrase for each other setting of the protocol that differs from its default. */
+export function describeTuning(cluster: ResolvedClusterOptions): string[] {
+  const { rules, electionTimeoutMs, adaptiveTimeout } = cluster;
   // Several defaults depend on the election timeout.
   const plain = resolveClusterOptions({ electionTimeoutMs: 'adaptive' });
   const defaults = settingsOf({
@@ -22,11 +30,7 @@ export function describeProtocol(cluster: ResolvedClusterOptions): string[] {
     rules,
     adaptiveTimeout: plain.adaptiveTimeout,
   });
-  return [
-    ...(profile === 'vanilla' ? ['profile vanilla (plain Raft)'] : []),
-    ...changed.map((rule) => `rule ${rule} ${rules[rule] ? 'on' : 'off'}`),
-    ...settingsOf(cluster).filter((setting) => !defaults.includes(setting)),
-  ];
+  return settingsOf(cluster).filter((setting) => !defaults.includes(setting));
 }
 
 /** Words each option whose entry has a `setupText`. Results of earlier releases lack some. */

@@ -7,9 +7,10 @@ import type { CellResult, Result } from '../../lab/result/result.js';
 import { caseFindings, resultFindings } from '../../lab/verdict/findings.js';
 import { caseNoun } from '../../lab/verdict/words.js';
 import { counted, listed } from '../../base/text/format.js';
-import { isMeasured, settingOf } from './conditions.js';
+import { isMeasured } from './conditions.js';
 import { areExternal } from './external.js';
 import { describeMachine } from './machine.js';
+import { settingOf } from './settings.js';
 
 /** With more affected cases, a finding gives only their number. */
 const maxNamedCases = 2;

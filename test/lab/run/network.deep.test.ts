@@ -10,7 +10,7 @@ import { cellOptionTable, type CellOptions } from '../../../src/lab/run/cell-opt
 import { clusterOptionTable } from '../../../src/base/options/cluster-options.js';
 import { fixedDelay } from '../../../src/base/options/delay.js';
 import type { OptionSpec } from '../../../src/base/options/option-table.js';
-import { describeNetwork } from '../../../src/report/setup/network.js';
+import { describeLoss, describeTopology } from '../../../src/report/setup/network.js';
 import { seedCount } from '../../support/seeded.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 
@@ -147,6 +147,11 @@ test('ambiguous flags and ranges are refused with the spelling to use', (t) => {
   ] as const)
     t.throws(() => typed(option, text), { code: 'invalidOption', message });
 });
+
+const describeNetwork = (cell: ReturnType<typeof resolveCell>) => [
+  ...describeLoss(cell),
+  ...describeTopology(cell),
+];
 
 test('the setup line names the loss, the regions, their delays and the priorities', (t) => {
   t.deepEqual(describeNetwork(resolveCell({})), []);
