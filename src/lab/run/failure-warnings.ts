@@ -2,7 +2,7 @@
 import { realImmediate } from '../../base/time/real-timers.js';
 import { warn } from '../../base/warn.js';
 import type { CellResult, Result } from '../result/result.js';
-import type { CaseFindingType } from '../verdict/finding-table.js';
+import type { CaseFindingType } from '../verdict/finding-types.js';
 import { warnedFindings } from '../verdict/findings.js';
 
 /** Makes an experiment emit a process warning for each finding that the table marks with `warns`. */

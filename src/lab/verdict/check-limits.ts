@@ -5,7 +5,7 @@ import { withLabels } from '../result/labels.js';
 import { measuredFaults } from '../result/latency.js';
 import { disturbedFaults, expectsIdleMachine } from '../result/machine-stalls.js';
 import type { CellResult, Result } from '../result/result.js';
-import type { CaseFindingType, Check } from './finding-table.js';
+import type { CaseFindingType, Check } from './finding-types.js';
 import { caseFindings, hasFinding, resultFindings, type Finding } from './findings.js';
 import { limitedValue } from './limited-values.js';
 import type { Limit } from './limits.js';

@@ -1,15 +1,14 @@
 /** Looks up the findings of a case or a result. They are never stored, so old results get them too. No side effects. */
 import { withLabels } from '../result/labels.js';
 import type { CellResult, Result } from '../result/result.js';
-import {
-  caseRules,
-  resultRules,
-  type CaseFindingType,
-  type Check,
-  type FindingRule,
-  type ResultFindingType,
-  type StressOutcome,
-} from './finding-table.js';
+import { caseRules, resultRules } from './finding-table.js';
+import type {
+  CaseFindingType,
+  Check,
+  FindingRule,
+  ResultFindingType,
+  StressOutcome,
+} from './finding-types.js';
 import { caseNoun, withReason } from './words.js';
 
 /** A defect of a benchmark case, or of a whole result. */

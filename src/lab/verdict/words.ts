@@ -1,6 +1,7 @@
 /** The phrases that the verdict of a script shares with the reports. */
 import type { CellResult } from '../result/result.js';
-import { caseRules, type CaseFindingType } from './finding-table.js';
+import { caseRules } from './finding-table.js';
+import type { CaseFindingType } from './finding-types.js';
 
 /** Returns what follows "the" in a sentence about a case. After `withLabels`, only a single case can lack a name. */
 export function caseNoun({ cell }: CellResult): string {

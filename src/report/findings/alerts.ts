@@ -3,11 +3,8 @@
  * than `checkResult`. `test/report/alerts.lint.test.ts` checks that no report goes around this module.
  */
 import type { CellResult, Result } from '../../lab/result/result.js';
-import {
-  findingRules,
-  type CaseFindingType,
-  type ResultFindingType,
-} from '../../lab/verdict/finding-table.js';
+import { findingRules } from '../../lab/verdict/finding-table.js';
+import type { CaseFindingType, ResultFindingType } from '../../lab/verdict/finding-types.js';
 import { hasFinding, resultFindingsOfType, type Finding } from '../../lab/verdict/findings.js';
 import type { Block } from '../blocks.js';
 

@@ -1,7 +1,8 @@
 /** Opens a report with its findings, including those for which it has no words of its own. */
 import { counted, listed } from '../../base/text/format.js';
 import type { Result } from '../../lab/result/result.js';
-import { caseRules, findingRules, type CaseFindingType } from '../../lab/verdict/finding-table.js';
+import { caseRules, findingRules } from '../../lab/verdict/finding-table.js';
+import type { CaseFindingType } from '../../lab/verdict/finding-types.js';
 import { findingsOf, type Finding } from '../../lab/verdict/findings.js';
 import { findingAlert } from './alerts.js';
 import { onPage, say, type Block } from '../blocks.js';
@@ -31,10 +32,13 @@ export function withFindingsFirst(result: Result, blocks: readonly Block[]): Blo
   };
   const others = findings.filter((each) => !worded.has(each.type) && !isNeedless(each));
   const alertsOf = (wanted: Finding['type']): Block[] =>
-    mergedAlerts(
+    mergedMessages(
       result,
       others.filter(({ type }) => type === wanted),
-    );
+    ).flatMap(({ finding, text, pageOnly }) => {
+      const alert = findingAlert(finding, text);
+      return pageOnly ? onPage(alert) : alert;
+    });
   const types = [...new Set(others.map(({ type }) => type))].filter((type) => type !== 'unsafe');
   return [
     ...alertsOf('unsafe'),
@@ -47,15 +51,21 @@ export function withFindingsFirst(result: Result, blocks: readonly Block[]): Blo
 /** Returns the findings that are notes as plain sentences. */
 export function findingNotes(result: Result): Block[] {
   const notes = findingsOf(result).filter(({ type }) => findingRules[type].isNote);
-  return mergedAlerts(result, notes).flatMap((block) =>
-    block.type === 'sentence'
-      ? { ...say(block.text), pageOnly: block.pageOnly === true, needsRoom: true }
-      : [],
-  );
+  return mergedMessages(result, notes).map(({ text, pageOnly }) => ({
+    ...say(text),
+    pageOnly,
+    needsRoom: true,
+  }));
+}
+
+interface Message {
+  readonly finding: Finding;
+  readonly text: string;
+  readonly pageOnly: boolean;
 }
 
 /** Shows the findings of one type in the worst case, and names the other cases. The page has their figures too. */
-function mergedAlerts({ cells }: Result, findings: readonly Finding[]): Block[] {
+function mergedMessages({ cells }: Result, findings: readonly Finding[]): Message[] {
   const severityOf = ({ type, cellIndex }: Finding): number => {
     const measured = cells[cellIndex ?? -1];
     return (measured && caseRules[type as CaseFindingType].severity?.(measured)) ?? 0;
@@ -71,9 +81,11 @@ function mergedAlerts({ cells }: Result, findings: readonly Finding[]): Block[] 
   const also = rest.length === 0 ? '' : (endings.find(fits) ?? ` (${names.length + 1} cases)`);
   const prefix = worst?.type === 'unsafe' ? 'SAFETY VIOLATION. ' : '';
   return [
-    ...shown.map((each) =>
-      findingAlert(each, `${prefix}${each.message}${each === shown.at(-1) ? also : ''}`),
-    ),
-    ...onPage(...rest.map((each) => findingAlert(each))),
+    ...shown.map((finding) => ({
+      finding,
+      text: `${prefix}${finding.message}${finding === shown.at(-1) ? also : ''}`,
+      pageOnly: false,
+    })),
+    ...rest.map((finding) => ({ finding, text: finding.message, pageOnly: true })),
   ];
 }

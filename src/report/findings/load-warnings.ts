@@ -3,7 +3,7 @@ import { isFaultInduced } from '../../lab/result/election.js';
 import { stressRunsOf, whyNotTested } from '../../lab/result/loads.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import type { Run } from '../../lab/result/run.js';
-import type { CaseFindingType } from '../../lab/verdict/finding-table.js';
+import type { CaseFindingType } from '../../lab/verdict/finding-types.js';
 import { caseAlert } from './alerts.js';
 import type { Block } from '../blocks.js';
 import { judge, type Contended } from '../stress/cases.js';

@@ -6,7 +6,7 @@ import { completedRuns, loadsByRun } from '../../lab/result/loads.js';
 import type { CellResult } from '../../lab/result/result.js';
 import type { Run, RunLoad } from '../../lab/result/run.js';
 import { whyClusterStoppedServing } from '../../lab/verdict/client-findings.js';
-import type { CaseFindingType, StressOutcome } from '../../lab/verdict/finding-table.js';
+import type { CaseFindingType, StressOutcome } from '../../lab/verdict/finding-types.js';
 import { caseFindings, hasFinding, stressOutcomeOf, type MatchedRule } from '../../lab/verdict/findings.js';
 import { lossNoun } from '../../lab/verdict/words.js';
 import { counted, outcomeWords } from '../words.js';
