@@ -2,7 +2,7 @@
  * Finds the CPU load at which five replicas, and five etcd members, stop committing writes. Both groups run
  * at the same time, with the same timeouts, beside a rising number of busy loops.
  *
- *     node dist/bench/replicas/starved-replicas.js [--only running|starting] [LOOPS...]
+ *     node dist/bench/replicas/starved-replicas.js [--only running|starting] [--election-timeout 150] [LOOPS...]
  *
  * Linux shares the CPU between sessions first if autogroups are on, and then between their threads. Every
  * member and every loop therefore gets a session of its own, from `setsid`. Loops in one session would count as one.
@@ -24,7 +24,6 @@ import type { System, SystemGroup } from '../../src/lab/systems/system.js';
 import { figure, isSmoke, printHeader, size } from '../support/harness.js';
 
 const ids = Array.from({ length: size(5, 3) }, (_, at) => `n${at + 1}`);
-const settings = { ids, electionTimeoutMs: size(150, 500), heartbeatMs: size(30, 100) };
 /** How long the client writes to a running group. */
 const writingMs = size(10_000, 500);
 /** A running group is measured just after its start, and after this much use, in which V8 compiles its code. */
@@ -126,13 +125,16 @@ interface Row {
 }
 
 const { values, positionals } = parseArgs({
-  options: { only: { type: 'string' }, smoke: { type: 'boolean' } },
+  options: { only: { type: 'string' }, 'election-timeout': { type: 'string' }, smoke: { type: 'boolean' } },
   allowPositionals: true,
 });
 if (![undefined, 'running', 'starting'].includes(values.only))
   refuseOption('only', values.only, 'to be running or starting');
 const loads = positionals.length > 0 ? positionals.map(Number) : isSmoke ? [2] : [16, 32, 64, 96, 128];
 for (const loops of loads) checkValue('loops', { type: 'count', min: 0, max: maxBurners }, loops);
+const electionTimeoutMs = Number(values['election-timeout'] ?? size(150, 500));
+checkValue('election-timeout', { type: 'count', min: 50, max: 5000 }, electionTimeoutMs);
+const settings = { ids, electionTimeoutMs, heartbeatMs: Math.round(electionTimeoutMs / 5) };
 
 printHeader(
   `Progress beside busy loops: ${ids.length} members, T = ${settings.electionTimeoutMs}, h = ${settings.heartbeatMs}`,
