@@ -206,6 +206,19 @@ for (const [what, entry, files] of [
       await expectResult(t, folder, [await node(version), 'app.mjs']);
     });
 
+for (const specifier of ['./index.mjs', '#math'])
+  test.serial(`regression: an enum is compiled behind the JavaScript file ${specifier}`, async (t) => {
+    const files = {
+      ...compiled,
+      'package.json': JSON.stringify({ type: 'module', imports: { '#math': './index.mjs' } }),
+      'counter.ts': compiled['counter.ts'].replace('./math', specifier),
+      'index.mjs': "export * from './math/index.ts';",
+      'app.mjs': app(esm),
+    };
+    const folder = writeProgram(t, files, { tsx: await installed('tsx') });
+    await expectResult(t, folder, [await node(26), 'app.mjs']);
+  });
+
 test.serial(
   "regression: compiling a simulated state machine leaves the application's TypeScript to Node.js",
   async (t) => {

@@ -93,8 +93,8 @@ export function resolveRetried<C extends { readonly parentURL?: string | undefin
   const { url } = resolved;
   if (!isRetried(context.parentURL)) return resolved;
   if (isTypeScript(url)) return { ...resolved, url: retryUrlOf(url) };
-  // A JavaScript file of the project may import TypeScript in turn.
-  if (specifier.startsWith('.')) retriedPaths.add(new URL(url).pathname);
+  // A JavaScript file may import TypeScript in turn.
+  if (url.startsWith('file:')) retriedPaths.add(new URL(url).pathname);
   return resolved;
 }
 
