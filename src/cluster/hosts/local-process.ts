@@ -64,15 +64,22 @@ export class LocalProcess extends EventEmitter {
   #onExit(code: number | null, signal: NodeJS.Signals | null): void {
     const replay = this.#replay;
     const isInterrupted = signal !== null && interruptions.includes(signal) && this.#lastSignal !== 'SIGKILL';
-    if (replay !== null && isInterrupted) {
-      this.#child = this.#fork();
-      if (this.#child.connected) for (const message of replay) this.#child.send(message, () => {});
-      if (this.#lastSignal === 'SIGSTOP') this.#child.kill('SIGSTOP');
-      return;
-    }
+    if (replay !== null && isInterrupted && this.#replace(replay)) return;
     const holdsDisconnect = replay !== null && !this.#child.connected;
     this.#replay = null;
     if (holdsDisconnect) this.emit('disconnect');
     this.emit('exit', code, signal);
+  }
+
+  /** Returns false if the system refuses a new process. The node's start then fails with the exit of the old one. */
+  #replace(replay: readonly ToHosted[]): boolean {
+    try {
+      this.#child = this.#fork();
+    } catch {
+      return false;
+    }
+    if (this.#child.connected) for (const message of replay) this.#child.send(message, () => {});
+    if (this.#lastSignal === 'SIGSTOP') this.#child.kill('SIGSTOP');
+    return true;
   }
 }
