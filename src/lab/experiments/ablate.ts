@@ -57,7 +57,7 @@ const measuredShare = 0.25;
 /**
  * Measures what each protocol feature contributes. The first case has all features, and each further case
  * toggles one, such as `without pre-vote`. Each case's `summary.situations` shows how its rules handle
- * partial network failures.
+ * failure scenarios, such as a partial partition or a lost vote.
  *
  * @param options The options that all cases share. The defaults differ from `runExperiment`: the engine is
  * `'simulation'` with log-normal delays, `cluster.electionJitterMs` is 20, and `elections` is 1000, or 20 on

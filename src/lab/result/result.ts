@@ -295,7 +295,7 @@ export interface CellSummary {
   /** Read throughput and latency over all runs. Null unless the case measures throughput. */
   readonly reads: CallsSummary | null;
   /**
-   * How these rules behave in simulated partial network failures and stalls. Empty except in results of
+   * How these rules behave in simulated failure scenarios, such as a partial partition. Empty except in results of
    * `ablate`.
    */
   readonly situations: readonly JudgedSituation[];
