@@ -119,7 +119,8 @@ async function main(firstPort = '8101') {
   }
   for (const [id, url] of urls) console.log(`${id} is listening on ${url}`);
   const curl = 'curl -L --retry 5 --retry-connrefused';
-  console.log(`Write, crash the leader, repeat the write, and see that it counted once:
+  console.log(`Write, crash the leader, repeat the write, and see that it counted once.
+During the failover, curl reports refused connections and retries:
   ${curl} -X POST -H "Request-Id: a" ${urls.get('n1')}/increment
   ${curl} -X POST ${urls.get('n1')}/crash
   ${curl} -X POST -H "Request-Id: a" ${urls.get('n2')}/increment
