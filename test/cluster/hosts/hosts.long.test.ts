@@ -75,7 +75,8 @@ test.serial('nodes on two hosts elect a leader, fail over, and restart with thei
     t.is((await valuesAt(cluster, leader.id)).length, 1);
     // The nodes share a clock and exchange messages directly between processes.
     t.is((await cluster.status()).clockErrorMs, 0);
-    t.true((await cluster.status()).router.direct > 0);
+    // Messages pass through the supervisor until the TLS connections between the nodes are open.
+    await eventually(async () => (await cluster.status()).router.direct > 0);
 
     // When a host closes, its nodes exit and the other nodes continue.
     await two[Symbol.asyncDispose]();
