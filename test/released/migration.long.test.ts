@@ -1,7 +1,17 @@
 /** Converts stores between formats 1 and 2, and lets the released builds judge the results. */
 import { execFile } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import {
+  closeSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  rmSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type { ExecutionContext } from 'ava';
@@ -62,8 +72,23 @@ async function readAs(release: Release, path: string, group = 'billing', node = 
   return await contentOf(await openLevelStore(path, { format: 2, group, node }, { founded: true }));
 }
 
+/**
+ * Closes the descriptors of store folders that a stopped release has left, as the end of its process would. 0.1.0 opens
+ * a folder asynchronously to flush a snapshot, and Node.js leaks the descriptor if the thread is terminated meanwhile.
+ * This checkout would take it for another thread that is about to open the store.
+ */
+function closeLeakedFolders(dataDir: string): void {
+  const descriptors = existsSync(dataDir) && existsSync('/proc/self/fd') ? readdirSync('/proc/self/fd') : [];
+  for (const descriptor of descriptors) {
+    const link = `/proc/self/fd/${descriptor}`;
+    const isStoreFolder = existsSync(`${link}/LOCK`) && dirname(readlinkSync(link)) === realpathSync(dataDir);
+    if (isStoreFolder) closeSync(Number(descriptor));
+  }
+}
+
 /** Starts the cluster or the replica of a folder, with a release or with this checkout. */
 async function start(kind: 'Cluster' | 'Replica', dataDir: string, release?: Release) {
+  closeLeakedFolders(dataDir);
   const { Cluster, Replica } = release ? await importFrom<typeof current>(release, 'src/index.js') : current;
   const stateMachine = release
     ? pathToFileURL(fileOf(release, 'src/machine/map.js'))
