@@ -5,15 +5,15 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { basename, isAbsolute } from 'node:path';
-import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
+import { interruptions } from '../base/process/child-process.js';
 import { ownProcessEnvironment } from '../base/process/launch.js';
 import { watchdogMark } from '../base/process/process-tree.js';
 import { ElectorateError } from '../base/errors.js';
 import { packageFiles } from '../base/package-files.js';
 import { invariant } from '../raft/invariant.js';
 
-/** The resources to clean up. They are sent as one line of JSON. */
+/** The resources to clean up. After each change, all of them are sent as one line of JSON. */
 export interface Held {
   readonly processes: readonly number[];
   /** The processes to kill together with their descendants. */
@@ -30,50 +30,33 @@ interface HeldCgroup {
   readonly home: string;
 }
 
-/** One line of input: the complete current list of resources, or `allIsWell` to exit without cleaning up. */
-export type ToGuard = Held | 'allIsWell';
-
 export const nothingHeld: Held = { processes: [], trees: [], cgroups: [], folders: [] };
+
+/** Bounds the disposal of a watchdog under an endless stream of signals. */
+const maxReplacements = 100;
 
 /** Runs from `start` until it is disposed of. It then cleans up any resource that has not been released. */
 export class Watchdog implements AsyncDisposable {
-  readonly #process: ChildProcess;
-  readonly #input: Writable;
+  #process: ChildProcess;
   readonly #closed: Promise<void>;
   #held: Held = nothingHeld;
+  #isDisposed = false;
   #isGone = false;
 
-  private constructor(child: ChildProcess, input: Writable) {
+  private constructor(child: ChildProcess) {
     this.#process = child;
-    this.#input = input;
-    this.#closed = new Promise((resolve) => child.once('close', () => resolve()));
-    void this.#closed.then(() => (this.#isGone = true));
-    // Writes fail once the watchdog has exited. The next call of a `hold…` method then throws.
-    input.on('error', () => (this.#isGone = true));
+    this.#closed = this.#supervise();
   }
 
   /** @throws {ElectorateError} `startFailed` */
   static async start(): Promise<Watchdog> {
-    const entry = fileURLToPath(packageFiles.watchdog());
-    const child = spawn(process.execPath, [entry, watchdogMark], {
-      // A separate session keeps terminal signals away from the watchdog. With `/` as its working directory,
-      // it does not block the removal of any folder.
-      detached: true,
-      cwd: '/',
-      env: ownProcessEnvironment(),
-      // It holds this process's output open, so a test runner that reads it waits for the cleanup. As its own
-      // stdout, Node.js would reset the terminal at its exit.
-      stdio: ['pipe', 'ignore', 'ignore', ...(process.platform === 'win32' ? [] : [1, 2])],
-    });
+    const child = spawnWatchdog();
     try {
       await once(child, 'spawn');
     } catch (error) {
       throw new ElectorateError('startFailed', "The watchdog can't be started", { cause: error });
     }
-    // Let the command exit even if it never disposes of the watchdog.
-    child.unref();
-    invariant(child.stdin !== null, 'a spawned watchdog has its input');
-    return new Watchdog(child, child.stdin);
+    return new Watchdog(child);
   }
 
   get pid(): number {
@@ -135,13 +118,32 @@ export class Watchdog implements AsyncDisposable {
 
   /** Stops the watchdog, after it has cleaned up the resources that are still registered. */
   async [Symbol.asyncDispose](): Promise<void> {
-    const isHolding = Object.values(this.#held).some((list: readonly unknown[]) => list.length > 0);
-    if (!isHolding && !this.#isGone) {
-      this.#input.write(`${JSON.stringify('allIsWell' satisfies ToGuard)}\n`);
-    }
-    this.#input.end();
-    this.#process.ref();
+    this.#isDisposed = true;
+    this.#endInput();
     await this.#closed;
+  }
+
+  /**
+   * Resolves when the watchdog is gone for good. Its process ignores Ctrl-C only once it has loaded, so a process that
+   * such a signal ends has done nothing yet, and a new one takes its place.
+   */
+  async #supervise(): Promise<void> {
+    try {
+      for (let left = maxReplacements; (await endsByInterruption(this.#process)) && left > 0; left -= 1) {
+        this.#process = spawnWatchdog();
+        this.#send(this.#held);
+        if (this.#isDisposed) this.#endInput();
+      }
+    } catch {
+      // The system has refused a new process. `#hold` reports that like any other exit.
+    }
+    this.#isGone = true;
+  }
+
+  /** Starts the cleanup, and keeps this thread alive until it is done. */
+  #endInput(): void {
+    this.#process.stdin?.end();
+    this.#process.ref();
   }
 
   #hold(held: Held): void {
@@ -159,6 +161,30 @@ export class Watchdog implements AsyncDisposable {
   #send(held: Held): void {
     this.#held = held;
     if (this.#isGone) return;
-    this.#input.write(`${JSON.stringify(held satisfies ToGuard)}\n`);
+    this.#process.stdin?.write(`${JSON.stringify(held)}\n`);
   }
+}
+
+function spawnWatchdog(): ChildProcess {
+  const child = spawn(process.execPath, [fileURLToPath(packageFiles.watchdog()), watchdogMark], {
+    // A separate session keeps terminal signals away from the watchdog. With `/` as its working directory,
+    // it does not block the removal of any folder.
+    detached: true,
+    cwd: '/',
+    env: ownProcessEnvironment(),
+    // It holds this process's output open, so a test runner that reads it waits for the cleanup. As its own
+    // stdout, Node.js would reset the terminal at its exit.
+    stdio: ['pipe', 'ignore', 'ignore', ...(process.platform === 'win32' ? [] : [1, 2])],
+  });
+  // Writes fail once the process has exited, which its `close` event reports.
+  child.stdin?.on('error', () => {});
+  // Let the command exit even if it never disposes of the watchdog.
+  child.unref();
+  return child;
+}
+
+/** Waits for the end of the process. Rejects if the process could not be spawned. */
+async function endsByInterruption(child: ChildProcess): Promise<boolean> {
+  await once(child, 'close');
+  return child.signalCode !== null && interruptions.includes(child.signalCode);
 }

@@ -1,13 +1,13 @@
 /**
- * The main code of the watchdog process. It reads from stdin which resources its parent holds. If stdin ends
- * without `allIsWell`, as when the parent is killed, it cleans them up.
+ * The main code of the watchdog process. It reads from stdin which resources its parent holds. When stdin ends,
+ * as it also does if the parent is killed, it cleans them up.
  */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { isAlive, killTree, sendSignal, usersOfFolder } from '../../base/process/process-tree.js';
-import { nothingHeld, type Held, type ToGuard } from '../../cluster/watchdog.js';
+import { nothingHeld, type Held } from '../../cluster/watchdog.js';
 import { membersOf, systemFolders } from './cgroup/cgroup-folders.js';
 import { removeGroup } from './cgroup/temporary-cgroup.js';
 
@@ -15,21 +15,17 @@ import { removeGroup } from './cgroup/temporary-cgroup.js';
 const cleanUpMs = 10_000;
 const retryMs = 10;
 
-/** Resolves after `allIsWell`, or after the input has ended and the cleanup is done. */
+/** Resolves after the input has ended and the cleanup is done. */
 export async function guard(input: NodeJS.ReadableStream): Promise<void> {
   let held: Held = nothingHeld;
-  for await (const line of createInterface({ input })) {
-    const said = parse(line);
-    if (said === 'allIsWell') return;
-    held = said ?? held;
-  }
+  for await (const line of createInterface({ input })) held = parse(line) ?? held;
   await cleanUp(held);
 }
 
 /** Returns null for an incomplete line, which occurs if the writer was killed while writing it. */
-function parse(line: string): ToGuard | null {
+function parse(line: string): Held | null {
   try {
-    return JSON.parse(line) as ToGuard;
+    return JSON.parse(line) as Held;
   } catch {
     return null;
   }
