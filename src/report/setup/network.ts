@@ -3,8 +3,8 @@ import { isOneDelay, preferredLeader, regionOf } from '../../lab/faults/network.
 import type { Cell } from '../../lab/result/cell.js';
 import { measuredFaults } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
-import type { Delay } from '../../base/options/delay.js';
 import { listed } from '../../base/text/format.js';
+import { describeDelay } from './delay.js';
 
 /** Returns a phrase for the loss of messages, if the case has any. */
 export function describeLoss({ linkLoss = 0 }: Cell): string[] {
@@ -44,19 +44,4 @@ function failedLeadersOf(measured: CellResult): string[] {
 function describeRegionDelay(delay: NonNullable<Cell['regionDelay']>): string {
   if (isOneDelay(delay)) return `${describeDelay(delay)} one way between regions`;
   return `one-way delays ${listed(Object.entries(delay).map(([pair, each]) => `${pair} ${describeDelay(each)}`))}`;
-}
-
-function describeDelay(delay: Delay): string {
-  switch (delay.type) {
-    case 'fixed':
-      return `${delay.ms} ms`;
-    case 'uniform':
-      return `${delay.minMs} to ${delay.maxMs} ms`;
-    case 'lognormal':
-      return `a median of ${delay.medianMs} ms (lognormal, sigma ${delay.sigma})`;
-    case 'longTailed':
-      return `${delay.minMs} to ${delay.maxMs} ms (long-tailed)`;
-    case 'sampled':
-      return 'sampled times';
-  }
 }

@@ -1,11 +1,11 @@
 /** The setup line of a report: the settings that all of its cases share. */
-import type { Delay } from '../../base/options/delay.js';
-import { isLoadedBench, type Cell } from '../../lab/result/cell.js';
+import { isLoadedBench } from '../../lab/result/cell.js';
 import type { Machine } from '../../lab/result/machine.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { describeCommands } from '../../lab/run/client-commands.js';
 import { wrap } from '../render/wrap.js';
 import { counted, jitterShareOf, percent } from '../words.js';
+import { describeDelay } from './delay.js';
 import { describeLoss, describeTopology } from './network.js';
 import { describeRules, describeTuning } from './protocol-options.js';
 import { describeLogs } from './storage.js';
@@ -95,6 +95,7 @@ function settingsOf({ cell, hasPreparedData }: CellResult, { fileSystem }: Machi
       ...seed,
     ];
   const { voters, learners, rules, adaptiveTimeout } = cluster;
+  const delayed = engine === 'simulation' ? 'taking' : 'delayed by';
   const timeout =
     adaptiveTimeout === null
       ? `election timeout ${cluster.electionTimeoutMs} ms`
@@ -119,14 +120,14 @@ function settingsOf({ cell, hasPreparedData }: CellResult, { fileSystem }: Machi
       clientCommands !== undefined && `client commands ${describeCommands(clientCommands)}`,
       load,
       linkDelay !== null &&
-        `messages ${cell.regions === undefined ? '' : 'within a region '}${delayOf(linkDelay, engine)}`,
+        `messages ${cell.regions === undefined ? '' : 'within a region '}${delayed} ${describeDelay(linkDelay)}`,
     ),
     ...rated('defining', ...describeLoss(cell)),
     ...rated('major', ...describeTopology(cell)),
     // A simulation always has a write delay, whereas threads have one only on request.
     ...rated(
       engine === 'simulation' ? 'minor' : 'major',
-      storeDelay !== null && `writes ${delayOf(storeDelay, engine)}`,
+      storeDelay !== null && `writes ${delayed} ${describeDelay(storeDelay)}`,
     ),
     ...(engine === 'simulation' ? rated('defining', 'virtual time') : logs),
     ...rated(
@@ -137,20 +138,4 @@ function settingsOf({ cell, hasPreparedData }: CellResult, { fileSystem }: Machi
     ),
     ...seed,
   ];
-}
-
-function delayOf(delay: Delay, engine: Cell['engine']): string {
-  const verb = engine === 'simulation' ? 'taking' : 'delayed by';
-  switch (delay.type) {
-    case 'fixed':
-      return `${verb} ${delay.ms} ms`;
-    case 'uniform':
-      return `${verb} ${delay.minMs} to ${delay.maxMs} ms`;
-    case 'lognormal':
-      return `${verb} a median of ${delay.medianMs} ms (lognormal, sigma ${delay.sigma})`;
-    case 'longTailed':
-      return `${verb} ${delay.minMs} to ${delay.maxMs} ms (long-tailed)`;
-    case 'sampled':
-      return `${verb} times sampled from earlier measurements`;
-  }
 }
