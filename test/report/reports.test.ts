@@ -195,6 +195,7 @@ test('regression: an ablation counts its failure scenarios, and its page describ
   });
   const report = reportOf(resultOf('ablate', cells));
   t.regex(renderText(report), /^What changes in 1 failure scenario/mu);
+  t.regex(renderText(report), /a stable leader in 1 of 1 scenario\./u);
   t.regex(await renderPage(report), /the first vote reply is lost/u);
 });
 
@@ -227,6 +228,21 @@ test('regression: the headline of figure 16 counts every row of its table', (t) 
   t.is(
     blocksOf(reportOf(resultOf('figure-16', cases)), 'sentence').find(({ tone }) => tone === 'answer')?.text,
     '2 of 4 timeout ranges match the paper; 1 differs unexpectedly; 1 differs as expected.',
+  );
+});
+
+test('regression: a short run of figure 16 has too few elections, although 150–150 ms differs as expected', (t) => {
+  const short = paperCase(150, 300, 0);
+  const cases = [paperCase(150, 150, 60_000), { ...short, elections: short.elections.slice(0, 1) }];
+  const report = reportOf(resultOf('figure-16', cases));
+  t.regex(renderText(report), /150–150 .* differs, as expected/u);
+  t.regex(
+    blocksOf(report, 'table')[0]?.glossary ?? '',
+    /^Not expected to match: 150–150, 150–151 and 150–155 ms/u,
+  );
+  t.is(
+    blocksOf(report, 'sentence').find(({ tone }) => tone === 'answer')?.text,
+    'There are too few elections to compare with the paper.',
   );
 });
 

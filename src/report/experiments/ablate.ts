@@ -134,7 +134,7 @@ function situationsTable(full: CellResult, others: readonly CellResult[]): Block
   );
   if (rows.length === 0) return [];
   const kept = full.summary.situations.filter(({ outcome }) => outcome === 'recover').length;
-  const where = kept === baseline.size ? 'each scenario' : `${kept} of them`;
+  const where = `${kept} of ${counted(baseline.size, 'scenario')}`;
   const untested = open.length === 0 ? '' : ` Not tested: ${namesOf(open)}.`;
   const note = `With all features, the cluster reaches a stable leader in ${where}.${untested}`;
   const shapes = situations

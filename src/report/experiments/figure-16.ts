@@ -1,6 +1,7 @@
 /**
  * Reproduces Figure 16 of the Raft paper: compares ten election timeout ranges with the paper's own samples.
  */
+import { listed } from '../../base/text/format.js';
 import { raftFigure16 } from '../../lab/result/published.js';
 import type { Cell } from '../../lab/result/cell.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
@@ -80,11 +81,12 @@ function verdictOf(range: string, times: readonly number[], paper: readonly numb
 function headline(rows: readonly Row[]): string {
   const count = (verdict: Row['verdict']): number => rows.filter((row) => row.verdict === verdict).length;
   if (rows.length === 0) return 'Only plain Raft can be compared with the paper, and it was not measured.';
-  if (count('too few to tell') === rows.length)
+  const matching = count('as in the paper');
+  // An expected difference says nothing about the reproduction, and 150–150 ms shows one in any run.
+  if (count('too few to tell') > 0 && matching + count('DIFFERS') === 0)
     return 'There are too few elections to compare with the paper.';
   const clause = (verdict: Row['verdict'], one: string, several: string): string[] =>
     count(verdict) === 0 ? [] : [`${count(verdict)} ${count(verdict) === 1 ? one : several}`];
-  const matching = count('as in the paper');
   const clauses = [
     `${matching} of ${counted(rows.length, 'timeout range')} ${matching === 1 ? 'matches' : 'match'} the paper`,
     ...clause('DIFFERS', 'differs unexpectedly', 'differ unexpectedly'),
@@ -106,9 +108,16 @@ function paperTable(rows: readonly Row[], others: readonly Row[]): Block {
       figures(others.find((row) => row.range === range)?.times ?? [])[1],
     ]),
     glossary:
-      'Not expected to match: the first rows, where disk and timer noise in the original testbed exceeds the timeout jitter, and rows ' +
-      'with many split votes, where a candidate in the paper kept its old timer but electorate draws a new timeout.',
+      `Not expected to match: ${rangesWith('testbedScatter')} ms, where disk and timer noise in the original testbed ` +
+      `exceeds the timeout jitter, and ${rangesWith('candidateRearms')} ms, where votes often split and a candidate ` +
+      'in the paper kept its old timer but electorate draws a new timeout.',
   };
+}
+
+function rangesWith(departure: (typeof figure16)[number]['departure']): string {
+  return listed(
+    figure16.filter((row) => row.departure === departure).map(({ range }) => range.replace('-', '–')),
+  );
 }
 
 function figures(times: readonly number[]): [median: string, mean: string] {
