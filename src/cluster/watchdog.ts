@@ -42,6 +42,8 @@ export class Watchdog implements AsyncDisposable {
   #held: Held = nothingHeld;
   #isDisposed = false;
   #isGone = false;
+  /** Why the system refused a replacement, if it did. */
+  #spawnError: unknown;
 
   private constructor(child: ChildProcess) {
     this.#process = child;
@@ -50,13 +52,14 @@ export class Watchdog implements AsyncDisposable {
 
   /** @throws {ElectorateError} `startFailed` */
   static async start(): Promise<Watchdog> {
-    const child = spawnWatchdog();
     try {
+      const child = spawnWatchdog();
       await once(child, 'spawn');
+      return new Watchdog(child);
     } catch (error) {
+      if (error instanceof ElectorateError) throw error;
       throw new ElectorateError('startFailed', "The watchdog can't be started", { cause: error });
     }
-    return new Watchdog(child);
   }
 
   get pid(): number {
@@ -125,7 +128,8 @@ export class Watchdog implements AsyncDisposable {
 
   /**
    * Resolves when the watchdog is gone for good. Its process ignores Ctrl-C only once it has loaded, so a process that
-   * such a signal ends has done nothing yet, and a new one takes its place.
+   * such a signal ends has done nothing yet, and a new one takes its place. If the same signal ends this
+   * process too, nothing is cleaned up.
    */
   async #supervise(): Promise<void> {
     try {
@@ -134,8 +138,8 @@ export class Watchdog implements AsyncDisposable {
         this.#send(this.#held);
         if (this.#isDisposed) this.#endInput();
       }
-    } catch {
-      // The system has refused a new process. `#hold` reports that like any other exit.
+    } catch (error) {
+      this.#spawnError = error;
     }
     this.#isGone = true;
   }
@@ -148,8 +152,13 @@ export class Watchdog implements AsyncDisposable {
 
   #hold(held: Held): void {
     if (this.#isGone) {
-      const what = `The watchdog, process ${this.pid}, has exited, so nothing could be cleaned up after a crash`;
-      throw new ElectorateError('startFailed', what);
+      const cause = this.#spawnError;
+      const problem =
+        cause === undefined
+          ? `The watchdog, process ${this.pid}, has exited`
+          : "The watchdog can't be restarted";
+      const what = `${problem}, so nothing could be cleaned up after a crash`;
+      throw new ElectorateError('startFailed', what, { cause });
     }
     this.#send(held);
   }

@@ -75,7 +75,19 @@ for (const [name, queue] of [
     watchdog.holdFolder(folder);
     await watchdog[Symbol.asyncDispose]();
     t.true(existsSync(folder), 'no real watchdog has run');
-    t.throws(() => watchdog.holdFolder(folder), { code: 'startFailed', message: /has exited/u });
+    const isRefused = name.includes('replacement');
+    const { cause } = t.throws(() => watchdog.holdFolder(folder), {
+      code: 'startFailed',
+      message: isRefused ? /can't be restarted/u : /process [1-9]\d*, has exited/u,
+    });
+    t.is(cause instanceof Error, isRefused);
+  });
+
+for (const [how, refusal] of Object.entries(refusals))
+  withSignals(`regression: a watchdog whose first spawn ${how} fails with startFailed`, async (t) => {
+    spawnFirst(t, 'spawn', [refusal]);
+    const { cause } = await t.throwsAsync(Watchdog.start(), { code: 'startFailed' });
+    t.regex(String(cause), /ENOMEM|ENOENT/u);
   });
 
 for (const [how, refusal] of Object.entries(refusals))
