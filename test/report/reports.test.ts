@@ -246,6 +246,16 @@ test('regression: a short run of figure 16 has too few elections, although 150â€
   );
 });
 
+test('regression: figure 16 does not advise to change the timeouts of the paper', async (t) => {
+  const narrow = paperCase(150, 150, 0);
+  const leaderless = { ...narrow, summary: { ...narrow.summary, unelected: 1 } };
+  const report = reportOf(resultOf('figure-16', [leaderless, paperCase(150, 300, 0)]));
+  t.regex(renderText(report), /^2 of 2 timeout ranges match/u);
+  const page = await renderPage(report);
+  t.true(page.includes('splits the vote again and again'));
+  t.false(page.includes('raise it'));
+});
+
 const wishes = {
   nodes: 5,
   profile: 'standard',

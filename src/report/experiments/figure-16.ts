@@ -8,7 +8,8 @@ import type { CellResult, Result } from '../../lab/result/result.js';
 import { differenceOf } from '../../lab/result/difference.js';
 import { kolmogorovSmirnov, summarize } from '../../lab/result/statistics.js';
 import { figure16 } from '../../lab/core-simulator/figure-16.js';
-import { aboutCases, say, type Block, type Line, type Report } from '../blocks.js';
+import { aboutCases, onPage, say, type Block, type Line, type Report } from '../blocks.js';
+import { caseAlert } from '../findings/alerts.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, unelectedAlert } from '../setup/conditions.js';
 import { byTime, curveOf, curvesChart } from '../shared.js';
@@ -35,11 +36,15 @@ export function figure16Report(result: Result): Report {
   // Without jitter, candidates are expected to split the vote forever. The table shows that, so it needs no
   // warning.
   const withJitter = result.cells.filter(({ cell }) => cell.cluster.electionJitterMs > 0);
+  // The usual warning advises a larger jitter, but the paper sets it.
+  const splitVotes =
+    "In the paper's narrowest ranges, plain Raft splits the vote again and again, and may get no stable leader.";
   return {
     title: 'Reproduction of Figure 16 of the Raft paper',
     cells: result.cells,
     blocks: [
       ...unelectedAlert({ ...result, cells: withJitter }),
+      ...onPage(...caseAlert(result.cells, ['unworkableTiming'], splitVotes)),
       say(headline(own), 'answer'),
       say('One of five servers crashes. Two survivors have a complete log and can win.', 'quiet'),
       ...noteOmittedFaults([paperTable(own, others)], result.cells),
@@ -99,7 +104,7 @@ function headline(rows: readonly Row[]): string {
 function paperTable(rows: readonly Row[], others: readonly Row[]): Block {
   return {
     type: 'table',
-    head: ['Range, ms', 'p50', 'mean', 'paper: p50', 'mean', 'verdict', 'mean with all rules'],
+    head: ['Range, ms', 'p50', 'mean', 'paper p50', 'paper mean', 'verdict', 'mean with all rules'],
     rows: rows.map(({ range, times, paper, verdict }) => [
       range,
       ...figures(times),
