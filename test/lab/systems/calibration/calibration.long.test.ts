@@ -6,7 +6,7 @@
 import { testRequiring } from '../../../support/requirements.js';
 import { costlyRows, defectiveRows } from './defective-rows.js';
 import { healthyRows, loadedHealthyRows } from './healthy-rows.js';
-import { calibratePauses, pauseRows } from './pause-rows.js';
+import { calibratePauses, clusterPauseRows, systemPauseRows } from './pause-rows.js';
 import { calibrate } from './row.js';
 
 const test = testRequiring('/proc');
@@ -19,10 +19,13 @@ let running = 0;
 for (const row of [...loadedHealthyRows, ...costlyRows])
   test.serial(`${row.command} ${row.title}`, (t) => calibrate(t, row));
 
+for (const row of clusterPauseRows)
+  test.serial(`${row.command} ${row.title}`, (t) => calibratePauses(t, row));
+
 for (const row of [...defectiveRows, ...healthyRows])
   test(`${row.command} ${row.title}`, (t) => inTurn(() => calibrate(t, row)));
 
-for (const row of pauseRows)
+for (const row of systemPauseRows)
   test(`${row.command} ${row.title}`, (t) => inTurn(() => calibratePauses(t, row)));
 
 async function inTurn(work: () => Promise<void>): Promise<void> {

@@ -12,20 +12,24 @@ type PauseRow = Pick<Row, 'title' | 'command' | 'options'>;
 const loads = ['stop:250/500@n3', 'stop:167/1000@all'];
 const pausedShare = 0.5;
 
-const runners = [
-  ['bench', 'a cluster', '--elections 30'],
-  ['bench', 'a system', `--system ${adapter} --elections 30`],
-  ['stress', 'a cluster', '--runs 1 --duration 45s'],
-  ['stress', 'a system', `--system ${adapter} --runs 1 --duration 60s`],
-] as const;
+/** Each fault starts a node's process, so a few of these rows at a time can saturate two cores and delay the pauses. */
+export const clusterPauseRows: readonly PauseRow[] = [
+  ...rowsOf('bench', 'a cluster', '--elections 30'),
+  ...rowsOf('stress', 'a cluster', '--runs 1 --duration 45s'),
+];
 
-export const pauseRows: readonly PauseRow[] = runners.flatMap(([command, subject, options]) =>
-  loads.map((load) => ({
+export const systemPauseRows: readonly PauseRow[] = [
+  ...rowsOf('bench', 'a system', `--system ${adapter} --elections 30`),
+  ...rowsOf('stress', 'a system', `--system ${adapter} --runs 1 --duration 60s`),
+];
+
+function rowsOf(command: Row['command'], subject: string, options: string): PauseRow[] {
+  return loads.map((load) => ({
     title: `spreads the faults of ${subject} over the pauses of ${load}`,
     command,
     options: `${options} --contention ${load}`,
-  })),
-);
+  }));
+}
 
 /** Runs the row's command, and checks both shares by the kernel's account. */
 export async function calibratePauses(t: ExecutionContext, { command, options }: PauseRow): Promise<void> {
