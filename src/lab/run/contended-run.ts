@@ -253,7 +253,7 @@ export async function runUnderContention(
       }),
     },
   };
-  await started.checkNodes(interrupted);
+  await started.checkNodes(interrupted, cell.clientCommands && commands);
   return report;
 }
 

@@ -24,6 +24,7 @@ import { Recorder } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';
 import { nextDataDir } from './data-folders.js';
 import { FinalCheck } from './final-check.js';
+import { sendFinalWrites } from './final-writes.js';
 import { clocksOf, deliver, follow, messagesOf, runTrials } from './trials.js';
 import { TroubleWatch } from './trouble-watch.js';
 
@@ -57,7 +58,7 @@ export async function measureElections(cell: Cell, task: Task): Promise<void> {
   task.began(cluster);
   using commands = new Commands(cell.clientCommands, task.recordWrites);
   await runTrials(cell, task, { cluster, monitor, commands, beganMs, recording });
-  await finishTurn(started, task);
+  await finishTurn(started, task, cell.clientCommands && commands);
 }
 
 /**
@@ -79,8 +80,9 @@ interface StartedCluster extends AsyncDisposable {
   /**
    * Records the nodes that are stuck, unless the signal aborts first. Every runner calls it once it has its figures.
    * It is no part of the disposal, because a run that throws may not have undone its fault.
+   * @param commands The user's commands. If the run had a snapshot, the nodes first apply a few more.
    */
-  checkNodes(interrupted: AbortSignal): Promise<void>;
+  checkNodes(interrupted: AbortSignal, commands?: Commands): Promise<void>;
   /** Resolves once a node would pass that check, or the signal aborts. */
   readonly awaitProgress: (id: NodeId, signal: AbortSignal) => Promise<void>;
 }
@@ -99,15 +101,20 @@ export async function startMeasured(
     options.dataDir && (await nextDataDir(options.dataDir, resolveClusterOptions(options), signal));
   const watch = new TroubleWatch(recordTrouble);
   const check = new FinalCheck();
+  let hasSnapshot = false;
+  const seeSnapshot = (kind: 'taken' | 'restored'): void => {
+    hasSnapshot = true;
+    recordSnapshot?.(kind);
+  };
   const see = (event: ClusterEvent): void => {
     watch.see(event);
     check.see(event);
-    if (event.type === 'snapshotTaken') recordSnapshot?.('taken');
+    if (event.type === 'snapshotTaken') seeSnapshot('taken');
     else if (
       event.type === 'snapshotInstalled' ||
       (event.type === 'started' && event.snapshotIndex !== undefined)
     )
-      recordSnapshot?.('restored');
+      seeSnapshot('restored');
     onEvent?.(event);
   };
   const cluster = await startWith(
@@ -117,7 +124,8 @@ export async function startMeasured(
   );
   return {
     cluster,
-    checkNodes: async (interrupted) => {
+    checkNodes: async (interrupted, commands) => {
+      if (hasSnapshot && commands !== undefined) await sendFinalWrites(cluster, commands, interrupted);
       for (const trouble of await check.run(cluster, interrupted)) recordTrouble(trouble);
     },
     awaitProgress: (id, limit) => check.awaitProgress(cluster, id, limit),
@@ -133,8 +141,9 @@ export async function startMeasured(
 export async function finishTurn(
   started: StartedCluster,
   { signal, cancelled = signal }: Task,
+  commands?: Commands,
 ): Promise<void> {
-  await started.checkNodes(cancelled);
+  await started.checkNodes(cancelled, commands);
   cancelled.throwIfAborted();
 }
 

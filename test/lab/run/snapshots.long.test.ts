@@ -39,3 +39,30 @@ for (const [runner, options] of Object.entries(runners))
           t.regex(message, words);
         },
       );
+
+/** These runs end during their only fault, so no client writes after the restart. */
+const shortRunners = {
+  bench: { elections: 1 },
+  loadedBench: { elections: 1, contention: 'disk:1' },
+  stress: { durationMs: 500, clientIntervalMs: 300, contention: 'none', fault: 'crash' },
+} as const;
+
+for (const [runner, options] of Object.entries(shortRunners))
+  for (const placement of ['threads', 'processes'] as const)
+    test.serial(
+      `regression: ${runner} on ${placement} tests a restore at the very end of a run`,
+      async (t) => {
+        watchWarnings(t);
+        const stateMachine = new URL(
+          '../../state-machines/flawed-counter.js?snapshot-loses-state',
+          import.meta.url,
+        ).href;
+        const cluster = { nodes: 3, placement, stateMachine, snapshotAfter: 1 };
+        const result = await runExperiment('bench', [
+          { ...options, clients: 1, clientCommands: [1], cluster },
+        ]);
+        const { passed, message } = checkResult(result);
+        t.false(passed, message);
+        t.regex(message, flaws['snapshot-loses-state']);
+      },
+    );
