@@ -115,7 +115,7 @@ export interface CellResult {
   readonly rejectedWrites?: RejectedWrites | undefined;
   /**
    * The number of writes of `clientCommands` that got a result from the state machine, including those of a load or
-   * before a run. Absent without that option, and in results of earlier releases.
+   * before or after a run. Absent without that option, and in results of earlier releases.
    */
   readonly appliedWrites?: number | undefined;
   /** The snapshots of all nodes. Absent for a simulation or a system, and in results of earlier releases. */

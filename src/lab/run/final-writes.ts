@@ -3,9 +3,10 @@
  * stopped before the last restarted node has caught up.
  */
 import { ElectorateError } from '../../base/errors.js';
-import type { Cluster } from '../../cluster/cluster.js';
+import { runningTimeout } from '../../base/time/ticker.js';
+import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import type { Commands } from '../client/commands.js';
-import { within } from '../faults/waiting.js';
+import type { Trouble } from '../result/trouble.js';
 
 /** The result of a single command may not depend on the state. */
 const writes = 10;
@@ -14,25 +15,33 @@ const limitMs = 10_000;
 
 /**
  * Lets every node catch up, and then apply a few more commands. The cluster compares their results before it stops.
- * The caller must have ended its faults and loads.
- * @param interrupted Ends the writes at once.
+ * Returns trouble if the time ran out before the first command. The caller must have ended its faults and loads.
+ * @param interrupted Ends the writes at once, without any trouble.
  */
 export async function sendFinalWrites(
   cluster: Cluster,
   commands: Commands,
   interrupted: AbortSignal,
-): Promise<void> {
+): Promise<Trouble[]> {
+  const expired = new AbortController();
+  const cancel = runningTimeout(limitMs, () => expired.abort(), clientOf(cluster).engine.platform);
+  // The default timeout of `settle` would count a suspension.
+  const limit = { signal: AbortSignal.any([interrupted, expired.signal]), timeoutMs: Infinity };
+  let applied = 0;
   try {
-    await within(limitMs, interrupted, async (signal) => {
-      await cluster.settle({ signal });
-      for (let sent = 0; sent < writes; sent += 1) {
-        await commands.commit((command) => cluster.propose(command, { signal }));
-        // A node that fell behind would get another snapshot instead of the command.
-        await cluster.settle({ signal });
-      }
-    });
+    await cluster.settle(limit);
+    for (; applied < writes; applied += 1) {
+      await commands.commit((command) => cluster.propose(command, limit));
+      // A node that fell behind would get another snapshot instead of the command.
+      await cluster.settle(limit);
+    }
   } catch (error) {
-    // An event or the final check reports a node that has failed, has halted or is stuck.
-    if (!interrupted.aborted && !(error instanceof ElectorateError)) throw error;
+    // An event reports a node that has failed or halted.
+    if (!limit.signal.aborted && !(error instanceof ElectorateError)) throw error;
+  } finally {
+    cancel();
   }
+  if (applied > 0 || !expired.signal.aborted) return [];
+  const message = `A node was still behind ${limitMs / 1000} s after a run, so the last \`restore\` may be untested`;
+  return [{ type: 'restoreUntested', class: 'trouble', node: null, count: 1, message }];
 }

@@ -101,9 +101,9 @@ export async function startMeasured(
     options.dataDir && (await nextDataDir(options.dataDir, resolveClusterOptions(options), signal));
   const watch = new TroubleWatch(recordTrouble);
   const check = new FinalCheck();
-  let hasSnapshot = false;
+  const snapshots = new Set<'taken' | 'restored'>();
   const seeSnapshot = (kind: 'taken' | 'restored'): void => {
-    hasSnapshot = true;
+    snapshots.add(kind);
     recordSnapshot?.(kind);
   };
   const see = (event: ClusterEvent): void => {
@@ -125,7 +125,11 @@ export async function startMeasured(
   return {
     cluster,
     checkNodes: async (interrupted, commands) => {
-      if (hasSnapshot && commands !== undefined) await sendFinalWrites(cluster, commands, interrupted);
+      // A node that is behind may have yet to restore a snapshot.
+      if (snapshots.size > 0 && commands !== undefined) {
+        const untested = await sendFinalWrites(cluster, commands, interrupted);
+        if (snapshots.has('restored')) for (const trouble of untested) recordTrouble(trouble);
+      }
       for (const trouble of await check.run(cluster, interrupted)) recordTrouble(trouble);
     },
     awaitProgress: (id, limit) => check.awaitProgress(cluster, id, limit),

@@ -18,10 +18,11 @@ export function troubleReasons(
     const alike = entries.filter((each) => each.type === type);
     const count = alike.reduce((sum, each) => sum + each.count, 0);
     const nodes = alike.map(({ node }) => node ?? 'other nodes');
+    const where = alike.some(({ node }) => node !== null) ? `, on ${listed(nodes)}` : '';
     // The result keeps the whole stack.
     const [message = '', frame] = (alike[0] as Trouble).message.split(/\n\s*at /u);
     const first = `${message.replace(/\.$/u, '')}${frame === undefined ? '' : `, at ${frame}`}`;
-    return count === 1 ? first : `${first} (${counted(count, 'time')}, on ${listed(nodes)})`;
+    return count === 1 ? first : `${first} (${counted(count, 'time')}${where})`;
   });
 }
 

@@ -1,0 +1,44 @@
+/** Tests the writes at the end of a run in virtual time. */
+import test, { type ExecutionContext } from 'ava';
+import { Cluster } from '../../../src/cluster/cluster.js';
+import { Commands } from '../../../src/lab/client/commands.js';
+import { sendFinalWrites } from '../../../src/lab/run/final-writes.js';
+import { fakeRealLimits } from '../../cluster/fake-limits.js';
+import { followersOf, simulated } from '../../cluster/support.js';
+import { collectWarnings } from '../../cluster/warnings.js';
+
+const never = new AbortController().signal;
+
+async function start(t: ExecutionContext, flaw = 'none') {
+  collectWarnings(t);
+  fakeRealLimits(t);
+  const stateMachine = new URL(`../../state-machines/flawed-counter.js?${flaw}`, import.meta.url);
+  const cluster = await Cluster.start({ ...simulated, stateMachine, snapshotAfter: 1, audit: false });
+  t.teardown(() => cluster.stop());
+  await cluster.propose(1);
+  const [follower] = await followersOf(cluster, (await cluster.settle()).id);
+  return { cluster, follower };
+}
+
+for (const flaw of ['none', 'snapshot-loses-state'])
+  test(`regression: the final writes judge each of twenty restores of a counter with the flaw ${flaw}`, async (t) => {
+    const { cluster, follower } = await start(t, flaw);
+    for (let restores = 0; restores < 20; restores += 1) {
+      await cluster.sleep(100);
+      await cluster.restart(follower);
+      t.deepEqual(await sendFinalWrites(cluster, new Commands([1]), never), []);
+      await cluster.sleep(100);
+      const { differences = [] } = await cluster.node(follower).status();
+      t.is(differences.length > 0, flaw !== 'none');
+    }
+  });
+
+test('the final writes report a node that stays behind, unless they are interrupted', async (t) => {
+  const { cluster, follower } = await start(t);
+  await cluster.stallDisk(follower);
+  await cluster.propose(1);
+  t.deepEqual(await sendFinalWrites(cluster, new Commands([1]), AbortSignal.abort()), []);
+  t.like(await sendFinalWrites(cluster, new Commands([1]), never), [
+    { type: 'restoreUntested', class: 'trouble' },
+  ]);
+});
