@@ -256,6 +256,15 @@ test('regression: figure 16 does not advise to change the timeouts of the paper'
   t.false(page.includes('raise it'));
 });
 
+test('regression: figure 16 counts its verdicts if none of the chosen ranges is expected to match', (t) => {
+  const short = paperCase(150, 175, 0);
+  const cases = [paperCase(150, 155, 600), { ...short, elections: short.elections.slice(0, 1) }];
+  t.is(
+    blocksOf(reportOf(resultOf('figure-16', cases)), 'sentence').find(({ tone }) => tone === 'answer')?.text,
+    '0 of 2 timeout ranges match the paper; 1 differs as expected; 1 has too few elections to tell.',
+  );
+});
+
 const wishes = {
   nodes: 5,
   profile: 'standard',

@@ -24,6 +24,8 @@ interface Row {
   readonly measured: CellResult;
   /** The election timeout range, e.g. `150–300`. */
   readonly range: string;
+  /** Whether this range is expected to match the distribution in the paper. */
+  readonly shouldMatch: boolean;
   readonly paper: readonly number[];
   readonly times: readonly number[];
   readonly verdict: 'as in the paper' | 'too few to tell' | 'differs, as expected' | 'DIFFERS';
@@ -60,16 +62,13 @@ function rowOf(measured: CellResult): Row {
   const key = `${electionTimeoutMs}-${electionTimeoutMs + electionJitterMs}`;
   const paper = raftFigure16().get(key) ?? [];
   const times = byTime(measured.elections).map(({ firstElectedMs }) => firstElectedMs);
-  return { measured, range: key.replace('-', '–'), paper, times, verdict: verdictOf(key, times, paper) };
+  const shouldMatch = figure16.find((row) => row.range === key)?.departure === null;
+  const verdict = verdictOf(shouldMatch, times, paper);
+  return { measured, range: key.replace('-', '–'), shouldMatch, paper, times, verdict };
 }
 
-/** Whether this timeout range is expected to match the distribution in the paper. */
-function isExpected(range: string): boolean {
-  return figure16.find((row) => row.range === range)?.departure === null;
-}
-
-function verdictOf(range: string, times: readonly number[], paper: readonly number[]): Row['verdict'] {
-  const differs = isExpected(range) ? 'DIFFERS' : 'differs, as expected';
+function verdictOf(shouldMatch: boolean, times: readonly number[], paper: readonly number[]): Row['verdict'] {
+  const differs = shouldMatch ? 'DIFFERS' : 'differs, as expected';
   if (times.length === 0 || paper.length === 0) return differs;
   const { a, difference, interval } = differenceOf(paper, times, 'mean', 0.95);
   const distance = kolmogorovSmirnov(times, paper);
@@ -86,10 +85,11 @@ function verdictOf(range: string, times: readonly number[], paper: readonly numb
 function headline(rows: readonly Row[]): string {
   const count = (verdict: Row['verdict']): number => rows.filter((row) => row.verdict === verdict).length;
   if (rows.length === 0) return 'Only plain Raft can be compared with the paper, and it was not measured.';
-  const matching = count('as in the paper');
   // An expected difference says nothing about the reproduction, and 150–150 ms shows one in any run.
-  if (count('too few to tell') > 0 && matching + count('DIFFERS') === 0)
+  const expected = rows.filter(({ shouldMatch }) => shouldMatch);
+  if ((expected.length > 0 ? expected : rows).every(({ verdict }) => verdict === 'too few to tell'))
     return 'There are too few elections to compare with the paper.';
+  const matching = count('as in the paper');
   const clause = (verdict: Row['verdict'], one: string, several: string): string[] =>
     count(verdict) === 0 ? [] : [`${count(verdict)} ${count(verdict) === 1 ? one : several}`];
   const clauses = [
