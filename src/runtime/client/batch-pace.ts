@@ -2,9 +2,10 @@
  * Batches the requests of a replica while a CPU quota throttles it. A batch costs about as much CPU time as a single
  * request. If each request went on at once, a few of them would use up the quota, and the heartbeats would wait.
  *
- * Requests are held only while waiting can add to their batch. Those that arrive before the last batch is answered
- * wait for its callers to come back with their next requests. They go as soon as half of those callers have, or after
- * one interval. If no request has had to wait, there is nothing to collect, and the next one goes at once.
+ * Requests are held only while waiting can add to their batch. A request that arrives before the last batch is answered
+ * is held, because the callers of that batch usually send their next requests right after the reply. The next batch is
+ * sent once those new requests number half of the last batch, or after one interval. If no request has had to wait,
+ * there is nothing to collect, and the next one is sent at once.
  *
  * Each type of request has its own batches, so a slow query holds back no write, and a slow disk holds back no read.
  */
