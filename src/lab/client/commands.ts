@@ -18,6 +18,11 @@ export class Commands implements Disposable {
     this.#report = report;
   }
 
+  /** The number of the user's commands, which take turns. */
+  get length(): number {
+    return this.#list?.length ?? 0;
+  }
+
   /**
    * Proposes the next command, and resolves with the term in which it was committed. The state machine may reject the
    * command, but only after the commit, which is what a measurement waits for.

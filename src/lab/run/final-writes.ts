@@ -8,13 +8,13 @@ import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import type { Commands } from '../client/commands.js';
 import type { Trouble } from '../result/trouble.js';
 
-/** The result of a single command may not depend on the state. */
-const writes = 10;
+/** A short list is repeated, because a lost state may show only after several commands. */
+const minWrites = 10;
 /** A slow state machine can be minutes behind, and a stuck one never catches up. */
 const limitMs = 10_000;
 
 /**
- * Lets every node catch up, and then apply a few more commands. The cluster compares their results before it stops.
+ * Lets every node catch up, and then apply each command once more. The cluster compares their results before it stops.
  * Returns trouble if the time ran out before the first command. The caller must have ended its faults and loads.
  * @param interrupted Ends the writes at once, without any trouble.
  */
@@ -27,6 +27,7 @@ export async function sendFinalWrites(
   const cancel = runningTimeout(limitMs, () => expired.abort(), clientOf(cluster).engine.platform);
   // The default timeout of `settle` would count a suspension.
   const limit = { signal: AbortSignal.any([interrupted, expired.signal]), timeoutMs: Infinity };
+  const writes = Math.max(minWrites, commands.length);
   let applied = 0;
   try {
     await cluster.settle(limit);

@@ -22,6 +22,7 @@ import type { Task } from './cell-log.js';
 import { faults, defaultFault } from '../faults/faults.js';
 import { Recorder } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';
+import type { Trouble } from '../result/trouble.js';
 import { nextDataDir } from './data-folders.js';
 import { FinalCheck } from './final-check.js';
 import { sendFinalWrites } from './final-writes.js';
@@ -80,7 +81,7 @@ interface StartedCluster extends AsyncDisposable {
   /**
    * Records the nodes that are stuck, unless the signal aborts first. Every runner calls it once it has its figures.
    * It is no part of the disposal, because a run that throws may not have undone its fault.
-   * @param commands The user's commands. If the run had a snapshot, the nodes first apply a few more.
+   * @param commands The user's commands. If the run had a snapshot, the nodes first apply them once more.
    */
   checkNodes(interrupted: AbortSignal, commands?: Commands): Promise<void>;
   /** Resolves once a node would pass that check, or the signal aborts. */
@@ -122,18 +123,21 @@ export async function startMeasured(
     { isMeasured: true, reusesThreads, onWarning },
     { signal, onEvent: see },
   );
+  let untested: readonly Trouble[] = [];
   return {
     cluster,
     checkNodes: async (interrupted, commands) => {
       // A node that is behind may have yet to restore a snapshot.
-      if (snapshots.size > 0 && commands !== undefined) {
-        const untested = await sendFinalWrites(cluster, commands, interrupted);
-        if (snapshots.has('restored')) for (const trouble of untested) recordTrouble(trouble);
-      }
+      if (snapshots.size > 0 && commands !== undefined)
+        untested = await sendFinalWrites(cluster, commands, interrupted);
       for (const trouble of await check.run(cluster, interrupted)) recordTrouble(trouble);
     },
     awaitProgress: (id, limit) => check.awaitProgress(cluster, id, limit),
-    [Symbol.asyncDispose]: () => cluster.stop(),
+    [Symbol.asyncDispose]: async () => {
+      await cluster.stop();
+      // The node that missed the final writes may have finished the run's only restore since then.
+      if (snapshots.has('restored')) for (const trouble of untested) recordTrouble(trouble);
+    },
   };
 }
 

@@ -2,18 +2,24 @@
 import test, { type ExecutionContext } from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { Commands } from '../../../src/lab/client/commands.js';
+import type { Trouble } from '../../../src/lab/result/trouble.js';
 import { sendFinalWrites } from '../../../src/lab/run/final-writes.js';
+import { startMeasured } from '../../../src/lab/run/threads.js';
 import { fakeRealLimits } from '../../cluster/fake-limits.js';
 import { followersOf, simulated } from '../../cluster/support.js';
 import { collectWarnings } from '../../cluster/warnings.js';
 
 const never = new AbortController().signal;
 
+function optionsOf(flaw: string) {
+  const stateMachine = new URL(`../../state-machines/flawed-counter.js?${flaw}`, import.meta.url);
+  return { ...simulated, stateMachine, snapshotAfter: 1, audit: false };
+}
+
 async function start(t: ExecutionContext, flaw = 'none') {
   collectWarnings(t);
   fakeRealLimits(t);
-  const stateMachine = new URL(`../../state-machines/flawed-counter.js?${flaw}`, import.meta.url);
-  const cluster = await Cluster.start({ ...simulated, stateMachine, snapshotAfter: 1, audit: false });
+  const cluster = await Cluster.start(optionsOf(flaw));
   t.teardown(() => cluster.stop());
   await cluster.propose(1);
   const [follower] = await followersOf(cluster, (await cluster.settle()).id);
@@ -42,3 +48,34 @@ test('the final writes report a node that stays behind, unless they are interrup
     { type: 'restoreUntested', class: 'trouble' },
   ]);
 });
+
+test('regression: the final writes include every command of a long list', async (t) => {
+  const { cluster } = await start(t);
+  await sendFinalWrites(cluster, new Commands([...Array.from({ length: 30 }, () => 0), 1000]), never);
+  t.like(await cluster.propose(0), { result: 1001 });
+});
+
+for (const restores of [true, false])
+  test(`regression: a node that ${restores ? 'restores only after' : 'misses'} the final writes leaves ${restores ? 'an' : 'no'} untested restore`, async (t) => {
+    collectWarnings(t);
+    fakeRealLimits(t);
+    const trouble: Trouble[] = [];
+    {
+      await using started = await startMeasured(optionsOf('none'), {
+        recordTrouble: (each) => void trouble.push(each),
+      });
+      const { cluster } = started;
+      const [follower] = await followersOf(cluster, (await cluster.settle()).id);
+      const fault = await cluster.stallDisk(follower);
+      for (let write = 0; write < 50; write += 1) await cluster.propose(1);
+      await started.checkNodes(never, new Commands([1]));
+      if (restores) {
+        await cluster.heal(fault);
+        await cluster.settle();
+      }
+    }
+    t.deepEqual(
+      trouble.map(({ type }) => type),
+      restores ? ['restoreUntested'] : [],
+    );
+  });
