@@ -257,49 +257,62 @@ inBrowser.serial('a recording shows all its contents, from its first event', asy
   t.deepEqual(errors, []);
 });
 
-inBrowser.serial('an hour of twenty-five nodes: frames stay short, and memory bounded', async (t) => {
-  const listeners: EventFeed['listeners'] = new Set();
-  await using served = await servePage(null, { listeners: listeners, nowMs: () => 0, emit: () => {} }, html);
-  await using shown = await openPage(served.address);
-  const { page, errors } = shown;
-  const devtools = await page.context().newCDPSession(page);
-  // Measure CPU time, so that other load on the machine does not count against the page.
-  await devtools.send('Performance.enable', { timeDomain: 'threadTicks' });
-  const measure = async (name: string): Promise<number> => {
-    const { metrics } = await devtools.send('Performance.getMetrics');
-    return metrics.find((metric) => metric.name === name)?.value ?? Number.NaN;
-  };
-  const heapBytes: number[] = [];
-  for (let minute = 0; minute < 60; minute += 1) {
-    const moments = minuteOf(25, minute);
-    for (const read of listeners) read(moments);
-    // Each wait costs frames. Five minutes of events are fewer than the server queues for a page.
-    if (minute % 5 !== 4) continue;
-    await page.locator('#told li', { hasText: `Minute ${minute + 1} is over` }).waitFor({ timeout: 150_000 });
-    if (minute % 10 !== 9) continue;
-    await devtools.send('HeapProfiler.collectGarbage');
-    heapBytes.push(await measure('JSHeapUsedSize'));
-  }
-  const [first = 0, , , , , last = 0] = heapBytes;
-  t.true(last < 1.5 * first, `${heapBytes.join(', ')} bytes after each ten minutes`);
-  t.is(await page.locator('.node').count(), 25);
-  // An election whose events were evicted can be read but not selected.
-  t.true(await page.locator('#told button').last().isDisabled());
-  const oldest = page.locator('#told button:enabled').last();
-  const seconds = (await oldest.textContent()) ?? '';
-  await oldest.click();
-  await page.locator('#now', { hasText: /, at \S+ speed/u }).waitFor();
-  t.true(Number.parseFloat((await page.textContent('#now')) ?? '') < Number.parseFloat(seconds));
+inBrowser.serial(
+  'an hour of twenty-five nodes: the work of a frame and the memory stay bounded',
+  async (t) => {
+    const listeners: EventFeed['listeners'] = new Set();
+    await using served = await servePage(
+      null,
+      { listeners: listeners, nowMs: () => 0, emit: () => {} },
+      html,
+    );
+    await using shown = await openPage(served.address);
+    const { page, errors } = shown;
+    const devtools = await page.context().newCDPSession(page);
+    const heapBytes: number[] = [];
+    for (let minute = 0; minute < 60; minute += 1) {
+      const moments = minuteOf(25, minute);
+      for (const read of listeners) read(moments);
+      // Each wait costs frames. Five minutes of events are fewer than the server queues for a page.
+      if (minute % 5 !== 4) continue;
+      await page
+        .locator('#told li', { hasText: `Minute ${minute + 1} is over` })
+        .waitFor({ timeout: 150_000 });
+      if (minute % 10 !== 9) continue;
+      await devtools.send('HeapProfiler.collectGarbage');
+      heapBytes.push((await devtools.send('Runtime.getHeapUsage')).usedSize);
+    }
+    const [first = 0, , , , , last = 0] = heapBytes;
+    t.true(last < 1.5 * first, `${heapBytes.join(', ')} bytes after each ten minutes`);
+    t.is(await page.locator('.node').count(), 25);
+    // An election whose events were evicted can be read but not selected.
+    t.true(await page.locator('#told button').last().isDisabled());
+    const oldest = page.locator('#told button:enabled').last();
+    const seconds = (await oldest.textContent()) ?? '';
+    await oldest.click();
+    await page.locator('#now', { hasText: /, at \S+ speed/u }).waitFor();
+    t.true(Number.parseFloat((await page.textContent('#now')) ?? '') < Number.parseFloat(seconds));
 
-  const beganSeconds = await measure('TaskDuration');
-  const frames = 60;
-  await page.evaluate(`new Promise((resolve) => {
-    let left = ${frames};
-    const frame = () => (left-- > 0 ? requestAnimationFrame(frame) : resolve());
+    // Even the CPU time of a frame doubles on a busy machine, so the test counts calls and new elements.
+    await devtools.send('Profiler.enable');
+    await devtools.send('Profiler.startPreciseCoverage', { callCount: true });
+    const added = await page.evaluate<number>(`new Promise((resolve) => {
+    let [left, added] = [60, 0];
+    new MutationObserver((changes) => {
+      for (const { addedNodes } of changes) added += addedNodes.length;
+    }).observe(document, { childList: true, subtree: true });
+    const frame = () => (left-- > 0 ? requestAnimationFrame(frame) : resolve(added));
     frame();
   })`);
-  const frameMs = (((await measure('TaskDuration')) - beganSeconds) * 1000) / frames;
-  t.log(`${frameMs.toFixed(1)} ms a frame, ${(last / 1e6).toFixed(0)} MB`);
-  t.true(frameMs < 16, `${frameMs} ms a frame`);
-  t.deepEqual(errors, []);
-});
+    const { result } = await devtools.send('Profiler.takePreciseCoverage');
+    const counted = result.flatMap(({ functions }) => functions);
+    // Frames also run between the commands, so the page's own count of them is the divisor.
+    const frames = counted.find(({ functionName }) => functionName === 'drawScene')?.ranges[0]?.count ?? 0;
+    const calls = counted.reduce((sum, { ranges }) => sum + (ranges[0]?.count ?? 0), 0);
+    const work = `${Math.round(calls / frames)} calls and ${Math.round(added / frames)} new elements in each of ${frames} frames`;
+    t.log(`${work}, ${(last / 1e6).toFixed(0)} MB`);
+    // One pass over the 20,000 retained events would exceed the first limit, and a redraw of all nodes the second.
+    t.true(calls / frames < 20_000 && added / frames < 100, work);
+    t.deepEqual(errors, []);
+  },
+);
