@@ -36,6 +36,7 @@ testRecording('0.6.0', 'c175a1af.jsonl', [...firstFrameTypes, 'exitSocket'], 220
 testRecording('0.7.0', 'e0e348af.jsonl', [...firstFrameTypes, 'exitSocket'], 220_873_648);
 testRecording('0.8.0', '4cf90294.jsonl', [...firstFrameTypes, 'exitSocket'], 220_907_026);
 testRecording('0.9.0', '2f93bbbe.jsonl', [...firstFrameTypes, 'exitSocket'], 220_939_698);
+testRecording('1.0.0', 'f50c9a9f.jsonl', [...firstFrameTypes, 'exitSocket'], 220_986_926);
 
 function testRecording(
   release: Release,

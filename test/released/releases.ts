@@ -16,6 +16,7 @@ export const commits = {
   '0.7.0': 'e0e348af',
   '0.8.0': '4cf90294',
   '0.9.0': '2f93bbbe',
+  '1.0.0': 'f50c9a9f',
 } as const;
 
 export type Release = keyof typeof commits;
