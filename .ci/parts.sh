@@ -27,6 +27,9 @@ long_manual_tests=(
   test/replica/operations/{cert-manager,deployed,process-managers}.long.test.ts
 )
 
+# This file limits an election latency under its own load, so no other file may run beside it.
+load_test=test/apps/load.long.test.ts
+
 # Prints the part that runs a file of the `long` tier. The last rule leaves no file without a part.
 part_of() {
   is_among "$1" "${long_manual_tests[@]}" && echo manual && return
@@ -111,6 +114,7 @@ run_stages_of() {
       stage npm run format -- --check
       stage npm test -- "${short_manual_tests[@]}"
       stage test_long "$1"
+      stage npm test -- long "$load_test"
       ;;
     long-other)
       stage test_long "$1"
@@ -166,6 +170,6 @@ test_long() {
   local file files=()
   while read -r file; do
     if [ "$(part_of "$file")" = "$1" ]; then files+=("$file"); fi
-  done < <(find test -name '*.long.test.ts' | sort)
+  done < <(find test -name '*.long.test.ts' ! -path "$load_test" | sort)
   npm test -- long "${files[@]}"
 }

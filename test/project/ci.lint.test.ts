@@ -120,6 +120,14 @@ test('the part `manual` runs exactly the tests that read a page or take code fro
   t.deepEqual(files.toSorted(), testFiles.filter((file) => readsManual.test(textOf(file))).toSorted());
 });
 
+test('regression: a test file that needs an idle machine runs alone', (t) => {
+  const files = testFiles.filter((file) => /^.*needs? an idle machine/u.test(textOf(file)));
+  t.not(files.length, 0);
+  const { commands } = run(['--full']);
+  for (const file of files)
+    t.deepEqual(commands.find((command) => command.includes(file))?.match(/\S+\.test\.ts/gu), [file]);
+});
+
 test('an unknown part is refused before anything starts', (t) => {
   for (const args of [['long'], [''], ['lint deep'], ['lint', '--full']]) {
     const { status, stderr, commands } = run(args);
