@@ -2,30 +2,17 @@
 import test from 'ava';
 import { advise } from '../../src/lab/result/advice.js';
 import { compareCases } from '../../src/lab/comparison/compare.js';
-import { raftFigure16 } from '../../src/lab/result/published.js';
 import { parseResult } from '../../src/lab/result/read.js';
 import { summarize } from '../../src/lab/result/statistics.js';
 import type { CellResult, Result } from '../../src/lab/result/result.js';
-import type { Block, Report } from '../../src/report/blocks.js';
+import type { Report } from '../../src/report/blocks.js';
 import { comparisonReport } from '../../src/report/compare/compare.js';
 import { renderPage } from '../../src/report/render/page.js';
 import { renderPictures } from '../../src/report/render/pictures.js';
 import { reportOf } from '../../src/report/report.js';
 import { renderText } from '../../src/report/render/text.js';
 import { cellOf, electionOf, resultOf, runOf, simulatedBench, throughputOf, unwon } from './fixture.js';
-
-function blocksOf<K extends Block['type']>(
-  { blocks }: Report,
-  type: K,
-): Extract<Block, { readonly type: K }>[] {
-  return blocks.filter((block): block is Extract<Block, { readonly type: K }> => block.type === type);
-}
-
-/** The cells of a table by the names of its rows. */
-function rowsOf(report: Report, head: RegExp): Record<string, readonly string[]> {
-  const table = blocksOf(report, 'table').find((each) => head.test(each.head.join(', ')));
-  return Object.fromEntries((table?.rows ?? []).map(([name = '', ...cells]) => [name, cells]));
-}
+import { blocksOf, rowsOf } from './report-blocks.js';
 
 function benchOf(times: readonly number[], stalled = 0): Report {
   const elections = times.map((ms, at) => electionOf(ms, at < stalled ? { lateMs: { timer: 30 } } : {}));
@@ -197,72 +184,6 @@ test('regression: an ablation counts its failure scenarios, and its page describ
   t.regex(renderText(report), /^What changes in 1 failure scenario/mu);
   t.regex(renderText(report), /a stable leader in 1 of 1 scenario\./u);
   t.regex(await renderPage(report), /the first vote reply is lost/u);
-});
-
-test('figure 16: the paper’s samples match themselves, and slower ones are reported as different', (t) => {
-  const cluster = { nodes: 5, profile: 'vanilla', electionTimeoutMs: 150, electionJitterMs: 150 } as const;
-  const verdictOf = (laterMs: number): string | undefined => {
-    const elections = (raftFigure16().get('150-300') ?? []).map((ms) => electionOf(ms + laterMs));
-    const result = resultOf('figure-16', [cellOf({ logs: 'different', cluster }, elections)]);
-    return rowsOf(reportOf(result), /verdict/u)['150–300']?.at(-2);
-  };
-  t.deepEqual([verdictOf(0), verdictOf(60)], ['as in the paper', 'DIFFERS']);
-});
-
-const paperCase = (fromMs: number, toMs: number, laterMs: number): CellResult => {
-  const range = `${fromMs}-${toMs}`;
-  const timeouts = { electionTimeoutMs: fromMs, electionJitterMs: toMs - fromMs, heartbeatMs: fromMs / 2 };
-  return cellOf(
-    { name: range, logs: 'different', cluster: { nodes: 5, profile: 'vanilla', ...timeouts } },
-    (raftFigure16().get(range) ?? []).map((ms) => electionOf(ms + laterMs)),
-  );
-};
-
-test('regression: the headline of figure 16 counts every row of its table', (t) => {
-  const cases = [
-    paperCase(150, 300, 0),
-    paperCase(25, 50, 0),
-    paperCase(12, 24, 60),
-    paperCase(100, 200, 60),
-  ];
-  t.is(
-    blocksOf(reportOf(resultOf('figure-16', cases)), 'sentence').find(({ tone }) => tone === 'answer')?.text,
-    '2 of 4 timeout ranges match the paper; 1 differs unexpectedly; 1 differs as expected.',
-  );
-});
-
-test('regression: a short run of figure 16 has too few elections, although 150–150 ms differs as expected', (t) => {
-  const short = paperCase(150, 300, 0);
-  const cases = [paperCase(150, 150, 60_000), { ...short, elections: short.elections.slice(0, 1) }];
-  const report = reportOf(resultOf('figure-16', cases));
-  t.regex(renderText(report), /150–150 .* differs, as expected/u);
-  t.regex(
-    blocksOf(report, 'table')[0]?.glossary ?? '',
-    /^Not expected to match: 150–150, 150–151 and 150–155 ms/u,
-  );
-  t.is(
-    blocksOf(report, 'sentence').find(({ tone }) => tone === 'answer')?.text,
-    'There are too few elections to compare with the paper.',
-  );
-});
-
-test('regression: figure 16 does not advise to change the timeouts of the paper', async (t) => {
-  const narrow = paperCase(150, 150, 0);
-  const leaderless = { ...narrow, summary: { ...narrow.summary, unelected: 1 } };
-  const report = reportOf(resultOf('figure-16', [leaderless, paperCase(150, 300, 0)]));
-  t.regex(renderText(report), /^2 of 2 timeout ranges match/u);
-  const page = await renderPage(report);
-  t.true(page.includes('splits the vote again and again'));
-  t.false(page.includes('raise it'));
-});
-
-test('regression: figure 16 counts its verdicts if none of the chosen ranges is expected to match', (t) => {
-  const short = paperCase(150, 175, 0);
-  const cases = [paperCase(150, 155, 600), { ...short, elections: short.elections.slice(0, 1) }];
-  t.is(
-    blocksOf(reportOf(resultOf('figure-16', cases)), 'sentence').find(({ tone }) => tone === 'answer')?.text,
-    '0 of 2 timeout ranges match the paper; 1 differs as expected; 1 has too few elections to tell.',
-  );
 });
 
 const wishes = {
