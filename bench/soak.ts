@@ -12,7 +12,6 @@ import { Commands } from '../src/lab/client/commands.js';
 import { readContention } from '../src/lab/contention/contentions.js';
 import { startContention } from '../src/lab/contention/start-contention.js';
 import { ElectorateError } from '../src/base/errors.js';
-import { faults } from '../src/lab/faults/faults.js';
 import { InjectedSettings } from '../src/lab/faults/injected-settings.js';
 import { settle } from '../src/lab/faults/settle.js';
 import type { NodeId } from '../src/raft/brands.js';
@@ -26,6 +25,7 @@ import {
   missingOf,
   type SoakSample,
 } from './support/soak-checks.js';
+import { injectors } from '../src/lab/faults/injectors.js';
 
 /** The flood is kept small, because proposals accumulate in the logs. */
 const contentions = [
@@ -135,7 +135,7 @@ async function injectFaultsFor(ms: number): Promise<number> {
   for (const endMs = performance.now() + ms; performance.now() < endMs; count += 1) {
     await setTimeout(drawBetween(random, 300, 900));
     const [fault, victim] = [pick(faultKinds), pick(cluster.nodeIds)];
-    const inject = fault === 'bad links' ? null : faults[fault].inject;
+    const inject = fault === 'bad links' ? null : injectors[fault].inject;
     using settings = new InjectedSettings(cluster);
     const target = { commands: new Commands(), cluster, leader: victim, settings };
     if (inject === null) await setLinks(victim, badLink);

@@ -18,10 +18,10 @@ import type { RunningLoad } from '../../src/lab/contention/running-load.js';
 import { watchThreads } from '../../src/lab/run/contended-run.js';
 import type { Election } from '../../src/lab/result/election.js';
 import { findElections } from '../../src/lab/analysis/find-elections.js';
-import { Recorder } from '../../src/lab/analysis/recorder.js';
+import { Recorder } from '../../src/lab/watch/recorder.js';
 import { settle } from '../../src/lab/faults/settle.js';
 import { slicesOf, suspensionsOf } from '../../src/lab/blame/slices.js';
-import type { WatchedRun } from '../../src/lab/analysis/watched-run.js';
+import type { WatchedRun } from '../../src/lab/watch/watched-run.js';
 import type { ClusterOptions } from '../../src/base/options/cluster-options.js';
 
 measureWarmNodes();

@@ -1,7 +1,7 @@
 /** What the checks of `--fault` share: their cases, a series of trials on one cluster, and the verdict. */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { faultNames, type FaultName } from '../../src/lab/faults/names.js';
+import { faultNames, type FaultName } from '../../src/lab/model/faults.js';
 import type { CellResult } from '../../src/lab/result/result.js';
 import { median } from '../../src/lab/result/statistics.js';
 import type { CellOptions } from '../../src/lab/run/cell-options.js';

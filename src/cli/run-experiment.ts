@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { tmpdirVariable } from '../base/files/files.js';
-import type { Cell } from '../lab/result/cell.js';
+import type { Cell } from '../lab/model/cell.js';
 import type { Result } from '../lab/result/result.js';
 import type { ExperimentRun } from '../lab/run/experiment.js';
 import { parseLimits } from '../lab/verdict/limits.js';

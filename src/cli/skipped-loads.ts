@@ -2,7 +2,7 @@
 import { basename, delimiter, dirname } from 'node:path';
 import { onEveryLeader, whyUnavailable } from '../lab/contention/availability.js';
 import { canonicalText } from '../lab/contention/scenarios.js';
-import type { Cell } from '../lab/result/cell.js';
+import type { Cell } from '../lab/model/cell.js';
 import { listed } from '../base/text/format.js';
 import { stderrLine } from './exit.js';
 

@@ -3,7 +3,7 @@ import { ElectorateError } from '../base/errors.js';
 import type { Result } from '../lab/result/result.js';
 import { InvariantError } from '../raft/invariant.js';
 import type { SystemHooks } from '../lab/systems/adapter.js';
-import { isBuiltIn } from '../lab/result/cell.js';
+import { isBuiltIn } from '../lab/model/cell.js';
 import { describeThrown } from '../lab/systems/failures.js';
 import { listed } from '../base/text/format.js';
 import type { Options } from './command.js';

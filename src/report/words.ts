@@ -3,8 +3,8 @@
  * a compile error.
  */
 import type { BlameCause, Election, Mark, Phases } from '../lab/result/election.js';
-import type { Cell } from '../lab/result/cell.js';
-import { firstPhaseName, losses } from '../lab/faults/losses.js';
+import type { Cell } from '../lab/model/cell.js';
+import { firstPhaseName, losses } from '../lab/model/losses.js';
 import type { Difference } from '../lab/result/difference.js';
 import { inMs } from '../base/text/format.js';
 

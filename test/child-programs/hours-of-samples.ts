@@ -8,7 +8,7 @@ import type { Cluster } from '../../src/cluster/cluster.js';
 import type { PressureSample } from '../../src/lab/contention/pressure.js';
 import { seriesOf } from '../../src/lab/analysis/run-series.js';
 import { blameFor } from '../../src/lab/blame/blame.js';
-import { heartbeatGapsOf } from '../../src/lab/blame/heartbeat-gaps.js';
+import { heartbeatGapsOf } from '../../src/lab/analysis/heartbeat-gaps.js';
 import { slicesOf, suspensionsOf, withThrottledNodes } from '../../src/lab/blame/slices.js';
 import { RunWatch } from '../../src/lab/run/run-watch.js';
 import { n1, n2 } from '../lab/events.js';

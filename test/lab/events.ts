@@ -1,5 +1,5 @@
 /** Hand-written node events: n1 led term 4 and was lost at 1000. */
-import type { KeptEvent } from '../../src/lab/analysis/recorder.js';
+import type { KeptEvent } from '../../src/lab/watch/recorder.js';
 import type { LeaderLoss } from '../../src/lab/analysis/analyse.js';
 import { asNodeId, asTerm, type NodeId } from '../../src/raft/brands.js';
 

@@ -1,6 +1,6 @@
 /** Hand-written contention runs: three nodes, T = 150, h = 30, measured from 1000 to 3000. */
-import { Recorder, type KeptEvent } from '../../src/lab/analysis/recorder.js';
-import type { Slice, WatchedRun } from '../../src/lab/analysis/watched-run.js';
+import { Recorder, type KeptEvent } from '../../src/lab/watch/recorder.js';
+import type { Slice, WatchedRun } from '../../src/lab/watch/watched-run.js';
 import { resolveClusterOptions, type ClusterOptions } from '../../src/base/options/cluster-options.js';
 import type { NodeId } from '../../src/raft/brands.js';
 import { at, n1, n2, n3, suspected } from './events.js';

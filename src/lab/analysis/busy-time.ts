@@ -1,6 +1,6 @@
 /** Sums up any number of a node's busy periods in the few thousand slots that a chart needs. */
-import { maxSlots } from './longest-spans.js';
-import type { Span } from './spans.js';
+import { maxSlots } from '../watch/longest-spans.js';
+import type { Span } from '../watch/spans.js';
 
 /** Keeps the busy time within each slot of time. The slots double in length whenever they are too many. */
 export class BusyTime {

@@ -15,7 +15,7 @@ import { analyse } from './analyse.js';
 import { explain } from './explain.js';
 import { FaultHistory, type Timing } from './fault-history.js';
 import { causeOfLoss, type LossCause } from './loss-cause.js';
-import { isKept, type EventOf } from './recorder.js';
+import { isKept, type EventOf } from '../watch/recorder.js';
 import { timelineOf } from './timeline.js';
 
 /** An election of a recording. It always has a winner, phases and a timeline. */

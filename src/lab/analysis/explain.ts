@@ -8,7 +8,7 @@ import {
   type Timeline,
   type WonElection,
 } from '../result/election.js';
-import { losses } from '../faults/losses.js';
+import { losses } from '../model/losses.js';
 import { electionDelays, slowFirstEntry, unfitFindings } from './election-delays.js';
 import { lostCampaigns, victoryOf, type Clause } from './lost-campaigns.js';
 import { lostMessages } from './lost-messages.js';

@@ -7,12 +7,12 @@ import type { NodeId, Term } from '../../raft/brands.js';
 import { invariant } from '../../raft/invariant.js';
 import { ElectionAnalysis, type LeaderLoss } from './analyse.js';
 import { blameFor, blameForLostQuorum, type Suspicion } from '../blame/blame.js';
-import type { Acknowledged } from '../faults/clients.js';
+import type { Acknowledged } from '../client/clients.js';
 import type { Blame, Election } from '../result/election.js';
-import type { FaultName } from '../faults/names.js';
-import { isOfNode, type KeptEvent } from './recorder.js';
+import type { FaultName } from '../model/faults.js';
+import { isOfNode, type KeptEvent } from '../watch/recorder.js';
 import { timelineOf } from './timeline.js';
-import { lastUntil, type WatchedRun } from './watched-run.js';
+import { lastUntil, type WatchedRun } from '../watch/watched-run.js';
 
 /** A fault that was injected into a leader. */
 export interface InjectedLeaderFault {

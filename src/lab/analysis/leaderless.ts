@@ -1,8 +1,8 @@
 /** Finds out who led a cluster when, and how long no leader could reach a quorum. No side effects. */
 import type { NodeId, Term } from '../../raft/brands.js';
-import type { KeptEvent } from './recorder.js';
-import { lengthOf, type Span } from './spans.js';
-import type { WatchedRun } from './watched-run.js';
+import type { KeptEvent } from '../watch/recorder.js';
+import { lengthOf, type Span } from '../watch/spans.js';
+import type { WatchedRun } from '../watch/watched-run.js';
 
 /** The leader that a node follows. A leader follows itself. */
 interface Following {

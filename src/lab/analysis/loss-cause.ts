@@ -5,7 +5,7 @@
 import type { NodeId } from '../../raft/brands.js';
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import type { Leader } from '../../runtime/supervision/leader-view.js';
-import type { LossName } from '../faults/names.js';
+import type { LossName } from '../model/faults.js';
 import { partsOf, type FaultHistory, type FaultPeriod, type Part, type Timing } from './fault-history.js';
 import type { EventOf } from '../../cluster/wait-for.js';
 

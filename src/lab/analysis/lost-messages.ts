@@ -1,7 +1,7 @@
 /** Infers lost messages from a timeline, which records only the messages that arrived. No side effects. */
 import { counted, inMs, named } from '../../base/text/format.js';
 import type { Timeline, TimelineRound, WonElection } from '../result/election.js';
-import type { Cell } from '../result/cell.js';
+import type { Cell } from '../model/cell.js';
 import type { Costs } from '../result/result.js';
 import { medianOrZero } from '../result/statistics.js';
 import { victoryOf, type Clause } from './lost-campaigns.js';

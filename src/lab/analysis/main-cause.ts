@@ -1,7 +1,7 @@
 /** Picks the one cause that the first sentence of an explanation names. No side effects. */
 import type { RefusalReason } from '../../raft/messages.js';
 import { inMs, refusalClause } from '../../base/text/format.js';
-import { firstPhaseName, losses } from '../faults/losses.js';
+import { firstPhaseName, losses } from '../model/losses.js';
 import { countOrNull, type Blame, type Election, type Phases, type UnfitDelay } from '../result/election.js';
 import type { CellSummary } from '../result/result.js';
 import { describeUnfitDelay, type ElectionDelays } from './election-delays.js';

@@ -3,8 +3,8 @@ import { ElectorateError } from '../../base/errors.js';
 import { medianDelayMs, type Delay } from '../../base/options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
 import { longestTimeout } from '../../raft/options.js';
-import { delayBetween, preferredLeader } from '../faults/network.js';
-import type { Cell } from '../result/cell.js';
+import { delayBetween, preferredLeader } from '../model/network.js';
+import type { Cell } from '../model/cell.js';
 
 /** Loss is blamed once this share of the requests gets no reply. */
 const heavyLoss = 1 / 3;

@@ -1,10 +1,10 @@
 /** Condenses the recording of a run into a few short time series, whatever its length. No side effects. */
 import type { NodeId } from '../../raft/brands.js';
 import type { RunSeries } from '../result/run.js';
-import type { LongGap } from '../blame/heartbeat-gaps.js';
+import type { LongGap } from './heartbeat-gaps.js';
 import { leadershipsOf } from './leaderless.js';
-import type { Span } from './spans.js';
-import type { WatchedRun } from './watched-run.js';
+import type { Span } from '../watch/spans.js';
+import type { WatchedRun } from '../watch/watched-run.js';
 
 /** A period in which one node was stalled or writing. */
 export interface NodeSpan extends Span {

@@ -1,7 +1,7 @@
 /** Converts a timeline into readable lines, one per event. No side effects. */
 import type { NodeId } from '../../raft/brands.js';
 import type { Election, Timeline, TimelineRound } from '../result/election.js';
-import { losses } from '../faults/losses.js';
+import { losses } from '../model/losses.js';
 import { inMs, named, refusalClause, describeSilence } from '../../base/text/format.js';
 
 /** One event of an election, as a readable line. */

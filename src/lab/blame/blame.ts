@@ -14,9 +14,9 @@ import {
   type ThreadDelays,
   type DelayCause,
 } from './thread-delays.js';
-import type { EventOf, KeptEvent } from '../analysis/recorder.js';
-import { commonOf, lengthOf, without, type Span } from '../analysis/spans.js';
-import { during, lastUntil, timeoutAt, type WatchedRun } from '../analysis/watched-run.js';
+import type { EventOf, KeptEvent } from '../watch/recorder.js';
+import { commonOf, lengthOf, without, type Span } from '../watch/spans.js';
+import { during, lastUntil, timeoutAt, type WatchedRun } from '../watch/watched-run.js';
 import { inMs, listed } from '../../base/text/format.js';
 
 /** A possible cause, and how much of the heartbeat gap it explains. */

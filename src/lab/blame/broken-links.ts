@@ -4,8 +4,8 @@
 import { ActiveFaults, linkEventTypes } from '../../runtime/client/active-faults.js';
 import { isPerfect } from '../../runtime/supervision/routing/link.js';
 import type { NodeId } from '../../raft/brands.js';
-import { unionOf, type Span } from '../analysis/spans.js';
-import { eventsOf, type WatchedRun } from '../analysis/watched-run.js';
+import { unionOf, type Span } from '../watch/spans.js';
+import { eventsOf, type WatchedRun } from '../watch/watched-run.js';
 
 /**
  * Returns the periods in which the link was faulty, sorted and disjoint, on the shared clock. A link that is

@@ -4,8 +4,8 @@
  */
 import type { PackedList } from '../../base/packed-list.js';
 import { samplesPerSteal, type NodePause, type PressureSample } from '../contention/pressure.js';
-import { commonOf, lengthOf, unionOf, type Span } from '../analysis/spans.js';
-import { partitionPoint, type Slice, type Slices } from '../analysis/watched-run.js';
+import { commonOf, lengthOf, unionOf, type Span } from '../watch/spans.js';
+import { partitionPoint, type Slice, type Slices } from '../watch/watched-run.js';
 
 type Samples = Pick<PackedList<PressureSample>, 'length' | 'slice'>;
 

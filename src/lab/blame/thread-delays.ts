@@ -2,9 +2,9 @@
  * Determines what delayed one thread during a period, from node events and operating system samples. No side
  * effects.
  */
-import { isOfNode } from '../analysis/recorder.js';
-import { commonOf, lengthOf, without, type Span } from '../analysis/spans.js';
-import { eventsOf, type Slice, type WatchedRun } from '../analysis/watched-run.js';
+import { isOfNode } from '../watch/recorder.js';
+import { commonOf, lengthOf, without, type Span } from '../watch/spans.js';
+import { eventsOf, type Slice, type WatchedRun } from '../watch/watched-run.js';
 
 /** A reason why a thread did not do its work on time. */
 export type DelayCause =

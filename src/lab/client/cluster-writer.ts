@@ -1,8 +1,8 @@
 /** Writes to a cluster as a script does, with `cluster.propose`, which follows the leader. */
 import { ElectorateError } from '../../base/errors.js';
 import type { NodeHandle } from '../../cluster/node-handle.js';
-import type { Acknowledged } from '../faults/clients.js';
-import { within } from '../faults/waiting.js';
+import type { Acknowledged } from './clients.js';
+import { within } from '../watch/waiting.js';
 import { Commands } from './commands.js';
 import { writeDeadlineMs, type Write } from './scheduled-client.js';
 

@@ -3,14 +3,14 @@
  * a pause of the client's own thread can slow. It knows that system only as a function that writes.
  */
 import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
-import { LongestSpans } from '../analysis/longest-spans.js';
-import { Waits } from '../analysis/outages.js';
-import type { Span } from '../analysis/spans.js';
-import type { ClientLoad } from '../faults/clients.js';
+import { LongestSpans } from '../watch/longest-spans.js';
+import { Waits } from '../watch/outages.js';
+import type { Span } from '../watch/spans.js';
 import type { Run } from '../result/run.js';
 import { FailedAttempts } from './failed-attempts.js';
 import { WriteSchedule } from './write-schedule.js';
 import { WriteLatencies } from './write-latencies.js';
+import type { ClientLoad } from '../model/cell.js';
 
 /** One attempt to write, which resolves when it is acknowledged. The signal aborts when the client gives the write up. */
 export type Write = (signal: AbortSignal) => Promise<unknown>;

@@ -1,6 +1,6 @@
 /** Finds what keeps the two sides of a benchmark case from being compared. No side effects. */
-import { interruptionsOf } from '../analysis/system-figures.js';
-import type { Cell } from '../result/cell.js';
+import { interruptionsOf } from '../result/system-figures.js';
+import type { Cell } from '../model/cell.js';
 import type { CellResult } from '../result/result.js';
 import { couldNotTell, isSkipped, loadsByRun, wasJudgedByWaits } from '../result/loads.js';
 import { caseFindings, hasFinding } from '../verdict/findings.js';

@@ -3,8 +3,8 @@
  * client of releases up to 0.5.0. No side effects.
  */
 import { declaredLoads } from '../contention/contentions.js';
-import { minOutageMs } from '../analysis/outages.js';
-import type { Cell } from '../result/cell.js';
+import { minOutageMs } from '../watch/outages.js';
+import type { Cell } from '../model/cell.js';
 import type { Run } from '../result/run.js';
 
 /** After a pause, the scheduled client sends overdue writes for about this long before it reads a reply. */

@@ -1,5 +1,5 @@
 /** What a comparison returns for each case and figure. */
-import type { Cell } from '../result/cell.js';
+import type { Cell } from '../model/cell.js';
 import type { Difference } from '../result/difference.js';
 import type { Figure } from './figure-samples.js';
 

@@ -1,5 +1,5 @@
 /** Defines the figures that `compare` looks at, and collects their samples from a benchmark case. No side effects. */
-import { interruptionsOf } from '../analysis/system-figures.js';
+import { interruptionsOf } from '../result/system-figures.js';
 import {
   isFalseElection,
   isFaultInduced,

@@ -1,6 +1,6 @@
 /** Finds the cases of a result that the release which wrote another result could not have had. No side effects. */
 import { standardRules, vanillaRules, type Rules } from '../../raft/options.js';
-import type { Cell } from '../result/cell.js';
+import type { Cell } from '../model/cell.js';
 import type { CellResult, Result } from '../result/result.js';
 import { haveSameOptions } from './same-options.js';
 

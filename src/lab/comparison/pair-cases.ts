@@ -1,7 +1,7 @@
 /** Pairs the benchmark cases of two results by their options. No side effects. */
 import type { CellResult, Result } from '../result/result.js';
 import { withSortedKeys } from '../result/sorted-keys.js';
-import { effectiveOptions } from '../run/varied.js';
+import { effectiveOptions } from '../result/varied.js';
 import { newerCases } from './newer-cases.js';
 import { isIncidental } from './same-options.js';
 

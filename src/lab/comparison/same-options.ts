@@ -1,8 +1,8 @@
 /** Decides whether two measurements are of the same benchmark case. No side effects. */
 import { clusterOptionTable } from '../../base/options/cluster-options.js';
-import type { Cell } from '../result/cell.js';
+import type { Cell } from '../model/cell.js';
 import { withSortedKeys } from '../result/sorted-keys.js';
-import { effectiveOptions } from '../run/varied.js';
+import { effectiveOptions } from '../result/varied.js';
 
 /** Whether two cases agree in all options but the incidental and the `ignored` ones. */
 export function haveSameOptions(a: Cell, b: Cell, ignored: readonly string[] = []): boolean {

@@ -12,7 +12,7 @@ import type { CellOptions } from '../run/cell-options.js';
 import { warnOfIdleOptions } from '../../base/options/idle-options.js';
 import { partOf, resolveCells, runWithPool, type ExperimentRun } from '../run/experiment.js';
 import { SimulationPool } from '../run/simulation-pool.js';
-import type { Cell } from '../result/cell.js';
+import type { Cell } from '../model/cell.js';
 import type { JudgedSituation, Result } from '../result/result.js';
 import { situationJob } from './situation-job.js';
 

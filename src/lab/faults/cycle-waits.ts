@@ -4,7 +4,7 @@
  */
 import { streamOf } from '../../base/random-streams.js';
 import { drawBetween, type RandomState } from '../../raft/random.js';
-import { isBuiltIn, type Cell } from '../result/cell.js';
+import { isBuiltIn, type Cell } from '../model/cell.js';
 import { loadPeriodsOf } from './fault-moments.js';
 import { nextHeartbeatPhase } from './heartbeat-phase.js';
 

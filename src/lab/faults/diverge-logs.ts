@@ -11,7 +11,7 @@ import type { SimulatedNode } from '../core-simulator/node.js';
 import type { World } from '../core-simulator/world.js';
 import type { InjectedSettings } from './injected-settings.js';
 import { statusOf, type Settled } from './settle.js';
-import { pause, within } from './waiting.js';
+import { pause, within } from '../watch/waiting.js';
 
 /**
  * How long an entry may take to reach its intended followers. After that, the leader is assumed to be gone.

@@ -5,7 +5,7 @@
 import { seedOf } from '../../base/random-streams.js';
 import { declaredLoads } from '../contention/contentions.js';
 import { createRandom, drawBetween } from '../../raft/random.js';
-import { isLoadedBench, type Cell } from '../result/cell.js';
+import { isLoadedBench, type Cell } from '../model/cell.js';
 import type { CellResult } from '../result/result.js';
 import { nextHeartbeatPhase } from './heartbeat-phase.js';
 

@@ -5,7 +5,7 @@
 import type { Cluster } from '../../cluster/cluster.js';
 import type { NodeId } from '../../raft/brands.js';
 import { statusOf } from './settle.js';
-import { pausePrecisely } from './waiting.js';
+import { pausePrecisely } from '../watch/waiting.js';
 
 /**
  * The golden ratio conjugate. Its multiples modulo 1 never repeat, and any number of them are evenly spread.

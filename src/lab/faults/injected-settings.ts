@@ -7,9 +7,9 @@ import { ActiveFaults, healableFaults } from '../../runtime/client/active-faults
 import type { Cluster } from '../../cluster/cluster.js';
 import type { LinkPolicy } from '../../runtime/supervision/routing/link.js';
 import type { NodeId } from '../../raft/brands.js';
-import { isOfNode } from '../analysis/recorder.js';
-import type { Cell } from '../result/cell.js';
-import { delayBetween, pairsOf } from './network.js';
+import { isOfNode } from '../watch/recorder.js';
+import type { Cell } from '../model/cell.js';
+import { delayBetween, pairsOf } from '../model/network.js';
 
 /** Ends the wait for a script that never stops changing settings. */
 const maxCatchUpRounds = 1000;

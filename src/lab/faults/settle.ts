@@ -6,10 +6,10 @@ import { settlingOf } from '../../raft/settled.js';
 import type { NodeStatus } from '../../runtime/actor/node-status.js';
 import type { Leader } from '../../runtime/supervision/leader-view.js';
 import { timedOut } from '../analysis/no-leader.js';
-import type { Cell } from '../result/cell.js';
+import type { Cell } from '../model/cell.js';
 import { forgetFailures } from './forget-failures.js';
-import { heartbeatsToLearnLinks, preferredLeader } from './network.js';
-import { pause, within } from './waiting.js';
+import { heartbeatsToLearnLinks, preferredLeader } from '../model/network.js';
+import { pause, within } from '../watch/waiting.js';
 
 export interface Settled {
   readonly leader: NodeId;

@@ -6,7 +6,7 @@ import type { NodeId, Term } from '../../raft/brands.js';
 import type { Phase, RoundLossReason, UnfitCause } from '../../raft/events.js';
 import type { TimerName } from '../../raft/inputs.js';
 import type { RefusalReason } from '../../raft/messages.js';
-import type { LossName } from '../faults/names.js';
+import type { LossName } from '../model/faults.js';
 
 /**
  * The consecutive phases of an election. They add up to the time from the loss of the leader to the next

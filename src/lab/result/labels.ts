@@ -1,6 +1,6 @@
 /** Labels the cases of a result for reports, comparisons and verdicts. No side effects. */
-import { effectiveOptions } from '../run/varied.js';
-import { isStressCase, type Cell } from './cell.js';
+import { effectiveOptions } from './varied.js';
+import { isStressCase, type Cell } from '../model/cell.js';
 import type { CellResult, Result } from './result.js';
 
 /**

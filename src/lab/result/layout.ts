@@ -1,5 +1,5 @@
 /** Decides the kind of a run, which selects its report, its CSV and the limits that apply. No side effects. */
-import { isStressCase, type Cell } from './cell.js';
+import { isStressCase, type Cell } from '../model/cell.js';
 import { raftFigure16, wideAreaSettings } from './published.js';
 import type { CellResult, Result } from './result.js';
 

@@ -1,10 +1,10 @@
 /** Finds the elections that a stall of the machine may have delayed. No side effects. */
-import { faults } from '../faults/faults.js';
-import { hasPlainLinks } from '../faults/network.js';
-import type { Cell } from './cell.js';
+import { hasPlainLinks } from '../model/network.js';
+import type { Cell } from '../model/cell.js';
 import { isStalled, stallMs, type Election } from './election.js';
 import { measuredFaults } from './latency.js';
 import type { CellResult } from './result.js';
+import { faults } from '../model/faults.js';
 
 /** Simulations do not depend on the machine's load, and cases with contention load the machine on purpose. */
 export function expectsIdleMachine({ cell }: Pick<CellResult, 'cell'>): boolean {

@@ -6,7 +6,7 @@ import { learnTimerResolution } from '../../base/time/timer-resolution.js';
 import { priorityRefusal } from '../../runtime/supervision/priority.js';
 import { watchThrottling } from '../../base/cpu/own-quota.js';
 import { fileSystemOf, type FileSystem } from './file-system.js';
-import type { Cell } from './cell.js';
+import type { Cell } from '../model/cell.js';
 
 /** The machine on which an experiment ran. */
 export interface Machine {

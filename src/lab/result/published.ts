@@ -1,6 +1,6 @@
 /** Published measurements to compare with. `data/README.md` names the sources of the data files. */
 import { readFileSync } from 'node:fs';
-import type { Cell } from './cell.js';
+import type { Cell } from '../model/cell.js';
 
 /**
  * The relative change of detection time and outage that Dynatune reports, from the abstract of

@@ -3,7 +3,7 @@
  * ablation, the advice and the stress test differ only in their cells.
  */
 import type { Advice } from './advice.js';
-import type { Cell } from './cell.js';
+import type { Cell } from '../model/cell.js';
 import type { Election, Lateness, Mark, Phases } from './election.js';
 import type { Ideal } from './ideal.js';
 import type { Machine } from './machine.js';

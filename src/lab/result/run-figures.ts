@@ -2,8 +2,8 @@
  * The table of the figures of a contention run. The reader, the report's table, the CSV, `--fail-above` and `compare`
  * all derive from it. CONTRIBUTING.md has the recipe for a new figure. No side effects.
  */
-import { cpuPercentOf, failedWritesOf, throttledPercentOf } from '../analysis/system-figures.js';
-import { losses } from '../faults/losses.js';
+import { cpuPercentOf, failedWritesOf, throttledPercentOf } from './system-figures.js';
+import { losses } from '../model/losses.js';
 import type { Election } from './election.js';
 import { unforcedElections } from './false-elections.js';
 import { latenciesOf } from './latency.js';

@@ -20,14 +20,14 @@ import {
   type ElectionFigure,
   type SummarizedField,
 } from './election-figures.js';
-import { faults } from '../faults/faults.js';
-import { hasPlainLinks } from '../faults/network.js';
+import { hasPlainLinks } from '../model/network.js';
 import { recoveryTest, unforcedElections } from './false-elections.js';
 import { idealElection, type IdealInput } from './ideal.js';
 import { campaignOf } from './latency.js';
-import type { Cell } from './cell.js';
+import type { Cell } from '../model/cell.js';
 import type { Calls, CallsSummary, CellResult, CellSummary, Costs } from './result.js';
 import { medianOrZero, summarize, type Summary } from './statistics.js';
+import { faults } from '../model/faults.js';
 
 /** Summarises a cell. Elections after the end of a run's contention are counted separately, as recovery. */
 export function summarizeCell({

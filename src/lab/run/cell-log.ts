@@ -7,7 +7,7 @@ import type { ElectorateError } from '../../base/errors.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { faultTimingOf } from '../faults/fault-moments.js';
 import { isFaultInduced, type Election, type Timeline } from '../result/election.js';
-import { isLoadedBench, type Cell } from '../result/cell.js';
+import { isLoadedBench, type Cell } from '../model/cell.js';
 import type { Run } from '../result/run.js';
 import type { CellResult, Costs, MemberExit, Throughput } from '../result/result.js';
 import { summarizeCell } from '../result/summary.js';

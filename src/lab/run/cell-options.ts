@@ -9,7 +9,7 @@ import {
   type ResolvedOptions,
 } from '../../base/options/option-table.js';
 import { clusterOptionTable, type ClusterOptions } from '../../base/options/cluster-options.js';
-import { faultNames } from '../faults/names.js';
+import { faultNames } from '../model/faults.js';
 
 const table = {
   /**

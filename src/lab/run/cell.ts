@@ -9,10 +9,9 @@ import {
   type ClusterOptions,
   type ResolvedClusterOptions,
 } from '../../base/options/cluster-options.js';
-import { faults, defaultFault } from '../faults/faults.js';
-import { faultNames } from '../faults/names.js';
-import type { Cell } from '../result/cell.js';
-import { resolveCommands } from './client-commands.js';
+import { faultNames, faults, defaultFault } from '../model/faults.js';
+import type { Cell } from '../model/cell.js';
+import { resolveCommands } from '../result/client-commands.js';
 import { checkDataDir } from './data-folders.js';
 import { resolveNetwork, withNodesOfRegions } from './network-options.js';
 import { readCellOptions, type CellOptions, type GivenOptions } from './cell-options.js';

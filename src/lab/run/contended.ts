@@ -21,14 +21,14 @@ import { print } from '../../runtime/machine/output.js';
 import { invariant } from '../../raft/invariant.js';
 import type { ContendedReport, ContendedTask, SentElection } from './contended-run.js';
 import type { Task } from './cell-log.js';
-import { isLoadedBench, type Cell } from '../result/cell.js';
+import { isLoadedBench, type Cell } from '../model/cell.js';
 import { watchWithheldCpu } from '../result/machine.js';
 import type { Run } from '../result/run.js';
 import type { FromRun, ToRun } from './run-process.js';
 import { mayReuseThreads } from './threads.js';
-import { faults } from '../faults/faults.js';
 import { loadPeriodsOf } from '../faults/fault-moments.js';
-import { electionLimitMs } from '../faults/waiting.js';
+import { electionLimitMs } from '../watch/waiting.js';
+import { faults } from '../model/faults.js';
 
 /**
  * The time that a run may take in addition to its duration, for starting the cluster, stopping the burners

@@ -12,7 +12,7 @@ import type { ResolvedClusterOptions } from '../../base/options/cluster-options.
 import { refuseOption } from '../../base/options/option-table.js';
 import { freshSubfolder, whyUnfit } from '../../runtime/data-dir/benchmark-folders.js';
 import { findIdentity, holdsIdentity, identityFileName } from '../../runtime/data-dir/identity.js';
-import type { Cell } from '../result/cell.js';
+import type { Cell } from '../model/cell.js';
 
 /** Returns the URL of the state machine of a case with `writes`. */
 export function builtInMap(): string {

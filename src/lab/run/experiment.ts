@@ -25,7 +25,7 @@ import { inspectDataDir } from './data-folders.js';
 import { ineffectiveOptions } from './ineffective-options.js';
 import type { Election } from '../result/election.js';
 import { describeMachine, observeMachine, watchWithheldCpu } from '../result/machine.js';
-import type { Cell } from '../result/cell.js';
+import type { Cell } from '../model/cell.js';
 import type { Result } from '../result/result.js';
 import { simulateElections } from './simulated.js';
 import { SimulationPool } from './simulation-pool.js';
@@ -33,8 +33,8 @@ import { runUntilSuspended } from './suspended-turn.js';
 import { measureElections } from './threads.js';
 import { measureThroughput } from './throughput.js';
 import { nextTurnSize } from './turn-size.js';
-import { variedOptions } from './varied.js';
-import { abortOnStoreFailure } from '../faults/waiting.js';
+import { variedOptions } from '../result/varied.js';
+import { abortOnStoreFailure } from '../watch/waiting.js';
 
 /** Progress callbacks and cancellation for an experiment. The callbacks must not throw. */
 export interface ExperimentRun {

@@ -5,9 +5,9 @@
 import { readContention } from '../contention/contentions.js';
 import { offDefault, optionsWhere, resolveClusterOptions } from '../../base/options/cluster-options.js';
 import { listed } from '../../base/text/format.js';
-import { faults } from '../faults/faults.js';
-import { preferredLeader } from '../faults/network.js';
-import type { Cell } from '../result/cell.js';
+import { preferredLeader } from '../model/network.js';
+import type { Cell } from '../model/cell.js';
+import { faults } from '../model/faults.js';
 
 /** Returns one warning for each reason why options of this case do not have their effect. */
 export function ineffectiveOptions({

@@ -6,13 +6,13 @@ import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween } from '../../raft/random.js';
 import { Commands } from '../client/commands.js';
 import { FaultMoments } from '../faults/fault-moments.js';
-import { faults } from '../faults/faults.js';
 import { forgetFailures } from '../faults/forget-failures.js';
-import type { FaultName } from '../faults/names.js';
+import type { FaultName } from '../model/faults.js';
 import type { InjectedLeaderFault } from '../analysis/find-elections.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
 import { isLeading } from '../faults/settle.js';
-import { pause, pausePrecisely, pauseUnless, within } from '../faults/waiting.js';
+import { pause, pausePrecisely, pauseUnless, within } from '../watch/waiting.js';
+import { injectors } from '../faults/injectors.js';
 
 const everyMs = 1_000;
 /** The minimum duration of each fault. */
@@ -47,7 +47,7 @@ export async function injectLeaderFaults(
   fault: FaultName,
   { forMs, seed, commands, signal, interrupted, contention = null, dropped, awaitProgress }: FaultSchedule,
 ): Promise<InjectedLeaderFault[]> {
-  const { inject } = faults[fault];
+  const { inject } = injectors[fault];
   invariant(inject !== null, 'the fault can be injected into a running cluster');
   const random = createRandom(seed);
   const moments = new FaultMoments({ contention }, seed, everyMs);

@@ -1,7 +1,7 @@
 /** Runs the trials of a benchmark inside the child process of a contention run, for `bench --contention`. */
 import { ElectorateError } from '../../base/errors.js';
 import type { InjectedLeaderFault } from '../analysis/find-elections.js';
-import type { Cell } from '../result/cell.js';
+import type { Cell } from '../model/cell.js';
 import { runTrials, type MeasuredCluster, type TrialTask } from './trials.js';
 
 interface LoadedTrials {

@@ -6,8 +6,8 @@ import { isNodeId } from '../../base/options/members.js';
 import { resolveDelay, type Delay } from '../../base/options/delay.js';
 import { checkValue, refuseOption } from '../../base/options/option-table.js';
 import type { NodeId } from '../../raft/brands.js';
-import { pairsOf } from '../faults/network.js';
-import type { Cell } from '../result/cell.js';
+import { pairsOf } from '../model/network.js';
+import type { Cell } from '../model/cell.js';
 
 type Network = Pick<Cell, 'linkLoss' | 'regions' | 'regionDelay'>;
 type Region = readonly [name: string, nodes: number | readonly NodeId[]];

@@ -7,9 +7,9 @@ import type { LateHeartbeat, NodeStatus } from '../../runtime/actor/node-status.
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import type { Pressure } from '../contention/pressure.js';
 import type { NodeId } from '../../raft/brands.js';
-import type { Heartbeats, NearMiss, OnTime } from '../blame/heartbeat-gaps.js';
+import type { Heartbeats, NearMiss, OnTime } from '../analysis/heartbeat-gaps.js';
 import { BusyTime } from '../analysis/busy-time.js';
-import { backdated } from '../analysis/recorder.js';
+import { backdated } from '../watch/recorder.js';
 import type { NodeSpan } from '../analysis/run-series.js';
 
 /** The polling interval. If a node crashes, its counts since the last poll are lost. */

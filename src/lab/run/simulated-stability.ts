@@ -4,10 +4,10 @@
  */
 import type { WorldObserver } from '../core-simulator/observer.js';
 import type { World } from '../core-simulator/world.js';
-import { hasPlainLinks } from '../faults/network.js';
-import { SimulatedClients } from '../faults/simulated-clients.js';
-import { electionLimitMs } from '../faults/waiting.js';
-import type { Cell } from '../result/cell.js';
+import { hasPlainLinks } from '../model/network.js';
+import { SimulatedClients } from '../client/simulated-clients.js';
+import { electionLimitMs } from '../watch/waiting.js';
+import type { Cell } from '../model/cell.js';
 import type { CellResult } from '../result/result.js';
 import { TroubleWatch } from './trouble-watch.js';
 import { observerOf } from './world-log.js';

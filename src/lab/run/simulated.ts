@@ -26,15 +26,16 @@ import {
   heartbeatsToLearnLinks,
   pairsOf,
   preferredLeader,
-} from '../faults/network.js';
-import { faults } from '../faults/faults.js';
-import type { Cell } from '../result/cell.js';
-import { SimulatedClients } from '../faults/simulated-clients.js';
+} from '../model/network.js';
+import type { Cell } from '../model/cell.js';
+import { SimulatedClients } from '../client/simulated-clients.js';
 import { timelineOf } from '../analysis/timeline.js';
-import { electionLimitMs } from '../faults/waiting.js';
+import { electionLimitMs } from '../watch/waiting.js';
 import { simulateStability } from './simulated-stability.js';
 import { TroubleWatch } from './trouble-watch.js';
 import { runUntil, WorldLog, type ObservedElection } from './world-log.js';
+import { faults } from '../model/faults.js';
+import { injectors } from '../faults/injectors.js';
 
 /** The time from a thread's exit until its peers are notified: a port's `close` event plus one message. */
 const exitNoticeDelayMs = 0.3;
@@ -107,7 +108,8 @@ export async function simulateElections(cell: Cell, task: Task, pool: Simulation
 function simulationOf(cell: Cell): (seed: number, log: WorldLog) => ObservedElection {
   const { fault, clients, cluster, logs } = cell;
   const definition = fault === null ? null : faults[fault];
-  if (definition?.simulate === null) return (seed, log) => simulateStart(cell, seed, log);
+  if (fault !== null && injectors[fault].simulate === null)
+    return (seed, log) => simulateStart(cell, seed, log);
   // A prepared state has no history. An adaptive timeout is learnt and messages are lost before the fault, and
   // only a running leader ranks its successors by priority.
   const needsHistory =
@@ -150,7 +152,7 @@ function simulateStart(cell: Cell, seed: number, log: WorldLog): ObservedElectio
 function simulateLoss(cell: Cell, seed: number, log: WorldLog): ObservedElection {
   const random = createRandom(seed);
   const { cluster, fault, clients: load } = cell;
-  const inject = fault === null ? null : faults[fault].simulate;
+  const inject = fault === null ? null : injectors[fault].simulate;
   invariant(fault !== null && inject !== null, 'a simulated leader loss needs a fault that can be simulated');
   let clients: SimulatedClients | null = null;
   const world = createWorld(cell, drawUint32(random), {

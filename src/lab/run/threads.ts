@@ -19,15 +19,16 @@ import { asTerm, type NodeId } from '../../raft/brands.js';
 import type { LeaderLoss } from '../analysis/analyse.js';
 import { toMicrosecond } from '../result/election.js';
 import type { Task } from './cell-log.js';
-import { faults, defaultFault } from '../faults/faults.js';
-import { Recorder } from '../analysis/recorder.js';
-import type { Cell } from '../result/cell.js';
+import { Recorder } from '../watch/recorder.js';
+import type { Cell } from '../model/cell.js';
 import type { Trouble } from '../result/trouble.js';
 import { nextDataDir } from './data-folders.js';
 import { FinalCheck } from './final-check.js';
 import { sendFinalWrites } from './final-writes.js';
 import { clocksOf, deliver, follow, messagesOf, runTrials } from './trials.js';
 import { TroubleWatch } from './trouble-watch.js';
+import { faults, defaultFault } from '../model/faults.js';
+import { injectors } from '../faults/injectors.js';
 
 /**
  * Measures the task's elections on one cluster or, for the fault `start`, on a new cluster each.
@@ -36,7 +37,7 @@ import { TroubleWatch } from './trouble-watch.js';
 export async function measureElections(cell: Cell, task: Task): Promise<void> {
   await using monitor = await StallMonitor.start();
   if (faults[cell.fault ?? defaultFault].keepsThread) task.recordThreadReuse?.(mayReuseThreads(cell.cluster));
-  if (faults[cell.fault ?? defaultFault].inject === null) {
+  if (injectors[cell.fault ?? defaultFault].inject === null) {
     for (let at = 0; at < task.elections && (at === 0 || !task.isOver()); at += 1) {
       const seed = deriveSeed(task.seed, at + 1, 0);
       await measureStart(cell, { ...task, run: task.run + at, seed }, monitor);

@@ -13,17 +13,17 @@ import type ReplicatedMap from '../../runtime/machine/map.js';
 import { invariant } from '../../raft/invariant.js';
 import { timedOut } from '../analysis/no-leader.js';
 import type { Task } from './cell-log.js';
-import { faults } from '../faults/faults.js';
-import type { Cell } from '../result/cell.js';
+import type { Cell } from '../model/cell.js';
 import type { Calls, Throughput } from '../result/result.js';
 import { Interruption } from './interruption.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
 import { settleCase } from '../faults/settle.js';
-import { WriteOutage } from '../faults/write-outage.js';
+import { WriteOutage } from '../client/write-outage.js';
 import { summarize } from '../result/statistics.js';
 import { builtInMap } from './data-folders.js';
 import { finishTurn, optionsToStart, startMeasured } from './threads.js';
-import { electionLimitMs, pauseUnless, within } from '../faults/waiting.js';
+import { electionLimitMs, pauseUnless, within } from '../watch/waiting.js';
+import { injectors } from '../faults/injectors.js';
 
 /** The warm-up time, during which V8 still compiles the hot paths. */
 const warmUpMs = 1000;
@@ -94,7 +94,7 @@ async function measure(
     isWritten = () => false;
     // An interrupted run gets its fault at once, because the report describes every run as having one.
     await pauseUnless(interruption.interrupted, durationMs / 2, signal);
-    const { inject } = faults[fault];
+    const { inject } = injectors[fault];
     invariant(inject !== null, 'the fault can be injected into a running cluster');
     const leader = await cluster.waitForLeader({ signal });
     outage.expect(leader.term);

@@ -15,21 +15,22 @@ import { createRandom, drawBetween, type RandomState } from '../../raft/random.j
 import type { Leader } from '../../runtime/supervision/leader-view.js';
 import { analyse, type ElectionAnalysis, type LeaderLoss, type Measured } from '../analysis/analyse.js';
 import { findElections, withTimeline } from '../analysis/find-elections.js';
-import { Recorder, type KeptEvent } from '../analysis/recorder.js';
+import { Recorder, type KeptEvent } from '../watch/recorder.js';
 import { timelineOf } from '../analysis/timeline.js';
-import type { WatchedRun } from '../analysis/watched-run.js';
-import { Clients } from '../faults/clients.js';
+import type { WatchedRun } from '../watch/watched-run.js';
+import { Clients } from '../client/clients.js';
 import { divergeLogs } from '../faults/diverge-logs.js';
 import { FaultMoments, waitsBeforeSettling } from '../faults/fault-moments.js';
-import { faults, defaultFault } from '../faults/faults.js';
 import { nextHeartbeatPhase, waitForHeartbeatPhase } from '../faults/heartbeat-phase.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
-import { heartbeatsToLearnLinks } from '../faults/network.js';
+import { heartbeatsToLearnLinks } from '../model/network.js';
 import { isLeading, settleCase, statusOf, type Settled } from '../faults/settle.js';
-import { electionLimitMs, pause, within } from '../faults/waiting.js';
-import type { Cell } from '../result/cell.js';
+import { electionLimitMs, pause, within } from '../watch/waiting.js';
+import type { Cell } from '../model/cell.js';
 import { beyondSlack, toMicrosecond } from '../result/election.js';
 import type { Task } from './cell-log.js';
+import { defaultFault } from '../model/faults.js';
+import { injectors } from '../faults/injectors.js';
 
 export type TrialTask = Pick<
   Task,
@@ -205,7 +206,7 @@ async function loseLeader(
   const before = await clientOf(cluster).call((supervisor) => supervisor.status());
   await monitor.longestMs();
   const ownLateness = watchThisThread();
-  const { inject } = faults[cell.fault ?? defaultFault];
+  const { inject } = injectors[cell.fault ?? defaultFault];
   invariant(inject !== null, 'the fault can be injected into a running cluster');
   const { atMs, end } = await inject({ cluster, leader, settings, commands });
   const loss: LeaderLoss = { fault: cell.fault, leader, term, atMs, survivors };

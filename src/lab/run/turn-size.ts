@@ -2,7 +2,7 @@
  * Decides how much of a case one turn measures. In real time each turn starts a new cluster: a few elections amortise
  * the start, and several turns spread machine noise over all cases.
  */
-import type { Cell } from '../result/cell.js';
+import type { Cell } from '../model/cell.js';
 import type { CellLog, Task } from './cell-log.js';
 
 /** The number of turns that a case of a sweep aims at. */

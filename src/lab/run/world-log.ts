@@ -7,9 +7,9 @@ import type { SimulatedNode } from '../core-simulator/node.js';
 import type { WorldObserver } from '../core-simulator/observer.js';
 import { World } from '../core-simulator/world.js';
 import { ElectionAnalysis, type LeaderLoss } from '../analysis/analyse.js';
-import type { KeptEvent } from '../analysis/recorder.js';
-import type { Cell } from '../result/cell.js';
-import { electionLimitMs } from '../faults/waiting.js';
+import type { KeptEvent } from '../watch/recorder.js';
+import type { Cell } from '../model/cell.js';
+import { electionLimitMs } from '../watch/waiting.js';
 import { withTrouble, type Trouble } from '../result/trouble.js';
 import { TroubleWatch } from './trouble-watch.js';
 

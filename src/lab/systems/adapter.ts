@@ -1,7 +1,7 @@
 /** Calls into the adapter of a system, which may throw anything or hang. */
 import { ElectorateError } from '../../base/errors.js';
 import { maxDurationMs } from '../../base/limits.js';
-import type { Cell } from '../result/cell.js';
+import type { Cell } from '../model/cell.js';
 import type { Task } from '../run/cell-log.js';
 import { describeThrown } from './failures.js';
 import { groupOf, writesOf, type Adapter, type AdapterGroup, type Group } from './group.js';

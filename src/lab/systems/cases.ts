@@ -10,7 +10,7 @@ import { needsCycleWaits } from '../faults/cycle-waits.js';
 import type { CellOptions } from '../run/cell-options.js';
 import { encodingOf } from '../../base/files/text-file.js';
 import { resolveCells } from '../run/experiment.js';
-import type { Cell } from '../result/cell.js';
+import type { Cell } from '../model/cell.js';
 import { warn } from '../../base/warn.js';
 import { nearestName, refuseOption } from '../../base/options/option-table.js';
 import { electorateFor, type SystemCommand } from './electorate.js';

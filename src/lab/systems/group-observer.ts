@@ -7,7 +7,7 @@ import { heldInterval } from '../../base/time/held-timers.js';
 import { timerSlackMs } from '../../base/time/timer-resolution.js';
 import { onAbort } from '../../base/pending-calls.js';
 import { messageOf } from '../../base/errors.js';
-import { pause } from '../faults/waiting.js';
+import { pause } from '../watch/waiting.js';
 import { briefText } from '../../base/text/plain-text.js';
 import type { Group } from './group.js';
 import type { SystemGroup } from './system.js';

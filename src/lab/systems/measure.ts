@@ -1,5 +1,5 @@
 /** Implements `bench --system`, which benchmarks the systems in alternating runs. */
-import type { Cell } from '../result/cell.js';
+import type { Cell } from '../model/cell.js';
 import type { Result } from '../result/result.js';
 import { runCells, type ExperimentRun } from '../run/experiment.js';
 import { resolveSystemCases, type SystemOptions } from './cases.js';

@@ -4,7 +4,7 @@
  */
 import { exactCpuMsOfTree } from '../../base/process/process-tree.js';
 import { sharedNowMs } from '../../base/time/clock.js';
-import { pause } from '../faults/waiting.js';
+import { pause } from '../watch/waiting.js';
 import { listed } from '../../base/text/format.js';
 import { inTime } from './scoped.js';
 import type { Started } from './settling.js';

@@ -7,7 +7,7 @@ import { timesOfTree } from '../../base/process/process-tree.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { CycleWaits } from '../faults/cycle-waits.js';
 import { FaultMoments, waitsBeforeSettling } from '../faults/fault-moments.js';
-import { pause } from '../faults/waiting.js';
+import { pause } from '../watch/waiting.js';
 import type { Found } from '../run/cell-log.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { leaderLimitMs, restartsOf, startGroup, stopGroup, type SystemTurn } from './adapter.js';

@@ -1,6 +1,6 @@
 /** Detects what the figures of a case's clients hide. Each function returns a clause, or null. No side effects. */
 import { counted, inMs } from '../../base/text/format.js';
-import { failedWritesOf } from '../analysis/system-figures.js';
+import { failedWritesOf } from '../result/system-figures.js';
 import { measuredFaults } from '../result/latency.js';
 import type { CellResult } from '../result/result.js';
 import type { Run } from '../result/run.js';

@@ -3,7 +3,7 @@ import { counted } from '../../base/text/format.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { isFaultInduced } from '../result/election.js';
 import type { CellResult, Result } from '../result/result.js';
-import { describeCommands } from '../run/client-commands.js';
+import { describeCommands } from '../result/client-commands.js';
 import { hasFinding } from './findings.js';
 
 /** Returns one line for each state machine and list of `clientCommands`, with the totals of their cases. */

@@ -4,7 +4,7 @@
  * finding. No side effects.
  */
 import { counted } from '../../base/text/format.js';
-import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from '../analysis/system-figures.js';
+import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from '../result/system-figures.js';
 import { minElectionsToValidate, whyLoadUnchecked } from '../analysis/validate-advice.js';
 import { isFaultInduced } from '../result/election.js';
 import { unforcedElections } from '../result/false-elections.js';

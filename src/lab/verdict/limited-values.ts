@@ -1,5 +1,5 @@
 /** Computes the figure of a case that a limit applies to. No side effects. */
-import { interruptionsOf } from '../analysis/system-figures.js';
+import { interruptionsOf } from '../result/system-figures.js';
 import { unforcedElections } from '../result/false-elections.js';
 import { campaignsOf, latenciesOf } from '../result/latency.js';
 import { stressRunsOf } from '../result/loads.js';

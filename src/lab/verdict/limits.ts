@@ -1,7 +1,7 @@
 /** Parses `--fail-above`, and refuses a limit on a figure that the command will not measure. */
 import { checkValue, refuseOption } from '../../base/options/option-table.js';
 import { parseMs } from '../../base/options/units.js';
-import { isStressCase, type Cell } from '../result/cell.js';
+import { isStressCase, type Cell } from '../model/cell.js';
 import { runFigures, type RunFigure } from '../result/run-figures.js';
 
 /** The highest value of a figure that each case may have. */

@@ -1,6 +1,6 @@
 /** Says what the samples of a case leave open about a limit. No side effects. */
 import { counted, formatDuration, formatRate, inMs } from '../../base/text/format.js';
-import { interruptionsOf } from '../analysis/system-figures.js';
+import { interruptionsOf } from '../result/system-figures.js';
 import { latenciesOf } from '../result/latency.js';
 import { stressRunsOf } from '../result/loads.js';
 import type { CellResult } from '../result/result.js';

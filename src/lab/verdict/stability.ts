@@ -1,7 +1,7 @@
 /** Counts the leaders and members that a case lost although no fault had hit them. No side effects. */
 import { counted } from '../../base/text/format.js';
 import { whyNoLeader } from '../analysis/no-leader.js';
-import { isLoadedBench } from '../result/cell.js';
+import { isLoadedBench } from '../model/cell.js';
 import { stressRunsOf } from '../result/loads.js';
 import type { CellResult } from '../result/result.js';
 

@@ -2,7 +2,7 @@
 import { counted, listed } from '../../base/text/format.js';
 import type { TroubleClass } from '../../runtime/supervision/event-classes.js';
 import { declaredLoads } from '../contention/contentions.js';
-import type { Cell } from '../result/cell.js';
+import type { Cell } from '../model/cell.js';
 import type { CellResult } from '../result/result.js';
 import { stuckType, type Trouble } from '../result/trouble.js';
 

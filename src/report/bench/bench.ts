@@ -1,6 +1,6 @@
 /** The report for a single benchmark case: election latency and its breakdown by phase. */
 import { describeSurvivorStalls } from '../../lab/analysis/election-delays.js';
-import { firstPhaseName } from '../../lab/faults/losses.js';
+import { firstPhaseName } from '../../lab/model/losses.js';
 import {
   isFaultInduced,
   isWon,
@@ -12,7 +12,6 @@ import {
 } from '../../lab/result/election.js';
 import { summarizedFigures } from '../../lab/result/election-figures.js';
 import { explain } from '../../lab/analysis/explain.js';
-import { faults } from '../../lab/faults/faults.js';
 import { idealCdf } from '../../lab/result/ideal.js';
 import { campaignOf, campaignsOf, latencySummary, measuredFaults } from '../../lab/result/latency.js';
 import { disturbedFaults, expectsIdleMachine } from '../../lab/result/machine-stalls.js';
@@ -39,6 +38,7 @@ import {
 } from '../shared.js';
 import { counted, digits, markWords, percent, phaseName, phaseWords } from '../words.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
+import { faults } from '../../lab/model/faults.js';
 
 const minHistogramSamples = 20;
 /** A smaller delay than this share of an election's latency is not worth a sentence in the terminal. */

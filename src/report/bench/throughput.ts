@@ -1,5 +1,4 @@
 /** The throughput report: writes and reads per second and their latency, with one row per benchmark case. */
-import { faults } from '../../lab/faults/faults.js';
 import type { Calls, CellResult, CellSummary, Result, Throughput } from '../../lab/result/result.js';
 import { median, medianInterval, summarize, type Summary } from '../../lab/result/statistics.js';
 import { unplannedTerms } from '../../lab/verdict/stability.js';
@@ -17,6 +16,7 @@ import { compareSweep, type ComparedSweep } from '../sweep/pairs.js';
 import { sweepTables } from '../sweep/tables.js';
 import { trendCharts } from '../sweep/trends.js';
 import { counted, digits } from '../words.js';
+import { faults } from '../../lab/model/faults.js';
 
 const kinds = ['writes', 'reads'] as const;
 type Kind = (typeof kinds)[number];

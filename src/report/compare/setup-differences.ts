@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { pairCases } from '../../lab/comparison/pair-cases.js';
 import { isFaultInduced } from '../../lab/result/election.js';
-import type { Cell } from '../../lab/result/cell.js';
+import type { Cell } from '../../lab/model/cell.js';
 import { unforcedElections } from '../../lab/result/false-elections.js';
 import { labellerOf } from '../../lab/result/labels.js';
 import { measuredFaults } from '../../lab/result/latency.js';
@@ -17,7 +17,7 @@ import { median } from '../../lab/result/statistics.js';
 import { clusterOptionTable } from '../../base/options/cluster-options.js';
 import { inCpus, inMs } from '../../base/text/format.js';
 import { plainText } from '../../base/text/plain-text.js';
-import { describeCommands } from '../../lab/run/client-commands.js';
+import { describeCommands } from '../../lab/result/client-commands.js';
 import { busyShare, notableShare } from '../../lab/verdict/machine-findings.js';
 import { inGigabytes } from '../setup/machine.js';
 import { optionWords, percent } from '../words.js';

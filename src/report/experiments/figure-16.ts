@@ -3,7 +3,7 @@
  */
 import { listed } from '../../base/text/format.js';
 import { raftFigure16 } from '../../lab/result/published.js';
-import type { Cell } from '../../lab/result/cell.js';
+import type { Cell } from '../../lab/model/cell.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { differenceOf } from '../../lab/result/difference.js';
 import { kolmogorovSmirnov, summarize } from '../../lab/result/statistics.js';

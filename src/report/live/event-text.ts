@@ -1,7 +1,7 @@
 /** The text of a cluster's notable events in a log. */
 import type { Burden } from '../../runtime/actor/burden.js';
 import type { WatchedElection } from '../../lab/analysis/election-history.js';
-import { losses } from '../../lab/faults/losses.js';
+import { losses } from '../../lab/model/losses.js';
 import { counted } from '../words.js';
 import { describeConfiguration, describeEvent } from '../../lab/core-simulator/describe.js';
 import type { ClusterEvent } from '../../runtime/supervision/events.js';

@@ -4,7 +4,7 @@ import type { NodeEvent } from '../../runtime/actor/node-events.js';
 import type { NodeStatus } from '../../runtime/actor/node-status.js';
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import { ActiveFaults, linkEventTypes } from '../../runtime/client/active-faults.js';
-import { isOfNode } from '../../lab/analysis/recorder.js';
+import { isOfNode } from '../../lab/watch/recorder.js';
 import type { NodeId } from '../../raft/brands.js';
 import { initialNodeView, type TimelineEvent, type NodeView } from './browser/timeline.js';
 

@@ -1,6 +1,6 @@
 /** The body of `writeReport`, which imports the renderers. */
 import { fileURLToPath } from 'node:url';
-import type { Cell } from '../../lab/result/cell.js';
+import type { Cell } from '../../lab/model/cell.js';
 import { expectResult, restoreResult } from '../../lab/result/restore.js';
 import type { Result } from '../../lab/result/result.js';
 import { checkValue, refuseOption } from '../../base/options/option-table.js';

@@ -2,13 +2,12 @@
  * Describes how a result was measured: the options, the machine, and how far it got.
  */
 import { isFaultInduced } from '../../lab/result/election.js';
-import { faults } from '../../lab/faults/faults.js';
-import type { FaultName } from '../../lab/faults/names.js';
+import { faults, type FaultName } from '../../lab/model/faults.js';
 import { listed } from '../../base/text/format.js';
 import type { Machine } from '../../lab/result/machine.js';
 import { stressRunsOf } from '../../lab/result/loads.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
-import { describeCommands } from '../../lab/run/client-commands.js';
+import { describeCommands } from '../../lab/result/client-commands.js';
 import { caseAlert, resultAlerts } from '../findings/alerts.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { areExternal, describeExternalMethod } from './external.js';

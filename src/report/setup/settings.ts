@@ -1,8 +1,8 @@
 /** The setup line of a report: the settings that all of its cases share. */
-import { isLoadedBench } from '../../lab/result/cell.js';
+import { isLoadedBench } from '../../lab/model/cell.js';
 import type { Machine } from '../../lab/result/machine.js';
 import type { CellResult } from '../../lab/result/result.js';
-import { describeCommands } from '../../lab/run/client-commands.js';
+import { describeCommands } from '../../lab/result/client-commands.js';
 import { wrap } from '../render/wrap.js';
 import { counted, jitterShareOf, percent } from '../words.js';
 import { describeDelay } from './delay.js';

@@ -1,7 +1,7 @@
 /** Says where the logs of a measurement were stored, and warns if that makes its write times misleading. */
 import type { FileSystem } from '../../lab/result/file-system.js';
 import { writesLocalLogs } from '../../lab/result/machine.js';
-import type { Cell } from '../../lab/result/cell.js';
+import type { Cell } from '../../lab/model/cell.js';
 import type { Result } from '../../lab/result/result.js';
 import { resultAlerts } from '../findings/alerts.js';
 import { say, type Block } from '../blocks.js';

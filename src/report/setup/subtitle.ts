@@ -2,7 +2,6 @@
 import { intensityScales } from '../../lab/contention/intensity.js';
 import { measuredFaults } from '../../lab/result/latency.js';
 import { completedRuns } from '../../lab/result/loads.js';
-import { faults } from '../../lab/faults/faults.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { caseFindings, resultFindings } from '../../lab/verdict/findings.js';
 import { caseNoun } from '../../lab/verdict/words.js';
@@ -11,6 +10,7 @@ import { isMeasured } from './conditions.js';
 import { areExternal } from './external.js';
 import { describeMachine } from './machine.js';
 import { settingOf } from './settings.js';
+import { faults } from '../../lab/model/faults.js';
 
 /** With more affected cases, a finding gives only their number. */
 const maxNamedCases = 2;

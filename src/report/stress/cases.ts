@@ -1,5 +1,5 @@
 /** Collects the figures and the outcome of each case of a stress test, and words their counts. */
-import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from '../../lab/analysis/system-figures.js';
+import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from '../../lab/result/system-figures.js';
 import type { Election } from '../../lab/result/election.js';
 import { recoveryTest, unforcedElections } from '../../lab/result/false-elections.js';
 import { completedRuns, loadsByRun } from '../../lab/result/loads.js';

@@ -1,7 +1,7 @@
 /** Words the threshold of a ladder: the heaviest load that held, and the lightest that did not. */
 import { counted, formatDuration, listed } from '../../base/text/format.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
-import { failedWritesOf } from '../../lab/analysis/system-figures.js';
+import { failedWritesOf } from '../../lab/result/system-figures.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
 import {
   contentionsOf,

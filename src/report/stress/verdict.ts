@@ -1,5 +1,5 @@
 /** The headline of the `stress` report. It judges a setting by its false elections and by what its clients got. */
-import { minOutageMs } from '../../lab/analysis/outages.js';
+import { minOutageMs } from '../../lab/watch/outages.js';
 import type { Result } from '../../lab/result/result.js';
 import { caseRules } from '../../lab/verdict/finding-table.js';
 import { describeLimitation } from '../../lab/verdict/words.js';

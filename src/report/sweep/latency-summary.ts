@@ -1,6 +1,6 @@
 /** Builds the headline and the tables that compare the election latency of several cases. */
 import { latencyInMs } from '../../base/text/format.js';
-import { firstPhaseName } from '../../lab/faults/losses.js';
+import { firstPhaseName } from '../../lab/model/losses.js';
 import { campaignsOf, latenciesOf, latencySummary } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';

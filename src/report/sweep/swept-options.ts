@@ -1,5 +1,5 @@
 /** Finds the options that the cases of a sweep differ in, and words their values. */
-import type { Cell } from '../../lab/result/cell.js';
+import type { Cell } from '../../lab/model/cell.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { formatValue, jitterShareOf, optionWords, percent } from '../words.js';
 

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { BusyTime } from '../../../src/lab/analysis/busy-time.js';
-import { LongestSpans, maxSlots } from '../../../src/lab/analysis/longest-spans.js';
+import { LongestSpans, maxSlots } from '../../../src/lab/watch/longest-spans.js';
 
 const hourMs = 3_600_000;
 

@@ -2,7 +2,7 @@ import test from 'ava';
 import { Cluster } from '../../../src/index.js';
 import { explain, record } from '../../../src/lab.js';
 import { noCosts } from '../../../src/lab/analysis/analyse.js';
-import type { KeptEvent } from '../../../src/lab/analysis/recorder.js';
+import type { KeptEvent } from '../../../src/lab/watch/recorder.js';
 import { timelineOf } from '../../../src/lab/analysis/timeline.js';
 import type { Election } from '../../../src/lab/result/election.js';
 import { asNodeId, asTerm } from '../../../src/raft/brands.js';

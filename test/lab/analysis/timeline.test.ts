@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { KeptEvent } from '../../../src/lab/analysis/recorder.js';
+import type { KeptEvent } from '../../../src/lab/watch/recorder.js';
 import { timelineOf } from '../../../src/lab/analysis/timeline.js';
 import { asTerm } from '../../../src/raft/brands.js';
 import { at, loss, n1, n2, n3, suspected } from '../events.js';

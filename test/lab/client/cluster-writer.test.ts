@@ -1,7 +1,7 @@
 import test from 'ava';
 import { ClusterWriter } from '../../../src/lab/client/cluster-writer.js';
 import { Commands } from '../../../src/lab/client/commands.js';
-import type { Acknowledged } from '../../../src/lab/faults/clients.js';
+import type { Acknowledged } from '../../../src/lab/client/clients.js';
 import { FakeLoop } from '../../runtime/actor/fake-loop.js';
 
 test('of all writes of a run, those are kept that can end the outage of an election', async (t) => {

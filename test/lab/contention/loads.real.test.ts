@@ -10,7 +10,6 @@ import { PackedList } from '../../../src/base/packed-list.js';
 import { Commands } from '../../../src/lab/client/commands.js';
 import { endAll, passed, repeat, type RunningLoad } from '../../../src/lab/contention/running-load.js';
 import { reserveDisk, stallDisks } from '../../../src/lab/contention/on-nodes.js';
-import { faults } from '../../../src/lab/faults/faults.js';
 import { ElectorateError } from '../../../src/base/errors.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { floodWithProposals } from '../../../src/lab/contention/proposals.js';
@@ -22,6 +21,7 @@ import { PressureWatch } from '../../../src/lab/contention/watch-pressure.js';
 import { eventually, quick, valuesAt } from '../../cluster/support.js';
 import { testRequiring } from '../../support/requirements.js';
 import { replace } from '../../support/replace.js';
+import { injectors } from '../../../src/lab/faults/injectors.js';
 
 /** Counts what keeps the process alive. A load's timer does that through a port, so that fake timers cannot stop it. */
 function timersLeft(): number {
@@ -69,7 +69,7 @@ test('an error in a load is reported at the end, and the other loads still stop'
 
 const nodes = ['n1', 'n2'].map(asNodeId);
 const rhythm = { forMs: 1, everyMs: 2, random: false };
-const injectDiskStall = faults['disk-stall'].inject;
+const injectDiskStall = injectors['disk-stall'].inject;
 
 /** A stub cluster that emits `1`, `2`, … on each call to the first node. The second node rejects with the error. */
 function clusterWith(error: Error): {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { explain } from '../../../src/lab/analysis/explain.js';
 import { stress } from '../../../src/lab/experiments/stress.js';
-import type { Cell } from '../../../src/lab/result/cell.js';
+import type { Cell } from '../../../src/lab/model/cell.js';
 import { readResult } from '../../../src/lab/result/read.js';
 import { temporaryFolder } from '../../cluster/support.js';
 

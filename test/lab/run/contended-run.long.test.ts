@@ -5,7 +5,7 @@ import { Cluster } from '../../../src/cluster/cluster.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 import { runUnderContention, type ContendedReport } from '../../../src/lab/run/contended-run.js';
 import { stress } from '../../../src/lab/experiments/stress.js';
-import { pause } from '../../../src/lab/faults/waiting.js';
+import { pause } from '../../../src/lab/watch/waiting.js';
 import { reportOf } from '../../../src/report/report.js';
 import { quick } from '../../cluster/support.js';
 import { testRequiring } from '../../support/requirements.js';

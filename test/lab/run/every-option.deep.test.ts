@@ -5,8 +5,8 @@
  */
 import test from 'ava';
 import { ElectorateError } from '../../../src/base/errors.js';
-import { faultNames, type FaultName } from '../../../src/lab/faults/names.js';
-import type { Cell } from '../../../src/lab/result/cell.js';
+import { faultNames, type FaultName } from '../../../src/lab/model/faults.js';
+import type { Cell } from '../../../src/lab/model/cell.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { ineffectiveOptions } from '../../../src/lab/run/ineffective-options.js';

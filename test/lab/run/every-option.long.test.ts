@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import type { Cluster } from '../../../src/cluster/cluster.js';
 import type { ClusterEvent } from '../../../src/runtime/supervision/events.js';
-import { faultNames } from '../../../src/lab/faults/names.js';
+import { faultNames } from '../../../src/lab/model/faults.js';
 import { isFaultInduced, isWon } from '../../../src/lab/result/election.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';

@@ -1,7 +1,6 @@
 /** Measures elections on real threads. */
 import test from 'ava';
-import { faults } from '../../../src/lab/faults/faults.js';
-import type { FaultName } from '../../../src/lab/faults/names.js';
+import { faults, type FaultName } from '../../../src/lab/model/faults.js';
 import { isFaultInduced, isWon, type WonElection } from '../../../src/lab/result/election.js';
 import type { CellResult } from '../../../src/lab/result/result.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';

@@ -1,7 +1,7 @@
 /** One row for each option of a case and of its cluster: a value other than the default, and where it is refused or warned of. */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { FaultName } from '../../../src/lab/faults/names.js';
+import type { FaultName } from '../../../src/lab/model/faults.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import type { ClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { fixedDelay } from '../../../src/base/options/delay.js';

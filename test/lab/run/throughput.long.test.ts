@@ -1,8 +1,7 @@
 /** Tests write throughput on real clusters: through failovers, interleaved, and until aborted. */
 import test from 'ava';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
-import { faults } from '../../../src/lab/faults/faults.js';
-import { faultNames } from '../../../src/lab/faults/names.js';
+import { faultNames, faults } from '../../../src/lab/model/faults.js';
 
 const electionTimeoutMs = 200;
 const common = { writes: true, clients: 8, durationMs: 500 } as const;

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { fixedDelay } from '../../../src/base/options/delay.js';
 import { compareCases, hasPassed } from '../../../src/lab/comparison/compare.js';
-import type { Cell } from '../../../src/lab/result/cell.js';
+import type { Cell } from '../../../src/lab/model/cell.js';
 import { stressRunsOf } from '../../../src/lab/result/loads.js';
 import { expectsIdleMachine } from '../../../src/lab/result/machine-stalls.js';
 import type { CellResult, Result } from '../../../src/lab/result/result.js';

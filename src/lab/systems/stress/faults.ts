@@ -2,10 +2,10 @@
 import { ElectorateError } from '../../../base/errors.js';
 import { keepStopped } from '../../../base/process/tree-suspender.js';
 import { sharedNowMs } from '../../../base/time/clock.js';
-import type { Span } from '../../analysis/spans.js';
+import type { Span } from '../../watch/spans.js';
 import type { CycleWaits } from '../../faults/cycle-waits.js';
 import { FaultMoments } from '../../faults/fault-moments.js';
-import { pause } from '../../faults/waiting.js';
+import { pause } from '../../watch/waiting.js';
 import type { Found } from '../../run/cell-log.js';
 import { asNodeId } from '../../../raft/brands.js';
 import { measureFailover, restsOf, undoFault, waitForMoment, type FailoverContext } from '../failover.js';

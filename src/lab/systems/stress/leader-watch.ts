@@ -1,6 +1,6 @@
 /** Follows the leadership of a group with few polls, because each one spends a member's CPU quota. */
 import type { Cancel, EventLoop } from '../../../base/time/event-loop.js';
-import type { Span } from '../../analysis/spans.js';
+import type { Span } from '../../watch/spans.js';
 import type { NodeId } from '../../../raft/brands.js';
 
 /** The interval at which the leader is polled. The others are polled as often while it does not confirm. */

@@ -1,5 +1,5 @@
 /** Sends the writes of a stress run to the members that take them. */
-import { pause } from '../../faults/waiting.js';
+import { pause } from '../../watch/waiting.js';
 import { GroupObserver } from '../group-observer.js';
 import type { Group } from '../group.js';
 

@@ -1,6 +1,6 @@
 /** Implements `stress --system`, which runs the systems in turns under each contention. */
 import { stressCells } from '../../experiments/stress.js';
-import type { Cell } from '../../result/cell.js';
+import type { Cell } from '../../model/cell.js';
 import { distinctLabels } from '../../result/labels.js';
 import type { Result } from '../../result/result.js';
 import { runCells, type ExperimentRun } from '../../run/experiment.js';

@@ -9,8 +9,8 @@ import type { NodeContainers } from '../../contention/containers/node-containers
 import { readContention } from '../../contention/contentions.js';
 import { endAll, type RunningLoad } from '../../contention/running-load.js';
 import { CycleWaits } from '../../faults/cycle-waits.js';
-import { pause } from '../../faults/waiting.js';
-import { isLoadedBench, type Cell } from '../../result/cell.js';
+import { pause } from '../../watch/waiting.js';
+import { isLoadedBench, type Cell } from '../../model/cell.js';
 import { toMicrosecond } from '../../result/election.js';
 import { skipsRun } from '../../run/contended.js';
 import { asNodeId, type NodeId } from '../../../raft/brands.js';

@@ -5,8 +5,8 @@
 import type { LateHeartbeat } from '../../runtime/actor/node-status.js';
 import type { Run } from '../result/run.js';
 import { summarize } from '../result/statistics.js';
-import type { InjectedLeaderFault } from '../analysis/find-elections.js';
-import { eventsOf, timeoutAt, type WatchedRun } from '../analysis/watched-run.js';
+import type { InjectedLeaderFault } from './find-elections.js';
+import { eventsOf, timeoutAt, type WatchedRun } from '../watch/watched-run.js';
 
 /** What the followers reported about their leader's messages. */
 export interface Heartbeats {

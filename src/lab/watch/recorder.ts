@@ -7,7 +7,7 @@ import type { Cluster } from '../../cluster/cluster.js';
 import type { NodeEvent } from '../../runtime/actor/node-events.js';
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import { ElectorateError } from '../../base/errors.js';
-import { firstFound } from '../faults/waiting.js';
+import { firstFound } from './waiting.js';
 
 /**
  * The event types to record. Frequent types are kept for `a while`, and for good only if they are close to an

@@ -1,8 +1,7 @@
 /** Finds the options in which the cases of an experiment differ. They label the axes of charts and the columns of a CSV. */
 import { isRecord } from '../../base/guards.js';
 import { clusterOptionTable } from '../../base/options/cluster-options.js';
-import type { Cell } from '../result/cell.js';
-import type { CellOptions } from './cell-options.js';
+import type { Cell } from '../model/cell.js';
 import { describeCommands } from './client-commands.js';
 
 type Varied = NonNullable<Cell['varied']>;
@@ -10,9 +9,10 @@ type Varied = NonNullable<Cell['varied']>;
 /**
  * Returns the varied options of each case. Only an option that some case sets counts, so a default that follows
  * from it, such as the heartbeat from the election timeout, does not.
+ * @param options The cases as the caller wrote them.
  * @param cells The resolved cases, which supply the value where a case leaves an option out.
  */
-export function variedOptions(options: readonly CellOptions[], cells: readonly Cell[]): Varied[] {
+export function variedOptions(options: readonly object[], cells: readonly Cell[]): Varied[] {
   const given = options.map((each) => flatten({ ...each, name: undefined }));
   const names = new Set(given.flatMap((values) => [...values.keys()]));
   const columns = cells.map((cell, at) => new Map([...effectiveOptions(cell), ...(given[at] ?? [])]));

@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { ClusterEvent } from '../../../src/runtime/supervision/events.js';
-import { Recorder } from '../../../src/lab/analysis/recorder.js';
+import { Recorder } from '../../../src/lab/watch/recorder.js';
 import { at, elected, n1, n2, suspected } from '../events.js';
 
 const stalled = (atMs: number): ClusterEvent => at(atMs, n1, { type: 'stalled', durationMs: 4 });

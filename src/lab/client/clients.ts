@@ -10,16 +10,9 @@ import type { NodeHandle } from '../../cluster/node-handle.js';
 import { ElectorateError } from '../../base/errors.js';
 import type { Cancel } from '../../base/time/event-loop.js';
 import type { NodeId } from '../../raft/brands.js';
-import { Commands } from '../client/commands.js';
-import { firstFound } from './waiting.js';
-
-/** The clients that write while elections are measured. */
-export interface ClientLoad {
-  /** The number of clients. */
-  readonly count: number;
-  /** The interval between two writes of one client, in ms. The clients are staggered evenly. */
-  readonly intervalMs: number;
-}
+import { Commands } from './commands.js';
+import { firstFound } from '../watch/waiting.js';
+import type { ClientLoad } from '../model/cell.js';
 
 /** An acknowledged write. Times are on the shared clock. */
 export interface Acknowledged {

@@ -4,8 +4,8 @@ import test from 'ava';
 import { sharedNowMs } from '../../../src/base/time/clock.js';
 import { Commands } from '../../../src/lab/client/commands.js';
 import { spin } from '../../../src/lab/contention/burn.js';
-import { Clients } from '../../../src/lab/faults/clients.js';
-import { pause, pausePrecisely, within } from '../../../src/lab/faults/waiting.js';
+import { Clients } from '../../../src/lab/client/clients.js';
+import { pause, pausePrecisely, within } from '../../../src/lab/watch/waiting.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 
 const { signal } = new AbortController();

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { heartbeatGapsOf, type Heartbeats } from '../../../src/lab/blame/heartbeat-gaps.js';
+import { heartbeatGapsOf, type Heartbeats } from '../../../src/lab/analysis/heartbeat-gaps.js';
 import { seriesOf } from '../../../src/lab/analysis/run-series.js';
 import type { LateHeartbeat } from '../../../src/runtime/actor/node-status.js';
 import { at, n1, n2, n3 } from '../events.js';

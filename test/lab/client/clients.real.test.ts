@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import test from 'ava';
 import { Cluster } from '../../../src/index.js';
 import { Commands } from '../../../src/lab/client/commands.js';
-import { Clients } from '../../../src/lab/faults/clients.js';
+import { Clients } from '../../../src/lab/client/clients.js';
 
 test('regression: a committed write is acknowledged with its term, although its command fails', async (t) => {
   const stateMachine = createRequire(import.meta.url).resolve('electorate/map');

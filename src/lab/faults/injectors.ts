@@ -1,7 +1,4 @@
-/**
- * The faults that can be injected into a leader. Each entry has its description and its implementations for
- * threads and for the simulation.
- */
+/** Injects the faults of `model/faults.ts` into a leader, on threads and in the simulation. */
 import { heldSleep } from '../../base/time/held-timers.js';
 import { realImmediate } from '../../base/time/real-timers.js';
 import { sharedNowMs } from '../../base/time/clock.js';
@@ -11,33 +8,15 @@ import { Commands } from '../client/commands.js';
 import { reserveDisk } from '../contention/on-nodes.js';
 import type { Direction } from '../../runtime/supervision/events.js';
 import { ElectorateError } from '../../base/errors.js';
-import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import type { NodeId } from '../../raft/brands.js';
 import { configurationInForce } from '../../raft/log.js';
 import type { World } from '../core-simulator/world.js';
 import type { InjectedSettings } from './injected-settings.js';
-import type { FaultName } from './names.js';
+import type { FaultName } from '../model/faults.js';
 import { simulateShutdown, simulateTransfer } from './simulated-transfer.js';
-import { electionLimitMs } from './waiting.js';
+import { electionLimitMs } from '../watch/waiting.js';
 
-/** The fault that is injected if none is specified. */
-export const defaultFault: FaultName = 'crash';
-
-interface FaultDefinition {
-  /** The description in the list of faults in `--help`. */
-  readonly about: string;
-  /** The verb phrase that follows the leader's name, as in `n1 crashes`. */
-  readonly verb: string;
-  /**
-   * The state of the leader after the fault.
-   *
-   * - `ended`: its thread has exited, and its peers may get an exit notice.
-   * - `silent`: its messages no longer arrive.
-   * - `heard`: its heartbeats continue for a while, which the analytical model does not cover.
-   * - `givesWay`: it gives up leadership voluntarily.
-   * - `none`: there was no leader.
-   */
-  readonly leader: 'ended' | 'silent' | 'heard' | 'givesWay' | 'none';
+interface Injector {
   /**
    * Injects the fault into a running cluster, and resolves once it has taken effect. Null for `start`, which
    * needs a new cluster instead.
@@ -48,20 +27,6 @@ interface FaultDefinition {
    * the clients that drive it. The election counts from the time that it returns, or else from its end.
    */
   readonly simulate: ((world: World, leader: NodeId, running: Pick<World, 'run'>) => number | void) | null;
-  /**
-   * Returns the rule that the `fault` option violates if this cluster does not support the fault, or false if
-   * it does.
-   */
-  readonly refusal?: (cluster: ResolvedClusterOptions) => string | false;
-  /** Set if the fault stops the leader, and keeps its thread for the restart where the cluster allows that. */
-  readonly keepsThread?: true;
-  /** Set if the fault starts new nodes, which contention does not reach. */
-  readonly bringsNodes?: true;
-  /**
-   * Set if the survivors can start from prepared logs, either to make them differ or to skip the first
-   * election in a simulation.
-   */
-  readonly takesPreparedLogs?: true;
 }
 
 interface FaultTarget {
@@ -80,11 +45,7 @@ interface InjectedFault {
   end(): Promise<void>;
 }
 
-const crash: FaultDefinition = {
-  about: 'stop the leader without warning; it restarts from its store',
-  verb: 'crashes',
-  leader: 'ended',
-  keepsThread: true,
+const crash: Injector = {
   inject: async ({ cluster, leader }) => {
     // The calls arrive in order. Waiting for the first would shift the crash against the heartbeats.
     const [, { atMs }] = await Promise.all([keepThread(cluster, leader), cluster.crash(leader)]);
@@ -93,31 +54,18 @@ const crash: FaultDefinition = {
   simulate: (world, leader) => world.crash(leader),
 };
 
-export const faults: Readonly<Record<FaultName, FaultDefinition>> = {
-  crash: { ...crash, takesPreparedLogs: true },
+/** The implementations of each fault. */
+export const injectors: Readonly<Record<FaultName, Injector>> = {
+  crash,
   // When nodes are processes, `crash` already kills the process, so `kill` shares its implementation.
-  kill: {
-    ...crash,
-    about: "kill the leader's process (SIGKILL); needs `--placement processes`",
-    verb: 'is killed',
-    refusal: ({ placement }) =>
-      placement === 'threads' &&
-      "to be 'crash' when nodes are threads ('kill' needs `placement` to be 'processes')",
-  },
+  kill: crash,
   transfer: {
-    about: 'ask the leader to transfer leadership to another node',
-    verb: 'transfers leadership',
-    leader: 'givesWay',
     inject: async ({ cluster }) => {
       return { atMs: await retryUntilAccepted(() => cluster.transferLeadership()), end: async () => {} };
     },
     simulate: simulateTransfer,
   },
   shutdown: {
-    about: 'shut the leader down gracefully; it transfers leadership first',
-    verb: 'is shut down',
-    leader: 'givesWay',
-    keepsThread: true,
     inject: async ({ cluster, leader }) => {
       await keepThread(cluster, leader);
       const atMs = sharedNowMs();
@@ -127,10 +75,6 @@ export const faults: Readonly<Record<FaultName, FaultDefinition>> = {
     simulate: simulateShutdown,
   },
   remove: {
-    about: 'remove the leader from the cluster; it is added back between elections',
-    verb: 'is removed',
-    leader: 'givesWay',
-    keepsThread: true,
     inject: async ({ cluster, leader, settings }) => {
       await keepThread(cluster, leader);
       const end = async (): Promise<void> => {
@@ -140,21 +84,14 @@ export const faults: Readonly<Record<FaultName, FaultDefinition>> = {
       return { atMs: await remove(cluster, leader), end };
     },
     simulate: simulateRemoveFault,
-    bringsNodes: true,
   },
   hang: {
-    about: "block the leader's thread",
-    verb: 'hangs',
-    leader: 'silent',
     inject: async ({ cluster, leader }) => {
       return { ...(await cluster.hang(leader)), end: () => cluster.resume(leader) };
     },
     simulate: (world, leader) => world.stall(leader, foreverMs),
   },
   isolate: {
-    about: 'cut all links to and from the leader',
-    verb: 'is isolated',
-    leader: 'silent',
     inject: isolateLeader('both'),
     simulate: (world, leader) => {
       cutOut(world, leader);
@@ -162,28 +99,14 @@ export const faults: Readonly<Record<FaultName, FaultDefinition>> = {
     },
   },
   'cut-out': {
-    about: "drop the leader's outgoing messages",
-    verb: 'loses its outgoing links',
-    leader: 'silent',
     inject: isolateLeader('out'),
     simulate: cutOut,
   },
   'cut-in': {
-    about: "drop the leader's incoming messages; its quorum check makes it step down",
-    verb: 'loses its incoming links',
-    leader: 'heard',
     inject: isolateLeader('in'),
     simulate: cutIn,
-    // The leader's heartbeats still arrive, so without the quorum check it would lead forever and commit
-    // nothing.
-    refusal: ({ rules }) =>
-      !rules.quorumCheck &&
-      'to be a different fault when the rule `quorumCheck` is off, because the leader would never step down',
   },
   'disk-stall': {
-    about: "stall the leader's disk; its heartbeats stop one election timeout after its next write",
-    verb: 'stalls on its disk',
-    leader: 'heard',
     inject: stallDisk,
     simulate: (world, leader) => {
       world.stallDisk(leader, foreverMs);
@@ -191,12 +114,8 @@ export const faults: Readonly<Record<FaultName, FaultDefinition>> = {
     },
   },
   start: {
-    about: 'inject no fault; measure the first election of a new cluster each time',
-    verb: 'starts',
-    leader: 'none',
     inject: null,
     simulate: null,
-    bringsNodes: true,
   },
 };
 

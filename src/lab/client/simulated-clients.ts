@@ -8,7 +8,8 @@ import type { Outcome } from '../../raft/effects.js';
 import type { RandomState } from '../../raft/random.js';
 import { EventQueue, type Scheduled } from '../../base/time/event-queue.js';
 import type { World } from '../core-simulator/world.js';
-import { LeaderGuess, type Acknowledged, type ClientLoad } from './clients.js';
+import { LeaderGuess, type Acknowledged } from './clients.js';
+import type { ClientLoad } from '../model/cell.js';
 
 /**
  * The one-way delay of a client request, and the time until a client learns that a node's thread has exited.

@@ -1,6 +1,5 @@
 /** The ways to lose a leader: the faults that a benchmark injects, and those that only a script can. */
-import { faults } from './faults.js';
-import type { FaultName, LossName } from './names.js';
+import { faults, type FaultName, type LossName } from './faults.js';
 
 type Loss = Pick<(typeof faults)[FaultName], 'verb' | 'leader'>;
 

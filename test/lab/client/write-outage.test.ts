@@ -1,5 +1,5 @@
 import test from 'ava';
-import { WriteOutage } from '../../../src/lab/faults/write-outage.js';
+import { WriteOutage } from '../../../src/lab/client/write-outage.js';
 
 test('regression: a pause before or after a fault is not the write outage of that fault', async (t) => {
   let nowMs = 0;

@@ -7,7 +7,7 @@ import { toJson } from '../../base/options/json.js';
 import { refuseOption } from '../../base/options/option-table.js';
 import { counted } from '../../base/text/format.js';
 import { plainText } from '../../base/text/plain-text.js';
-import { withSortedKeys } from '../result/sorted-keys.js';
+import { withSortedKeys } from './sorted-keys.js';
 
 /** A longer list would not fit in the name of a case or the cell of a table. */
 const maxLabelLength = 40;

@@ -1,9 +1,9 @@
 import test from 'ava';
 import type { PressureSample } from '../../../src/lab/contention/pressure.js';
-import { Waits } from '../../../src/lab/analysis/outages.js';
+import { Waits } from '../../../src/lab/watch/outages.js';
 import { slicesOf, suspensionsOf } from '../../../src/lab/blame/slices.js';
-import { commonOf, lengthOf, unionOf, without, type Span } from '../../../src/lab/analysis/spans.js';
-import { partitionPoint } from '../../../src/lab/analysis/watched-run.js';
+import { commonOf, lengthOf, unionOf, without, type Span } from '../../../src/lab/watch/spans.js';
+import { partitionPoint } from '../../../src/lab/watch/watched-run.js';
 
 const none = { outages: 0, outageMs: 0, longestOutageMs: 0 };
 

@@ -1,7 +1,7 @@
 /** The network of a benchmark case: the delay and the loss of each link. Both engines read it from here. */
 import { medianDelayMs, type Delay } from '../../base/options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
-import type { Cell } from '../result/cell.js';
+import type { Cell } from './cell.js';
 
 /** Returns every ordered pair of different nodes, that is, both directions of every link. */
 export function pairsOf<T>(ids: readonly T[]): (readonly [from: T, to: T])[] {

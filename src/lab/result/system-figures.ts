@@ -1,5 +1,5 @@
 /** Adds up what the runs of `stress --system` saw from outside. A figure that is unknown is null. No side effects. */
-import type { Run, SystemRun } from '../result/run.js';
+import type { Run, SystemRun } from './run.js';
 
 /** Returns the interruptions of all runs, or null if the count of any run is unknown. */
 export function interruptionsOf(runs: readonly Run[]): SystemRun['interruptions'] {

@@ -3,8 +3,15 @@ import type { JsonValue } from '../../base/json-value.js';
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import type { Delay } from '../../base/options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
-import type { ClientLoad } from '../faults/clients.js';
-import type { FaultName } from '../faults/names.js';
+import type { FaultName } from './faults.js';
+
+/** The clients that write while elections are measured. */
+export interface ClientLoad {
+  /** The number of clients. */
+  readonly count: number;
+  /** The interval between two writes of one client, in ms. The clients are staggered evenly. */
+  readonly intervalMs: number;
+}
 
 /** The resolved options of one benchmark case, with all defaults filled in. */
 export interface Cell {
