@@ -5,7 +5,7 @@
 # background lanes tolerate delays, so they run at low priority and get the CPU while the first one waits for timers.
 # `paused` and `porcupine` mostly wait, so they come early. The mutants use every core, and run after all the others.
 real_time=(user system paused porcupine long-replica long-operations long-cluster long-storage long-lab long-other)
-real_time+=(long-released long-observer long-apps long-install manual bench mutants-porcupine node-26 macos)
+real_time+=(long-released long-observer long-loads long-apps long-install manual bench mutants-porcupine node-26 macos)
 background_tests=(lint deep long-simulator)
 background_checkers=(histories tla models fresh-seeds mutants-tla)
 alone=(mutants-1 mutants-2 mutants-3 mutants-4)
@@ -40,6 +40,7 @@ part_of() {
     test/cluster/* | test/runtime/machine/*) echo long-cluster ;;
     test/lab/core-simulator/*) echo long-simulator ;;
     test/lab/observer/*) echo long-observer ;;
+    test/lab/contention/counted/*) echo long-loads ;;
     test/lab/contention/* | test/lab/systems/*) echo long-other ;;
     test/lab/*) echo long-lab ;;
     test/released/*) echo long-released ;;
@@ -121,6 +122,8 @@ run_stages_of() {
       # One of these tests needs an ordinary user.
       stage .ci/as-user npm test -- test/cli/output/destinations.long.test.ts
       ;;
+    # These files count loads, so no other file may run beside them.
+    long-loads) stage npm test -- long test/lab/contention/counted --concurrency 1 ;;
     long-*) stage test_long "$1" ;;
     bench)
       stage vet_go_driver

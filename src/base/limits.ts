@@ -157,6 +157,9 @@ export const maxFill = 10;
 /** The longest period of injected load. */
 export const maxBurdenMs = 60_000;
 
+/** The share of its rest that a periodic load keeps after a late pause. Without any, two pauses would act as one. */
+export const minRestShare = 0.5;
+
 /** Interval between the checks of a connection to another process. */
 export const tickMs = 125;
 /** The interval between the pings on a connection, and how long it may receive nothing before it is closed. */

@@ -16,15 +16,20 @@ export const faultMoments: MutantsByFile = {
     ['the moments of stress keep no rate', 'this.#dueMs += this.#everyMs;', ''],
     ['a short run ends before its first moment', 'return this.#hasSample ?', 'return true ?'],
     ['a load that always deposes the leader drops every trial', ' || this.#dropsInRow >= maxDropsInRow', ''],
+    ['no fault follows the leader', 'followsLeader = pausesCurrentLeader(cell)', 'followsLeader = false'],
+    ['a turn under @current-leader waits for no pause', ' || pausesCurrentLeader(cell)', ''],
     [
-      'a fault waits for its moment under @current-leader',
-      'fixedMs: longestMs(false)',
-      'fixedMs: longestMs(false) + longestMs(true)',
+      "the moments keep step with a service's cycle",
+      '#isShuffled = cell.system?.spreadsFaults === true',
+      '#isShuffled = false',
     ],
-    ['a turn under @current-leader waits for no pause', 'Math.max(followingMs,', 'Math.max(0,'],
   ],
   'lab/comparison/timing-shift.ts': [
     ['an earlier timing of faults excuses no latency', 'sum + ms, 0', 'sum, 0'],
-    ['an earlier timing of faults excuses any latency', 'specOf(figure).isFailoverTime !== true', 'true'],
+  ],
+  'lab/comparison/older-methods.ts': [
+    ['an earlier timing of faults excuses any latency', 'specOf(figure).isFailoverTime === true', 'false'],
+    ['the older schedule excuses every load', ' && hadOtherDose(cell)', ''],
+    ['a smaller dose counts as an improvement', 'changesDose: true,', ''],
   ],
 };

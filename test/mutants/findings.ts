@@ -81,7 +81,11 @@ export const findings: MutantsByFile = {
     ['a newer result is excused for an idle load', 'load.keptCpusBusy === undefined && ', ''],
   ],
   'lab/comparison/case-problems.ts': [
-    ['an older baseline with an idle CPU load fails', ' || wasJudgedByWaits(contention, run, loads)', ''],
+    [
+      'an older baseline with an idle CPU load fails',
+      ' || wasJudgedByWaits(turn.cell.contention, run, loads)',
+      '',
+    ],
   ],
   'lab/result/difference.ts': [
     ['one slow election widens the interval of the p50', 'nearestRank(inOrder(part), 0.5)', 'mean(part)'],

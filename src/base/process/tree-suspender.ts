@@ -57,6 +57,11 @@ export class TreeSuspender {
     if (this.#stopped?.has(pid) === true) sendSignal(pid, 'SIGSTOP');
   }
 
+  /** Resumes a process that no longer belongs to the trees, while the others stay suspended. */
+  release(pid: number): void {
+    if (this.#stopped?.delete(pid) === true) sendSignal(pid, 'SIGCONT');
+  }
+
   resume(): void {
     const hung = new Set([...hangs].flat());
     // A root resumes last. Should this process die meanwhile, its watchdog finds the others through the root.

@@ -136,6 +136,7 @@ const calls: Readonly<Record<RemoteMethod, readonly Check[]>> = {
   stallDisk: [isNullOr(isTime)],
   slowDisk: [isNullOr(isWriteDelay)],
   burden: [isNullOr((burden) => resolveBurden(burden as Burden) !== null)],
+  block: [isTime, isTime],
   hang: [],
   resume: [],
   stop: [isString],

@@ -17,6 +17,7 @@ export type RemoteMethod =
   | 'stallDisk'
   | 'slowDisk'
   | 'burden'
+  | 'block'
   | 'hang'
   | 'resume'
   | 'stop';

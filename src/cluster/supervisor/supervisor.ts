@@ -42,6 +42,7 @@ import { Router } from '../../runtime/supervision/routing/router.js';
 import { deriveSeed } from '../../runtime/supervision/seeds.js';
 import { LinkFaults, type LinkEnd, type LinkMode } from './link-faults.js';
 import { StartRecords } from './start-records.js';
+import { NodePauses, type PausePlan } from './node-pauses.js';
 
 type Hosting = import('../hosts/node-process.js').Hosting;
 
@@ -97,6 +98,7 @@ export class Supervisor {
    */
   readonly #removed = new Map<NodeId, NodeSupervisor>();
   readonly #links: LinkFaults;
+  readonly #pauses: NodePauses;
   /** The recorded start marks, or null if the stores are in memory. */
   readonly #records: StartRecords | null;
   readonly #router: Router<NodeIncarnation>;
@@ -131,6 +133,7 @@ export class Supervisor {
         channels: init.options.routing === 'supervisor' ? noChannels : direct,
       },
     );
+    this.#pauses = new NodePauses(platform, this.#nodes);
     this.#links = new LinkFaults({
       router: this.#router,
       isMember: (id) => this.#nodes.has(id),
@@ -226,6 +229,20 @@ export class Supervisor {
   burden(id: NodeId, burden: Burden | null): Injection {
     this.#node(id).burden(burden);
     return this.#register(burden?.type ?? 'noLoad', id);
+  }
+
+  /** Starts a periodic load of a stress test, and returns its number. */
+  beginPauses(plan: PausePlan): number {
+    return this.#pauses.begin(plan);
+  }
+
+  /** Names the node that the pauses on the current leader hit. */
+  aimPauses(leader: NodeId | null): void {
+    this.#pauses.leader = leader;
+  }
+
+  async endPauses(load: number): Promise<void> {
+    await this.#pauses.end(load);
   }
 
   isolate(id: NodeId, direction: Direction): Injection {
@@ -352,7 +369,7 @@ export class Supervisor {
    */
   async stop(): Promise<void> {
     this.#stopping = true;
-    await Promise.all([...this.#nodes.values()].map((node) => node.stop()));
+    await Promise.all([this.#pauses.close(), ...[...this.#nodes.values()].map((node) => node.stop())]);
     this.#router.close();
     await this.#hosting?.close();
   }
@@ -392,7 +409,10 @@ export class Supervisor {
         recordRestart: async () => await this.#records?.recordRestart(id),
         // A store on a remote host cannot be checked here. The next incarnation detects its loss.
         isStoreLost: () => store.kind === 'disk' && options.hosts === null && !hasStore(store.path),
-        emit: (observation, about) => this.#emit(observation, { node: id, ...about }),
+        emit: (observation, about) => {
+          this.#pauses.see(id, observation);
+          return this.#emit(observation, { node: id, ...about });
+        },
         publishPorts: ({ incarnation, controlPort, requestPort, eventPort }) =>
           this.#post({ type: 'incarnation', node: id, incarnation, controlPort, requestPort, eventPort }, [
             controlPort,

@@ -5,7 +5,7 @@ import type { CellResult } from '../result/result.js';
 import { couldNotTell, isSkipped, loadsByRun, wasJudgedByWaits } from '../result/loads.js';
 import { caseFindings, hasFinding } from '../verdict/findings.js';
 import { reasonSuffix } from '../verdict/words.js';
-import { earlierTimingIn } from './timing-shift.js';
+import { olderMethodsIn } from './older-methods.js';
 
 /** A reason why a case could not be compared, or not completely. */
 export interface CaseProblem {
@@ -54,11 +54,10 @@ export function caseProblems(first: readonly CellResult[], second: readonly Cell
     turns.every((turn) => hasFinding(turn, 'noEffect')),
   );
   const loads = [...first, ...second].flatMap(({ runs }) => loadsByRun(runs).flat());
-  // With the earlier timing of faults, a turn could end before the first pause.
-  const hasEarlierTiming = earlierTimingIn([...first, ...second]) !== undefined;
-  const isExcused = ({ cell: { contention }, runs, faultTiming }: CellResult): boolean =>
-    (hasEarlierTiming && faultTiming === undefined) ||
-    runs.every((run) => couldNotTell(run) || wasJudgedByWaits(contention, run, loads));
+  const isExcused = (turn: CellResult): boolean =>
+    olderMethodsIn({ a: [turn], b: first.includes(turn) ? second : first }).some(
+      ({ mayMissLoad, older }) => mayMissLoad && older === turn,
+    ) || turn.runs.every((run) => couldNotTell(run) || wasJudgedByWaits(turn.cell.contention, run, loads));
   return idle.length === 1 && !idle[0]?.[1].every(isExcused)
     ? [problemOf(cell, 'weak', `had no effective contention in the ${idle[0]?.[0]} result`)]
     : countingProblems(first, second);

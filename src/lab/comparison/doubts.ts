@@ -5,23 +5,22 @@ import type { CellResult } from '../result/result.js';
 import { problemOf, type CaseProblem } from './case-problems.js';
 import { listFigures, specOf } from './figures.js';
 import type { ComparedCells, ComparedFigure } from './compared.js';
-import { judgeRow, shiftByMethod, suspiciousRatio } from './judge.js';
+import { judgeRow, suspiciousRatio } from './judge.js';
 import type { Table } from './sample-table.js';
-import { earlierTimingIn, shiftByTiming, unspreadIn } from './timing-shift.js';
+import { allowanceOfMethods, noiseOfMethods, olderMethodsIn } from './older-methods.js';
 
 export function suspicionOf(
-  { rows, a: first, b: second }: Table,
+  table: Table,
   { b: side, figures }: ComparedCells,
   maxRegression: number,
 ): CaseProblem[] {
   const isSuspicious = (compared: ComparedFigure, at: number): boolean => {
     const { figure, statistic, decides, interval, a, b } = compared;
     const isStressLatency = side.cell.contention !== null && specOf(figure).decides === 'writing';
-    const noise = isStressLatency ? latencyNoiseMs : shiftByMethod(rows[at]?.turns ?? []);
+    const noise = isStressLatency ? latencyNoiseMs : noiseOfMethods(table, table.rows[at]?.turns ?? []);
     const isFarWorse = isHigherBetter(specOf(figure).decides)
       ? b < a * Math.min(1 / suspiciousRatio, 1 - maxRegression)
-      : b - noise - shiftByTiming({ a: first, b: second }, compared) >
-        a * Math.max(suspiciousRatio, 1 + maxRegression);
+      : b - noise - allowanceOfMethods(table, compared) > a * Math.max(suspiciousRatio, 1 + maxRegression);
     return decides && statistic === 'mean' && interval === null && isFarWorse;
   };
   const suspicious = figures.filter(isSuspicious);
@@ -55,13 +54,13 @@ export function hiddenByDrift(
 
 /** Names a case that passes only because of the allowance for different clients, which can also hide a regression. */
 export function hiddenByMethod(
-  { rows }: Table,
+  table: Table,
   { b: side, figures }: ComparedCells,
   maxRegression: number,
 ): CaseProblem[] {
   if (figures.some(({ regressed }) => regressed)) return [];
   const isHidden = ({ a, b, interval }: ComparedFigure, at: number): boolean => {
-    const shift = shiftByMethod(rows[at]?.turns ?? []);
+    const shift = noiseOfMethods(table, table.rows[at]?.turns ?? []);
     const excess =
       interval === null
         ? b - a * Math.max(suspiciousRatio, 1 + maxRegression)
@@ -73,15 +72,12 @@ export function hiddenByMethod(
   return figures.some(isHidden) ? [problemOf(side.cell, 'note', what)] : [];
 }
 
-/** Names a case whose sides timed their faults differently. */
-export function timingNote(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem[] {
-  const unspread = unspreadIn([...first, ...second]);
-  const earlier = unspread ?? earlierTimingIn([...first, ...second]);
-  if (earlier === undefined) return [];
-  const flaw =
-    unspread === undefined ? "avoid the load's pauses" : "hit only one point of the service's cycle";
-  const what = `was measured by another method in the ${first.includes(earlier) ? 'first' : 'second'} result, whose older release let faults ${flaw}. A difference that the method can explain counts as no regression: measure that result again`;
-  return [{ ...problemOf(earlier.cell, 'note', what), isDueToUpgrade: true }];
+/** Names a case that one side measured by an older method. */
+export function methodNote(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem[] {
+  const [method] = olderMethodsIn({ a: first, b: second });
+  if (method?.note === undefined) return [];
+  const what = method.note(first.includes(method.older) ? 'first' : 'second');
+  return [{ ...problemOf(method.older.cell, 'note', what), isDueToUpgrade: true }];
 }
 
 export function oneSidedFigures({ a, b }: Table): CaseProblem[] {

@@ -17,7 +17,7 @@ import { specOf } from './figures.js';
 import type { Samples } from './figure-samples.js';
 import type { ComparedCells, ComparedFigure } from './compared.js';
 import type { Table } from './sample-table.js';
-import { shiftByTiming } from './timing-shift.js';
+import { allowanceOfMethods, haveDifferentDoses, noiseOfMethods } from './older-methods.js';
 
 /** Too few samples show nothing, but a figure that looks this many times worse must not pass for lack of them. */
 export const suspiciousRatio = 2;
@@ -63,13 +63,19 @@ export function judgeRow(
     drifts: drifts && !isFailure,
     isCount: isFailure || turns.some(([{ exposure }]) => exposure !== undefined),
   });
-  const shift = shiftByMethod(turns);
+  const shift = noiseOfMethods({ a, b }, turns);
   const interval =
     difference.interval && ([difference.interval[0] - shift, difference.interval[1] + shift] as const);
   const judged = judge({ figure, statistic, ...difference, interval }, maxRegression);
-  const byTiming = shiftByTiming({ a, b }, judged);
-  if (byTiming === Infinity) return { ...judged, decides: false, regressed: false };
-  if (byTiming > 0 && judged.b - judged.a <= byTiming + judged.a * maxRegression)
+  const allowance = allowanceOfMethods({ a, b }, judged);
+  if (allowance === Infinity)
+    return {
+      ...judged,
+      shown: haveDifferentDoses({ a, b }) ? 'none' : judged.shown,
+      decides: false,
+      regressed: false,
+    };
+  if (allowance > 0 && judged.b - judged.a <= allowance + judged.a * maxRegression)
     return { ...judged, regressed: false };
   const isFailover = statistic === 'mean' && specOf(figure).isFailoverTime === true;
   return isFailover && hasDoubled(turns, maxRegression) ? { ...judged, regressed: true } : judged;
@@ -77,7 +83,7 @@ export function judgeRow(
 
 /** Whether a figure of {@link judgeRow} would have regressed if both sides had timed their faults alike. */
 export function isExcusedByTiming(compared: ComparedFigure, maxRegression: number): boolean {
-  return !compared.regressed && judge(compared, maxRegression).regressed;
+  return compared.shown === 'worse' && !compared.regressed && judge(compared, maxRegression).regressed;
 }
 
 /** With fewer elections in each result, `suspicionOf` asks for more. */
@@ -97,15 +103,6 @@ function hasDoubled(turns: Table['rows'][number]['turns'], maxRegression: number
     Math.min(a.count, b.count) >= minFailovers &&
     b.mean > ratio * a.mean + latencyNoiseMs &&
     b.p50 > ratio * a.p50 + latencyNoiseMs
-  );
-}
-
-/** Returns how much of a difference may come from the sides' different clients. More samples do not reduce it. */
-export function shiftByMethod(turns: Table['rows'][number]['turns']): number {
-  return Math.max(
-    ...turns.map(([a, b]) =>
-      a.client?.method === b.client?.method ? 0 : Math.max(a.client?.shift ?? 0, b.client?.shift ?? 0),
-    ),
   );
 }
 

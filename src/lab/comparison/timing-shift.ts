@@ -2,20 +2,25 @@
  * Allows for a result of an earlier release, whose faults could avoid the pauses of a periodic load, or all hit one
  * point of a service's cycle. No side effects.
  */
-import { pauseLengthsMs } from '../contention/contentions.js';
+import { pauseLengthsMs, declaredLoads } from '../contention/contentions.js';
 import { needsCycleWaits } from '../faults/cycle-waits.js';
 import { faultTimingOf } from '../faults/fault-moments.js';
 import type { CellResult } from '../result/result.js';
 import { summarize } from '../result/statistics.js';
 import type { ComparedFigure } from './compared.js';
 import { electionSamples } from './figure-samples.js';
-import { specOf } from './figures.js';
 import type { Table } from './sample-table.js';
+import { isLoadedBench, type Cell } from '../model/cell.js';
 
-/** Returns a measurement that has the earlier timing of faults, if another of the compared ones has the present one. */
-export function earlierTimingIn(measured: readonly CellResult[]): CellResult | undefined {
+/** Returns a measurement whose faults ignored a periodic load, if those of another one did not. */
+export function untimedIn(measured: readonly CellResult[]): CellResult | undefined {
   if (measured.every(({ faultTiming }) => faultTiming === undefined)) return undefined;
-  return measured.find(({ cell, faultTiming }) => faultTiming !== faultTimingOf(cell));
+  return measured.find(
+    ({ cell, faultTiming }) =>
+      faultTiming === undefined &&
+      faultTimingOf(cell) !== undefined &&
+      (isLoadedBench(cell) || pausesFixedNodes(cell)),
+  );
 }
 
 /** Returns a measurement whose release did not spread its faults over the service's cycle, if another one's did. */
@@ -32,25 +37,24 @@ export function unspreadIn(measured: readonly CellResult[]): CellResult | undefi
     );
 }
 
-/** Returns by how much the timing of the faults alone can worsen a figure. Infinity means that no bound is known. */
-export function shiftByTiming(sides: Pick<Table, 'a' | 'b'>, compared: ComparedFigure): number {
-  const { figure } = compared;
-  const measured = [...sides.a, ...sides.b];
-  const unspread = unspreadIn(measured);
-  const cell = (unspread ?? earlierTimingIn(measured))?.cell;
-  if (cell === undefined || ['unelected', 'unanswered', 'recovered'].includes(figure)) return 0;
-  // The waits give the load more time per fault, which changes every count and total.
-  if (specOf(figure).isFailoverTime !== true) return Infinity;
-  if (unspread !== undefined) return shiftInCycle(sides, compared);
-  if (faultTimingOf(cell) !== 'spread') return 0;
-  return pauseLengthsMs(cell.contention ?? 'none').reduce((sum, ms) => sum + ms, 0);
+/** A fault that falls into a pause can take that much longer. No release up to 1.0.0 aimed at a leader's pauses. */
+export function shiftByPauses(cell: Cell): number {
+  return pausesFixedNodes(cell)
+    ? pauseLengthsMs(cell.contention ?? 'none').reduce((sum, ms) => sum + ms, 0)
+    : 0;
+}
+
+function pausesFixedNodes({ contention }: Cell): boolean {
+  return declaredLoads(contention ?? 'none').some(
+    (load) => load.periodMs !== undefined && !load.followsLeader,
+  );
 }
 
 /** The chance that an end of the true range lies beyond its estimate. It matters only for faults at that very end. */
 const rangeRisk = 0.05;
 
 /** Faults at one point of the cycle can give any time in the range of the spread faults, but none outside it. */
-function shiftInCycle(sides: Pick<Table, 'a' | 'b'>, { figure, a, b }: ComparedFigure): number {
+export function shiftInCycle(sides: Pick<Table, 'a' | 'b'>, { figure, a, b }: ComparedFigure): number {
   const isSecondSpread = sides.b.some(isSpread);
   const times = (isSecondSpread ? sides.b : sides.a).flatMap(
     (each) => electionSamples(each).get(figure)?.values ?? [],

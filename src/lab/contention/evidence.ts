@@ -1,7 +1,8 @@
 /** Pure functions that decide from measurements whether a contention took effect. */
 import { inMs } from '../../base/text/format.js';
-import type { NodeChoice, DutyCycle } from './level.js';
+import type { NodeChoice } from './level.js';
 import type { Pressure, Evidence } from './pressure.js';
+import type { DutyCycle } from '../../cluster/pause-schedule.js';
 
 /**
  * The share of the requested load that must be observed. It is below 1 because a run may start or end in the
@@ -58,9 +59,13 @@ export function writeEvidence({ count, p50, max }: Pressure['writesMs'], shortes
 /**
  * The minimum busy time of a duty cycle within `durationMs`. It counts only whole periods, and at least one.
  */
-export function minBusyMs({ forMs, everyMs, random }: DutyCycle, durationMs: number): number {
-  // Random intervals may all be long, so only one busy phase can be expected.
-  return forMs * (random ? 1 : Math.max(1, Math.floor(durationMs / everyMs)));
+export function minBusyMs(
+  { forMs, everyMs, random }: DutyCycle,
+  durationMs: number,
+  nodes: NodeChoice | null = null,
+): number {
+  // Random intervals may all be long, and a cluster may be without a leader for whole periods.
+  return forMs * (random || nodes === 'current-leader' ? 1 : Math.max(1, Math.floor(durationMs / everyMs)));
 }
 
 /**

@@ -1,49 +1,36 @@
-/** Moves a load from each leader to the next, for the target `@current-leader`. */
-import type { Cluster } from '../../cluster/cluster.js';
+/** Tells loads with the target `@current-leader` who leads. */
+import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import type { NodeId } from '../../raft/brands.js';
-import { unlessDown } from './on-nodes.js';
+import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import type { RunningLoad } from './running-load.js';
 
 /**
- * Starts the load on `first`, and moves it whenever another node is elected. `end()` rejects if a move failed.
- * @param begin Starts the load on one node.
+ * Calls `report` with `first`, and then after each change of the leader, with null while no node leads. The calls do
+ * not overlap. It resolves after the first one, and `end()` rejects if a later one failed.
+ * @param alsoAfter Further events that cause a call.
  */
 export async function followLeader(
-  cluster: Pick<Cluster, 'subscribe'>,
+  cluster: Cluster,
   first: NodeId,
-  begin: (id: NodeId) => Promise<RunningLoad>,
+  report: (leader: NodeId | null) => Promise<void>,
+  alsoAfter: readonly ClusterEvent['type'][] = [],
 ): Promise<RunningLoad> {
-  let leader = { id: first, term: 0 };
-  let loaded: { readonly id: NodeId; readonly load: RunningLoad } | null = null;
-  /** The ended loads of former leaders. A node that was down when its load ended gets it back at a restart. */
-  const ended = new Map<NodeId, RunningLoad>();
-  const move = async (): Promise<void> => {
-    if (loaded?.id === leader.id) return;
-    const before = loaded;
-    loaded = null;
-    if (before !== null) ended.set(before.id, before.load);
-    await before?.load.end();
-    const { id } = leader;
-    await begin(id).then((load) => void (loaded = { id, load }), unlessDown);
+  let leader: NodeId | null = first;
+  let reported = report(first);
+  const update = (isForced: boolean): void => {
+    const current = clientOf(cluster).nodes.view.elected?.id ?? null;
+    if (current === leader && !isForced) return;
+    leader = current;
+    reported = reported.then(() => report(leader));
+    reported.catch(() => {});
   };
-  let moves = move();
-  const enqueue = (step: () => Promise<void>): void => {
-    moves = moves.then(step);
-    moves.catch(() => {});
-  };
-  const unsubscribe = cluster.subscribe((event) => {
-    if (event.type === 'elected' && event.term > leader.term) {
-      leader = { id: event.node, term: event.term };
-      enqueue(move);
-    } else if (event.type === 'restarted' && event.node !== null) {
-      const { node } = event;
-      enqueue(async () => (loaded?.id === node ? undefined : await ended.get(node)?.end()));
-    }
-  });
+  const unsubscribe = cluster.subscribe(({ type }) => update(alsoAfter.includes(type)));
+  // A load that started earlier may have deposed `first` already.
+  update(false);
   const end = async (): Promise<void> => {
     unsubscribe();
-    await moves.finally(() => loaded?.load.end());
+    await reported;
   };
-  await moves.catch(end);
+  await reported.catch(end);
   return { end };
 }

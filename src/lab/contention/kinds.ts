@@ -24,7 +24,7 @@ import {
   untargeted,
   type Level,
 } from './level.js';
-import { burden, slowDisks, stallDisks, starve } from './on-nodes.js';
+import { burden, pauseNodes, slowDisks, starve } from './on-nodes.js';
 import { floodWithProposals } from './proposals.js';
 import { quota } from './cgroup/quota.js';
 import { suspend } from './suspend.js';
@@ -152,14 +152,14 @@ export const contentions: Readonly<Record<string, Kind>> = {
         text: `hog:${dutyCycleText(cycle)}${targetText(nodes)}`,
         nodes,
         takes: 'processor',
-        begin: ({ cluster, nodes: ids }) => burden(cluster, ids, { type: 'hog', ...cycle }),
+        begin: (context) => pauseNodes(context, 'hog', cycle),
         evaluate: ({ burdened, durationMs }) => {
           const blocked = burdened.map(({ node, blockedMs }) => ({ node, amount: blockedMs }));
           return {
             exerted: allHave(
               asIfAlwaysUp(burdened, 'blockedMs', durationMs),
               nodes,
-              minShare * minBusyMs(cycle, durationMs),
+              minShare * minBusyMs(cycle, durationMs, nodes),
             ),
             evidence: `injected event loop blocking: ${eachOf(blocked, inMs)}`,
           };
@@ -212,7 +212,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
         text: `memory:${megabytesPerSecond}${nodesText(nodes)}`,
         nodes,
         takes: 'processor',
-        begin: ({ cluster, nodes: ids }) => burden(cluster, ids, { type: 'memory', megabytesPerSecond }),
+        begin: (context) => burden(context, { type: 'memory', megabytesPerSecond }),
         evaluate: ({ burdened, durationMs }) => {
           const allocated = burdened.map(({ node, allocatedMb }) => ({ node, amount: allocatedMb }));
           const askedMb = (megabytesPerSecond * durationMs) / 1000;
@@ -293,8 +293,9 @@ export const contentions: Readonly<Record<string, Kind>> = {
         text: `flood:${fill}x`,
         nodes: null,
         takes: 'processor',
-        begin: async ({ cluster, nodes, commands }) => {
-          const messages = await burden(cluster, nodes, { type: 'flood', fill });
+        begin: async (context) => {
+          const { cluster, commands } = context;
+          const messages = await burden(context, { type: 'flood', fill });
           const proposals = floodWithProposals(clientOf(cluster).nodes, cluster.nodeIds, fill, commands);
           return { end: async () => void (await Promise.all([proposals.end(), messages.end()])) };
         },
@@ -316,12 +317,13 @@ export const contentions: Readonly<Record<string, Kind>> = {
       const nodes = nodesOf(level, 'all');
       const common = { nodes, takes: 'disk' } as const;
       if (level.amount.includes('/')) {
-        const cycle = dutyCycleOf(level);
+        // Like `stop`, the load hits all nodes together unless it has a selector.
+        const [cycle, isShared] = [dutyCycleOf(level), level.target === null];
         return {
           ...common,
           kind: 'stalled disk',
-          text: `disk:${dutyCycleText(cycle)}${nodesText(nodes)}`,
-          begin: async ({ cluster, nodes: ids, seed }) => stallDisks(cluster, ids, cycle, seed),
+          text: `disk:${dutyCycleText(cycle)}${isShared ? '' : targetText(nodes)}`,
+          begin: (context) => pauseNodes(context, 'disk', cycle, isShared),
           evaluate: ({ writesMs }) => writeEvidence(writesMs, minShare * cycle.forMs),
         };
       }
@@ -330,7 +332,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
         ...common,
         kind: 'disk',
         text: `disk:${delayMs}${nodesText(nodes)}`,
-        begin: ({ cluster, nodes: ids }) => slowDisks(cluster, ids, delayMs),
+        begin: (context) => slowDisks(context, delayMs),
         evaluate: ({ writesMs }) => writeEvidence(writesMs, delayMs),
       };
     },

@@ -3,22 +3,13 @@ import { maxBurdenMs, maxBurners } from '../../base/limits.js';
 import { refuseOption } from '../../base/options/option-table.js';
 import { isNodeId } from '../../base/options/members.js';
 import type { NodeId } from '../../raft/brands.js';
+import type { DutyCycle } from '../../cluster/pause-schedule.js';
 
 /**
  * The nodes that a load targets. `leader` and `follower` are resolved once, when the load starts, while
  * `current-leader` moves to each new leader.
  */
 export type NodeChoice = 'leader' | 'current-leader' | 'follower' | 'all' | readonly NodeId[];
-
-/**
- * A load that is active for `forMs` of every `everyMs`. With `random`, the intervals are random with the same
- * mean.
- */
-export interface DutyCycle {
-  readonly forMs: number;
-  readonly everyMs: number;
-  readonly random: boolean;
-}
 
 export interface Level {
   /** The whole `KIND:LEVEL` text, for error messages. */

@@ -52,25 +52,28 @@ export interface ContainerLoad {
   readonly nodes: NodeChoice;
   /** Starts the processes that the load needs for one node, ahead of the measurement. */
   readonly prepare?: () => Promise<IdleNeighbours>;
-  /** Starts the load on one node. */
-  readonly beginIn: (container: NodeContainer, context: ContainerContext) => Promise<RunningLoad>;
+  /** Starts the load on these nodes. */
+  readonly beginIn: (containers: readonly NodeContainer[], context: ContainerContext) => Promise<MovableLoad>;
   /** Decides whether the load took effect on its `targets`, after it has ended. */
   readonly evaluateIn: (run: {
     readonly targets: readonly NodeContainer[];
     readonly all: readonly NodeContainer[];
+    readonly prepared: readonly IdleNeighbours[];
     readonly durationMs: number;
   }) => Evidence;
 }
 
 interface ContainerContext {
-  /** A result of `prepare`, which the load must end. A later leader gets none. */
-  readonly prepared: IdleNeighbours | undefined;
+  /** The results of `prepare`, to which the load adds any that are missing. The caller ends them after the load. */
+  readonly prepared: IdleNeighbours[];
   /** The seed for random intervals. */
   readonly seed: number;
-  /** The position of this node among the targets, from 0 to below 1. */
-  readonly phase: number;
-  /** Aborts when the whole contention ends. */
-  readonly ended: AbortSignal;
+}
+
+/** A running {@link ContainerLoad}. */
+export interface MovableLoad extends RunningLoad {
+  /** Gives a load on one node its next target, or null while no node leads. */
+  moveTo(container: NodeContainer | null): void;
 }
 
 export interface LoadContext {
@@ -78,6 +81,10 @@ export interface LoadContext {
   readonly commands: CommandSource;
   /** The targeted nodes, or all nodes if the load affects the whole process. */
   readonly nodes: readonly NodeId[];
+  /** The leader when the loads began. */
+  readonly leader: NodeId;
+  /** Whether the load must move to each later leader. */
+  readonly followsLeader: boolean;
   /** The seed for random intervals. */
   readonly seed: number;
 }

@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, fsyncSync, openSync, unlinkSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { processCpuMs, spin } from './burn.js';
+import { minRestShare } from '../../base/limits.js';
 
 /** The action that the process repeats. */
 export type NeighbourLoad =
@@ -27,11 +28,16 @@ export function disturb(load: NeighbourLoad): void {
   const act = actOf(load);
   // Each report wakes the parent, so there is none where the kernel has better evidence.
   const report = load.type === 'flush' || existsSync('/proc/self/schedstat') ? null : cpuReporter();
+  let originMs: number | undefined;
   const turn = (): void => {
+    originMs ??= performance.now();
     act();
     report?.();
-    if (load.type === 'burn' && load.restMs > 0) setTimeout(turn, load.restMs);
-    else setImmediate(turn);
+    if (load.type !== 'burn' || load.restMs === 0) return void setImmediate(turn);
+    // Late timers must not add up, or the processes of one load would drift apart, and leave a CPU free.
+    const [periodMs, elapsedMs] = [load.forMs + load.restMs, performance.now() - originMs];
+    const dueMs = (Math.round((elapsedMs - load.forMs) / periodMs) + 1) * periodMs;
+    setTimeout(turn, Math.max(minRestShare * load.restMs, dueMs - elapsedMs));
   };
   process.stdin.once('data', turn).on('end', end).on('close', end).on('error', end);
   process.stdout.on('error', end).write('ready\n');

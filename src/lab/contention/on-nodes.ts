@@ -1,54 +1,76 @@
-/** Loads that are applied to individual nodes through the `Cluster` API. */
+/** Loads that are applied to individual nodes from inside the cluster's process. */
 import { constants, getPriority, setPriority } from 'node:os';
 import type { Burden } from '../../runtime/actor/burden.js';
-import type { Cluster } from '../../cluster/cluster.js';
+import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import { fixedDelay } from '../../base/options/delay.js';
 import { ElectorateError } from '../../base/errors.js';
-import { sharedNowMs } from '../../base/time/clock.js';
 import type { NodeId } from '../../raft/brands.js';
 import { burnInProcesses } from './burners.js';
 import type { BusyLoad } from './cpu-use.js';
-import type { DutyCycle } from './level.js';
-import { passed, repeat, type RunningLoad } from './running-load.js';
+import type { RunningLoad } from './running-load.js';
+import type { DutyCycle } from '../../cluster/pause-schedule.js';
+import type { PausePlan } from '../../cluster/supervisor/node-pauses.js';
+import type { Fault } from '../../cluster/fault-methods.js';
+import { followLeader } from './follow-leader.js';
+import type { LoadContext } from './load-generator.js';
 
-/** The `Cluster` methods used here. Their effects persist when a node restarts. */
-type BurdenedCluster = Pick<Cluster, 'burden' | 'slowDisk'>;
-
-/** The loads that are in force. A node can only drop all its loads at once, so the others must be laid again. */
-const laid = new WeakMap<BurdenedCluster, Set<{ readonly id: NodeId; readonly one: Burden }>>();
-
-/** Injects a load into each of the nodes. */
-export function burden(
-  cluster: BurdenedCluster,
-  nodes: readonly NodeId[],
-  one: Burden,
+/** Starts the blocks or disk stalls of a periodic load. Several nodes take turns, unless they are to pause together. */
+export async function pauseNodes(
+  { cluster, nodes, leader, followsLeader, seed }: LoadContext,
+  type: PausePlan['type'],
+  cycle: DutyCycle,
+  areTogether: boolean = false,
 ): Promise<RunningLoad> {
-  const all = laid.get(cluster) ?? new Set();
-  laid.set(cluster, all);
-  const own = nodes.map((id) => ({ id, one }));
-  for (const each of own) all.add(each);
-  const undo = async (id: NodeId): Promise<void> => {
-    for (const each of own) all.delete(each);
-    await cluster.burden(id, null);
-    await layAgain(cluster, id);
+  const client = clientOf(cluster);
+  const aim = (id: NodeId | null): Promise<void> => client.call((supervisor) => supervisor.aimPauses(id));
+  const followed = followsLeader ? await followLeader(cluster, leader, aim) : null;
+  const groups = areTogether ? [nodes] : nodes.map((id) => [id]);
+  const plan: PausePlan = { type, cycle, seed, turns: followsLeader ? 'current-leader' : groups };
+  const load = await client.call((supervisor) => supervisor.beginPauses(plan));
+  return {
+    end: async () =>
+      void (await Promise.all([followed?.end(), client.call((supervisor) => supervisor.endPauses(load))])),
   };
-  return doToEach(nodes, (id) => cluster.burden(id, one), undo);
 }
 
-/** Injects the loads that should be in force on a node. It does nothing if the node is down. */
-async function layAgain(cluster: BurdenedCluster, id: NodeId): Promise<void> {
-  const due = [...(laid.get(cluster) ?? [])].filter((each) => each.id === id);
-  await Promise.all(due.map(({ one }) => cluster.burden(id, one).catch(unlessDown)));
+/** Injects a steady load into the threads of the nodes. */
+export function burden(context: LoadContext, one: Burden): Promise<RunningLoad> {
+  return keepOnNodes(context, (id) => context.cluster.burden(id, one));
 }
 
 /** Makes each write of the nodes take `delayMs` longer. */
-export function slowDisks(
-  cluster: BurdenedCluster,
-  nodes: readonly NodeId[],
-  delayMs: number,
+export function slowDisks(context: LoadContext, delayMs: number): Promise<RunningLoad> {
+  return keepOnNodes(context, (id) => context.cluster.slowDisk(id, fixedDelay(delayMs), { termsToo: true }));
+}
+
+/** Keeps a fault on the targets, which also have it after a restart. A leader loses it once its successor has it. */
+async function keepOnNodes(
+  { cluster, nodes, leader, followsLeader }: LoadContext,
+  inject: (id: NodeId) => Promise<Fault>,
 ): Promise<RunningLoad> {
-  const slow = (ms: number) => (id: NodeId) => cluster.slowDisk(id, fixedDelay(ms), { termsToo: true });
-  return doToEach(nodes, slow(delayMs), (id) => slow(0)(id).catch(unlessDown));
+  const faults = new Map<NodeId, Fault>();
+  const moveTo = async (ids: readonly NodeId[]): Promise<void> => {
+    for (const id of ids) if (!faults.has(id)) faults.set(id, await inject(id));
+    for (const [id, fault] of faults) {
+      if (ids.includes(id)) continue;
+      faults.delete(id);
+      await cluster.heal(fault);
+    }
+  };
+  const follow = async (id: NodeId | null): Promise<void> => {
+    if (id !== null) await moveTo([id]).catch(unlessDown);
+  };
+  try {
+    if (!followsLeader) {
+      await moveTo(nodes);
+      return { end: () => moveTo([]) };
+    }
+    const followed = await followLeader(cluster, leader, follow);
+    return { end: () => followed.end().finally(() => moveTo([])) };
+  } catch (error) {
+    await Promise.allSettled([moveTo([])]);
+    throw error;
+  }
 }
 
 /** Starts `count` CPU burner processes, and gives the threads of the nodes the lowest priority, also after a restart. */
@@ -94,80 +116,7 @@ function restore(thread: number, priority: number): void {
   } catch {}
 }
 
-async function doToEach(
-  nodes: readonly NodeId[],
-  begin: (id: NodeId) => Promise<unknown>,
-  undo: (id: NodeId) => Promise<unknown>,
-): Promise<RunningLoad> {
-  const end = async (): Promise<void> => void (await Promise.all(nodes.map(undo)));
-  try {
-    await Promise.all(nodes.map(begin));
-    return { end };
-  } catch (error) {
-    await Promise.allSettled([end()]);
-    throw error;
-  }
-}
-
-/** The nodes of each cluster whose disk a fault is about to stall. */
-const reservedDisks = new WeakMap<object, Set<NodeId>>();
-
-/**
- * Keeps {@link stallDisks} off a node's disk while a fault is on its way there. The fault's event would come too late
- * for a timed stall that is sent in between, and that stall would replace the fault.
- */
-export function reserveDisk(cluster: object, id: NodeId): Disposable {
-  const reserved = reservedDisks.get(cluster) ?? new Set();
-  reservedDisks.set(cluster, reserved.add(id));
-  return { [Symbol.dispose]: () => void reserved.delete(id) };
-}
-
-/** Stalls the disk writes of the nodes periodically. A node that comes back during a stall gets the rest of it. */
-export function stallDisks(
-  cluster: Pick<Cluster, 'stallDisk' | 'subscribe'>,
-  nodes: readonly NodeId[],
-  cycle: DutyCycle,
-  seed: number,
-): RunningLoad {
-  /** The nodes whose disk an injected fault has stalled. A timed stall would replace that one, and so end it. */
-  const faulty = new Set<NodeId>();
-  let untilMs = 0;
-  const stall = async (ids: readonly NodeId[], forMs: number): Promise<void> => {
-    await Promise.all(
-      ids
-        .filter((id) => !faulty.has(id) && reservedDisks.get(cluster)?.has(id) !== true)
-        .map((id) => cluster.stallDisk(id, { forMs }).catch(unlessDown)),
-    );
-  };
-  let rejoined: Promise<unknown> = Promise.resolve();
-  const unsubscribe = cluster.subscribe((event) => {
-    const { node } = event;
-    if (node === null || !nodes.includes(node)) return;
-    const isHealed = event.type === 'faultHealed' && event.fault === 'stallDisk';
-    if (event.type === 'diskStalled' && event.untilMs === null) faulty.add(node);
-    else if (event.type === 'diskStalled' || isHealed) faulty.delete(node);
-    if (event.type !== 'restarted' && !isHealed) return;
-    const leftMs = untilMs - sharedNowMs();
-    if (leftMs > 0) rejoined = Promise.all([rejoined, stall([node], leftMs)]);
-    // `end` reports the failure.
-    rejoined.catch(() => {});
-  });
-  const stalls = repeat(cycle, seed, async (signal) => {
-    untilMs = sharedNowMs() + cycle.forMs;
-    await stall(nodes, cycle.forMs);
-    if (await passed(cycle.forMs, signal)) return;
-    // The load was stopped early. Cancel the current stall by replacing it with one that ends at once.
-    await stall(nodes, Number.MIN_VALUE);
-  });
-  return {
-    end: async () => {
-      unsubscribe();
-      await Promise.all([stalls.end(), rejoined]);
-    },
-  };
-}
-
 /** Ignores `nodeDown`. The experiment may have crashed the node, and then it needs no load. */
-export function unlessDown(error: unknown): void {
+function unlessDown(error: unknown): void {
   if (!(error instanceof ElectorateError && error.code === 'nodeDown')) throw error;
 }

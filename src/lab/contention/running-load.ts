@@ -1,8 +1,6 @@
 /** Helpers for loads that run until they are stopped, continuously or periodically. */
-import { heldTimeout } from '../../base/time/held-timers.js';
-import { drawGapMs } from '../../base/options/delay.js';
-import { createRandom } from '../../raft/random.js';
-import type { DutyCycle } from './level.js';
+import { heldEventLoop } from '../../base/time/held-timers.js';
+import { passedOn, schedulePauses, type DutyCycle } from '../../cluster/pause-schedule.js';
 
 export interface RunningLoad {
   /** Stops the load and waits for its cleanup. Then rejects if the load failed while it was running. */
@@ -14,51 +12,18 @@ export async function endAll(all: readonly RunningLoad[]): Promise<PromiseSettle
   return await Promise.allSettled(all.toReversed().map((one) => one.end()));
 }
 
-/**
- * Alternates between a pause and `act` until stopped. `end()` waits for a running `act`, and rejects if one
- * threw.
- *
- * @param seed The seed for random pauses, which have the same mean as fixed ones.
- * @param act Should take the cycle's `forMs`, and end early when the signal aborts.
- * @param firstRestMs The length of the first pause, unless pauses are random.
- */
+/** Runs the pauses of a load that has no target, from the caller's thread. See {@link schedulePauses}. */
 export function repeat(
-  { forMs, everyMs, random }: DutyCycle,
+  cycle: DutyCycle,
   seed: number,
-  act: (signal: AbortSignal) => void | Promise<void>,
-  firstRestMs: number = everyMs - forMs,
+  pause: (signal: AbortSignal) => void | Promise<void>,
 ): RunningLoad {
-  const ended = new AbortController();
-  const { signal } = ended;
-  const restMs = everyMs - forMs;
-  const drawn = random ? createRandom(seed) : null;
-  const run = async (): Promise<void> => {
-    let fixedMs = firstRestMs;
-    while (await passed(drawn === null ? fixedMs : drawGapMs(restMs, drawn), signal)) {
-      await act(signal);
-      fixedMs = restMs;
-    }
-  };
-  const done = run();
-  done.catch(() => {});
-  return {
-    async end() {
-      ended.abort();
-      await done;
-    },
-  };
+  return schedulePauses({ cycle, seed, loop: heldEventLoop, targets: [() => 'all'] }, (_, signal) =>
+    pause(signal),
+  );
 }
 
 /** Sleeps for `ms`. Returns false if the signal aborted first. */
 export function passed(ms: number, signal: AbortSignal): Promise<boolean> {
-  return new Promise((resolve) => {
-    if (signal.aborted) return resolve(false);
-    const end = (): void => {
-      cancel();
-      signal.removeEventListener('abort', end);
-      resolve(!signal.aborted);
-    };
-    const cancel = heldTimeout(ms, end);
-    signal.addEventListener('abort', end);
-  });
+  return passedOn(heldEventLoop, ms, signal);
 }

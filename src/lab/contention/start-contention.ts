@@ -4,7 +4,6 @@ import type { Cluster } from '../../cluster/cluster.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Contention } from './contentions.js';
 import { waitEvidence } from './evidence.js';
-import { followLeader } from './follow-leader.js';
 import { chosenNodes } from './level.js';
 import type { Pressure, Evidence } from './pressure.js';
 import type { CommandSource } from './proposals.js';
@@ -34,23 +33,17 @@ export async function startContention(
     for (const generator of generators) {
       if (!('begin' in generator)) continue;
       const choice = generator.nodes ?? 'all';
-      let moves = 0;
+      const followsLeader = choice === 'current-leader';
+      const nodes = chosenNodes(followsLeader ? 'leader' : choice, leader, cluster.nodeIds);
       running.push(
-        choice === 'current-leader'
-          ? await followLeader(cluster, leader, (id) =>
-              generator.begin({
-                cluster,
-                commands,
-                nodes: [id],
-                seed: seedOf(seed, `${generator.text} ${moves++}`),
-              }),
-            )
-          : await generator.begin({
-              cluster,
-              commands,
-              nodes: chosenNodes(choice, leader, cluster.nodeIds),
-              seed: seedOf(seed, generator.text),
-            }),
+        await generator.begin({
+          cluster,
+          commands,
+          nodes,
+          leader,
+          followsLeader,
+          seed: seedOf(seed, generator.text),
+        }),
       );
     }
   } catch (error) {

@@ -5,7 +5,6 @@
 import { streamOf } from '../../base/random-streams.js';
 import { drawBetween, type RandomState } from '../../raft/random.js';
 import { isBuiltIn, type Cell } from '../model/cell.js';
-import { loadPeriodsOf } from './fault-moments.js';
 import { nextHeartbeatPhase } from './heartbeat-phase.js';
 
 /**
@@ -21,13 +20,11 @@ const failoversPerSpan = 2;
 const jitterShare = 1 / 8;
 
 /**
- * Whether a case needs these waits. The cycle of a built-in system is its heartbeat, which the rests cover, and a
- * periodic load has its own timing.
+ * Whether a case needs these waits. The cycle of a built-in system is its heartbeat, which the rests cover.
  * @param system The value of `--system`, or the name of the adapter.
  */
 export function needsCycleWaits(system: string, cell: Cell): boolean {
-  const { fixedMs, followingMs } = loadPeriodsOf(cell);
-  return cell.fault !== null && !isBuiltIn(system) && fixedMs === 0 && followingMs === 0;
+  return cell.fault !== null && !isBuiltIn(system);
 }
 
 /** The waits before the faults of one turn. They are all 0 unless the case has `spreadsFaults`. */

@@ -4,9 +4,8 @@
  */
 import { seedOf } from '../../base/random-streams.js';
 import { declaredLoads } from '../contention/contentions.js';
-import { createRandom, drawBetween } from '../../raft/random.js';
-import { isLoadedBench, type Cell } from '../model/cell.js';
-import type { CellResult } from '../result/result.js';
+import { createRandom, drawBetween, type RandomState } from '../../raft/random.js';
+import type { Cell } from '../model/cell.js';
 import { nextHeartbeatPhase } from './heartbeat-phase.js';
 
 /** After this many dropped trials in a row, a fault does not wait, so that a load that deposes every leader gets a result. */
@@ -26,6 +25,13 @@ const trialsPerPeriod = 3;
  * ready, because members become ready just when a pause ends.
  */
 export class FaultMoments {
+  /**
+   * Whether a fault hits whoever leads at its moment. A load on the current leader may depose it once per period, so
+   * the trials that keep their leader would reach only the end of the period.
+   */
+  readonly followsLeader: boolean;
+  readonly #isShuffled: boolean;
+  readonly #random: RandomState;
   readonly #periodMs: number;
   readonly #everyMs: number;
   #share: number;
@@ -38,9 +44,11 @@ export class FaultMoments {
   #dropsInRow = 0;
 
   /** @param everyMs The mean interval between two faults, or 0 if they keep no rate. */
-  constructor(cell: Pick<Cell, 'contention'>, seed: number, everyMs = 0) {
-    const random = createRandom(seedOf(seed, 'fault moments'));
-    this.#periodMs = loadPeriodsOf(cell).fixedMs;
+  constructor(cell: Pick<Cell, 'contention' | 'system'>, seed: number, everyMs = 0) {
+    const random = (this.#random = createRandom(seedOf(seed, 'fault moments')));
+    this.#periodMs = loadPeriodOf(cell);
+    this.followsLeader = pausesCurrentLeader(cell);
+    this.#isShuffled = cell.system?.spreadsFaults === true;
     this.#everyMs = everyMs;
     this.#share = drawBetween(random, 0, 1);
     this.#dueMs = everyMs * drawBetween(random, 0, 1);
@@ -60,7 +68,10 @@ export class FaultMoments {
     const dueMs = originMs + this.#dueMs;
     const fromMs = Math.max(readyMs, dueMs - Math.min(periodMs, this.#everyMs) / 2);
     const waitsMs = this.#phasesMs.map((phaseMs) => modulo(originMs + phaseMs - fromMs, periodMs));
-    const waitMs = waitsMs.reduce((a, b) => Math.min(a, b));
+    // Equal steps from one phase to the next could keep step with the cycle of a service.
+    const waitMs = this.#isShuffled
+      ? (waitsMs[Math.floor(drawBetween(this.#random, 0, waitsMs.length))] as number)
+      : waitsMs.reduce((a, b) => Math.min(a, b));
     this.#phasesMs.splice(waitsMs.indexOf(waitMs), 1);
     this.#dueMs += this.#everyMs;
     const momentMs = fromMs + waitMs;
@@ -73,8 +84,11 @@ export class FaultMoments {
     this.#dropsInRow = isSample ? 0 : this.#dropsInRow + 1;
   }
 
-  /** Returns evenly spaced phases, which fall between those of the earlier rounds. */
+  /** Returns one phase in each of several equal parts of the period. They differ from those of the earlier rounds. */
   #nextRound(): number[] {
+    const partMs = this.#periodMs / minRoundSize;
+    if (this.#isShuffled)
+      return Array.from({ length: minRoundSize }, (_, at) => drawBetween(this.#random, at * partMs, partMs));
     const perPeriod = this.#periodMs / this.#everyMs;
     const size = this.#everyMs === 0 ? 1 : Math.round(perPeriod * Math.ceil(minRoundSize / perPeriod));
     this.#share = nextHeartbeatPhase(this.#share);
@@ -83,36 +97,29 @@ export class FaultMoments {
 }
 
 /**
- * Yields how long each trial of a benchmark's turn waits before its members settle. A load that follows the leader
- * needs this: it restarts its cycle at each new leader, and would depose most leaders that wait after they have settled.
- * The first wait is a whole period if the turn could otherwise end without a pause that verifies the load.
+ * Returns how long a turn of a benchmark waits before its first trial, so that a whole pause verifies its load. Few or
+ * shuffled moments may not span a period, and a fault may cut every later pause of the leader short.
  */
-export function* waitsBeforeSettling(cell: Cell, seed: number, elections: number): Generator<number, never> {
-  const [{ fixedMs, followingMs }, random] = [loadPeriodsOf(cell), createRandom(seedOf(seed, 'load phase'))];
-  yield Math.max(followingMs, elections < trialsPerPeriod ? fixedMs : 0);
-  for (;;) yield followingMs * drawBetween(random, 0, 1);
+export function waitBeforeTrialsMs(cell: Cell, elections: number): number {
+  const mayLackPause =
+    elections < trialsPerPeriod || cell.system?.spreadsFaults === true || pausesCurrentLeader(cell);
+  return mayLackPause ? loadPeriodOf(cell) : 0;
 }
 
 /** Returns how this release times the faults of a case, or undefined if no load affects that. */
-export function faultTimingOf(cell: Cell): CellResult['faultTiming'] {
-  if (cell.fault === null) return undefined;
-  const { fixedMs, followingMs } = loadPeriodsOf(cell);
-  if (fixedMs > 0) return 'spread';
-  return followingMs > 0 && isLoadedBench(cell) ? 'afterFirstPause' : undefined;
+export function faultTimingOf(cell: Cell): 'spread' | undefined {
+  return cell.fault !== null && loadPeriodOf(cell) > 0 ? 'spread' : undefined;
 }
 
-/** Returns the longest period of the loads that stay in place, and of those that follow the leader. 0 means none. */
-export function loadPeriodsOf({ contention }: Pick<Cell, 'contention'>): {
-  readonly fixedMs: number;
-  readonly followingMs: number;
-} {
-  const loads = declaredLoads(contention ?? 'none');
-  const longestMs = (follows: boolean): number =>
-    Math.max(
-      0,
-      ...loads.map(({ periodMs = 0, followsLeader }) => (followsLeader === follows ? periodMs : 0)),
-    );
-  return { fixedMs: longestMs(false), followingMs: longestMs(true) };
+/** Returns the longest period of a case's loads in ms, or 0 if all are steady. */
+export function loadPeriodOf({ contention }: Pick<Cell, 'contention'>): number {
+  return Math.max(0, ...declaredLoads(contention ?? 'none').map(({ periodMs = 0 }) => periodMs));
+}
+
+function pausesCurrentLeader({ contention }: Pick<Cell, 'contention'>): boolean {
+  return declaredLoads(contention ?? 'none').some(
+    (load) => load.followsLeader && load.periodMs !== undefined,
+  );
 }
 
 function modulo(value: number, divisor: number): number {

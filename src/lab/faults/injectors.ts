@@ -5,7 +5,6 @@ import { sharedNowMs } from '../../base/time/clock.js';
 import { timeLimit } from '../../base/pending-calls.js';
 import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import { Commands } from '../client/commands.js';
-import { reserveDisk } from '../contention/on-nodes.js';
 import type { Direction } from '../../runtime/supervision/events.js';
 import { ElectorateError } from '../../base/errors.js';
 import type { NodeId } from '../../raft/brands.js';
@@ -191,18 +190,13 @@ function isolateLeader(direction: Direction): (victim: FaultTarget) => Promise<I
 
 async function stallDisk(target: FaultTarget): Promise<InjectedFault> {
   const { cluster, leader } = target;
-  const reservation = reserveDisk(cluster, leader);
-  const fault = await cluster.stallDisk(leader).catch((error: unknown) => {
-    reservation[Symbol.dispose]();
-    throw error;
-  });
+  const fault = await cluster.stallDisk(leader);
   const ended = new AbortController();
   const writing = writeUntilStalled(target, ended.signal);
   return {
     atMs: fault.atMs,
     end: async () => {
       ended.abort();
-      reservation[Symbol.dispose]();
       await cluster.heal(fault);
       await writing;
     },

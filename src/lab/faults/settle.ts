@@ -143,6 +143,15 @@ export function isLeading(cluster: Cluster, { id, term }: Leader): boolean {
 }
 
 /**
+ * Returns the leader that a fault hits now: `expected` if it still leads, or else its successor if the fault may follow
+ * the leader. Null means that the fault must be left out.
+ */
+export function targetOf(cluster: Cluster, expected: Leader, followsLeader: boolean): Leader | null {
+  if (isLeading(cluster, expected)) return expected;
+  return followsLeader ? clientOf(cluster).nodes.current : null;
+}
+
+/**
  * Requests the status of all given nodes concurrently. Nodes that are down or restarting are omitted. It resets no
  * counters, because they are the evidence of a load.
  * @throws The signal's reason.

@@ -96,7 +96,8 @@ export interface Cell {
         readonly writes?: 'leader' | 'none' | undefined;
         /**
          * Set if the faults were spread over twice the longest failover, to reach every point of the service's cycle.
-         * Absent without a fault, for built-in systems, under a periodic load, and in results of 0.9.0 and earlier.
+         * Absent without a fault, for built-in systems, in results of 0.9.0 and earlier, and under a periodic load in
+         * those of 1.0.0.
          */
         readonly spreadsFaults?: boolean | undefined;
       }

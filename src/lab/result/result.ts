@@ -97,10 +97,15 @@ export interface CellResult {
   readonly lostLeaders?: number | undefined;
   /**
    * How the faults were timed under a periodic load. With `spread`, they were spread evenly over its period. With
-   * `afterFirstPause`, the load followed the leader, and each turn of the benchmark first waited for one period. Absent for
+   * `afterFirstPause`, which only releases up to 1.0.0 write, the load followed the leader and they were not. Absent for
    * other cases, and in results of earlier releases, whose faults could avoid the pauses.
    */
   readonly faultTiming?: 'spread' | 'afterFirstPause' | undefined;
+  /**
+   * Says that each load kept one schedule for the whole run. Absent without a load, and in results of 1.0.0 and earlier,
+   * whose loads began anew at each new leader.
+   */
+  readonly loadSchedule?: 'wholeRun' | undefined;
   /**
    * The number of trials that are no samples, because the leader changed before their fault. Absent if there was none,
    * and in results of earlier releases.

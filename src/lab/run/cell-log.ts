@@ -228,7 +228,7 @@ export class CellLog {
     const [runs, throughput] = [[...this.runs], [...this.throughput]];
     const stability = isFinal ? this.stability?.() : undefined;
     const faultTiming = faultTimingOf(this.cell);
-    const { clientCommands, engine, system } = this.cell;
+    const { clientCommands, contention, engine, system } = this.cell;
     const found = {
       cell: this.cell,
       elections,
@@ -237,6 +237,7 @@ export class CellLog {
       costs,
       ...(stability && { stability }),
       ...(this.lostLeaders !== undefined && { lostLeaders: this.lostLeaders }),
+      ...((contention ?? 'none') !== 'none' && { loadSchedule: 'wholeRun' as const }),
       ...(faultTiming && { faultTiming }),
       ...(this.droppedTrials > 0 && { droppedTrials: this.droppedTrials }),
       ...(this.#suspensionsMs.length > 0 && { suspensionsMs: [...this.#suspensionsMs] }),

@@ -26,7 +26,7 @@ import { watchWithheldCpu } from '../result/machine.js';
 import type { Run } from '../result/run.js';
 import type { FromRun, ToRun } from './run-process.js';
 import { mayReuseThreads } from './threads.js';
-import { loadPeriodsOf } from '../faults/fault-moments.js';
+import { loadPeriodOf } from '../faults/fault-moments.js';
 import { electionLimitMs } from '../watch/waiting.js';
 import { faults } from '../model/faults.js';
 
@@ -177,9 +177,8 @@ class RunProcess {
     const { durationMs, cluster } = task.cell;
     const ended = new AbortController();
     const analysisMs = analysisShare * (durationMs ?? 0);
-    const { fixedMs, followingMs } = loadPeriodsOf(task.cell);
     // A trial can wait for an election, a write and a steady state. Each one that ends renews the limit.
-    const workMs = durationMs ?? 2 * fixedMs + followingMs + 4 * electionLimitMs(cluster);
+    const workMs = durationMs ?? 3 * loadPeriodOf(task.cell) + 4 * electionLimitMs(cluster);
     const limitMs = workMs + electionLimitMs(cluster) + overheadMs + analysisMs;
     let leftMs = limitMs;
     // Count ticks instead of reading a clock, so that the time after Ctrl-Z does not count.

@@ -10,7 +10,7 @@ import { forgetFailures } from '../faults/forget-failures.js';
 import type { FaultName } from '../model/faults.js';
 import type { InjectedLeaderFault } from '../analysis/find-elections.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
-import { isLeading } from '../faults/settle.js';
+import { isLeading, targetOf } from '../faults/settle.js';
 import { pause, pausePrecisely, pauseUnless, within } from '../watch/waiting.js';
 import { injectors } from '../faults/injectors.js';
 
@@ -58,22 +58,24 @@ export async function injectLeaderFaults(
   const endMs = sharedNowMs() + forMs;
   const pauseUntil = (atMs: number): Promise<void> =>
     pauseUnless(interrupted, Math.min(atMs, endMs) - sharedNowMs(), signal);
+  const isWorking = async (leader: Leader): Promise<boolean> => {
+    if (awaitProgress === undefined) return true;
+    const hasProgress = await within(
+      Math.max(1, Math.min(electionTimeLimitMs, endMs - sharedNowMs())),
+      AbortSignal.any([signal, interrupted]),
+      async (limit) => {
+        await awaitProgress(leader.id, limit);
+        return !limit.aborted;
+      },
+    );
+    signal.throwIfAborted();
+    return hasProgress === true && isLeading(cluster, leader);
+  };
   while (sharedNowMs() < endMs && !interrupted.aborted) {
     const beganMs = sharedNowMs();
     const leader = await leaderAfter(0);
     if (leader === null) continue;
-    if (awaitProgress !== undefined) {
-      const isWorking = await within(
-        Math.max(1, Math.min(electionTimeLimitMs, endMs - sharedNowMs())),
-        AbortSignal.any([signal, interrupted]),
-        async (limit) => {
-          await awaitProgress(leader.id, limit);
-          return !limit.aborted;
-        },
-      );
-      signal.throwIfAborted();
-      if (isWorking !== true || !isLeading(cluster, leader)) continue;
-    }
+    if (!(await isWorking(leader))) continue;
     // Only the last target and the next one forget, because records that the contention causes belong to the
     // measurement. A starved node does so late, and must not delay the schedule.
     const targets = [...injected.slice(-1).map((last) => last.leader), leader.id];
@@ -85,18 +87,19 @@ export async function injectLeaderFaults(
       if (momentMs >= endMs || interrupted.aborted) break;
     }
     await pausePrecisely(drawBetween(random, 0, cluster.options.heartbeatMs), signal);
-    const isSample = momentMs === null || isLeading(cluster, leader);
+    const target = momentMs === null ? leader : targetOf(cluster, leader, moments.followsLeader);
+    const isSample = target !== null && (target === leader || (await isWorking(target)));
     moments.record(isSample);
     if (!isSample) {
       dropped?.();
       continue;
     }
-    const { atMs, end } = await inject({ cluster, leader: leader.id, settings, commands });
-    injected.push({ fault, leader: leader.id, atMs });
+    const { atMs, end } = await inject({ cluster, leader: target.id, settings, commands });
+    injected.push({ fault, leader: target.id, atMs });
     await pause(minFaultMs, signal);
     // Wait for a successor before undoing the fault. Otherwise the old leader would continue, and there
     // would be no election.
-    await leaderAfter(leader.term);
+    await leaderAfter(target.term);
     await end();
     if (momentMs === null) await pauseUntil(beganMs + everyMs);
   }

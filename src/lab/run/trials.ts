@@ -20,11 +20,11 @@ import { timelineOf } from '../analysis/timeline.js';
 import type { WatchedRun } from '../watch/watched-run.js';
 import { Clients } from '../client/clients.js';
 import { divergeLogs } from '../faults/diverge-logs.js';
-import { FaultMoments, waitsBeforeSettling } from '../faults/fault-moments.js';
+import { FaultMoments, waitBeforeTrialsMs } from '../faults/fault-moments.js';
 import { nextHeartbeatPhase, waitForHeartbeatPhase } from '../faults/heartbeat-phase.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
 import { heartbeatsToLearnLinks } from '../model/network.js';
-import { isLeading, settleCase, statusOf, type Settled } from '../faults/settle.js';
+import { settleCase, statusOf, targetOf, type Settled } from '../faults/settle.js';
 import { electionLimitMs, pause, within } from '../watch/waiting.js';
 import type { Cell } from '../model/cell.js';
 import { beyondSlack, toMicrosecond } from '../result/election.js';
@@ -58,7 +58,6 @@ export interface MeasuredCluster {
 interface Trial extends MeasuredCluster {
   readonly settings: InjectedSettings;
   readonly random: RandomState;
-  readonly recorder: Recorder;
   readonly heartbeatPhase: number;
   readonly moments: FaultMoments;
 }
@@ -83,13 +82,10 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
   if (cell.linkDelay !== null)
     await pause(heartbeatsToLearnLinks(cell) * cell.cluster.heartbeatMs, task.signal);
   const signal = load === undefined ? task.signal : AbortSignal.any([task.signal, load.interrupted]);
-  const [waits, moments] = [
-    waitsBeforeSettling(cell, task.seed, task.elections),
-    new FaultMoments(cell, task.seed),
-  ];
-  const settleAfter = async (leader: Leader | null, isLast = false): Promise<Settled> => {
-    const waitMs = waits.next().value;
-    if (waitMs > 0 && !isLast) await pause(waitMs, signal);
+  const moments = new FaultMoments(cell, task.seed);
+  const waitMs = waitBeforeTrialsMs(cell, task.elections);
+  if (waitMs > 0) await pause(waitMs, signal);
+  const settleAfter = async (leader: Leader | null): Promise<Settled> => {
     const report = (): void => reportFalseElections(recording.recorder, task, measured, leader);
     const settled = await settleCase(cluster, cell, signal).catch((error: unknown) => {
       // The false elections are the result of a cluster that never settles under its load.
@@ -101,10 +97,11 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
   };
   let settled = await settleAfter(null);
   for (let found = 0, missed = 0; found < task.elections && (found === 0 || !task.isOver());) {
-    const recorder = (recording.recorder = new Recorder());
+    recording.recorder = new Recorder();
     await load?.beforeTrial();
-    const trial = { ...measured, settings, random, recorder, heartbeatPhase, moments };
-    const wasInjected = await loseLeader(cell, task, trial, settled);
+    const trial = { ...measured, settings, random, heartbeatPhase, moments };
+    const missedLeader = await loseLeader(cell, task, trial, settled);
+    const wasInjected = missedLeader === null;
     // A script may act on the cluster in `onElection`, so the next trial must not overtake that call.
     await task.delivered?.();
     heartbeatPhase = nextHeartbeatPhase(heartbeatPhase);
@@ -113,10 +110,7 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
     else task.dropped?.();
     moments.record(wasInjected);
     missed = wasInjected ? 0 : missed + 1;
-    settled = await settleAfter(
-      wasInjected ? null : { id: settled.leader, term: settled.term },
-      found >= task.elections,
-    );
+    settled = await settleAfter(missedLeader);
     if (load !== undefined && missed >= maxMissedFaults)
       throw new ElectorateError(
         'trialTimedOut',
@@ -161,47 +155,56 @@ function reportFalseElections(
 
 /**
  * Injects the fault into the leader of a stable cluster, measures the election and undoes the fault.
- * @returns False if another node was already leader, so that nothing was measured.
+ * @returns Null after a measurement. If the leader was replaced before its fault, it returns that leader.
  * @throws {ElectorateError} `trialTimedOut`. Also throws the signal's reason.
  */
 async function loseLeader(
   cell: Cell,
   task: TrialTask,
   context: Trial,
-  { leader, term, statuses }: Settled,
-): Promise<boolean> {
-  const { cluster, settings, commands, monitor, beganMs, random, recorder, heartbeatPhase, moments } =
+  settled: Settled,
+): Promise<Leader | null> {
+  const { cluster, settings, commands, monitor, beganMs, random, recording, heartbeatPhase, moments } =
     context;
   const { signal } = task;
   const { voters, heartbeatMs } = cluster.options;
-  const survivors = voters.filter((id) => id !== leader);
+  const first: Leader = { id: settled.leader, term: settled.term };
+  const followers = voters.filter((id) => id !== first.id);
   // Start the clients only after the cluster is stable, because logs are never equal while clients write.
-  using clients = cell.clients === null ? null : new Clients(cluster, cell.clients, leader, commands);
+  using clients = cell.clients === null ? null : new Clients(cluster, cell.clients, first.id, commands);
   const firstWrite = async (limit: AbortSignal): Promise<unknown> => clients?.first(0, 0, limit);
   await within(electionLimitMs(cluster.options), signal, firstWrite);
   const hasDivergentLogs = cell.logs === 'different' && clients === null;
-  const restoreLinks = settings.saveLinks(leader);
-  if (
-    hasDivergentLogs &&
-    !(await divergeLogs(cluster, { leader, term }, random, signal, commands, settings))
-  ) {
+  const restoreLinks = settings.saveLinks(first.id);
+  if (hasDivergentLogs && !(await divergeLogs(cluster, settled, random, signal, commands, settings))) {
     await restoreLinks();
-    return false;
+    return first;
   }
   // With divergent logs, followers that got the last entries heard from the leader later than the others.
   // Wait for one more heartbeat, which reaches all of them.
-  await waitForHeartbeatPhase(heartbeatPhase, cluster, survivors, {
+  await waitForHeartbeatPhase(heartbeatPhase, cluster, followers, {
     leastMs: hasDivergentLogs ? heartbeatMs : 0,
     signal,
   });
 
   const momentMs = moments.choose(sharedNowMs());
-  const latest = momentMs === null ? [] : await waitForMoment(momentMs, context, survivors, signal);
+  const latest =
+    momentMs === null
+      ? []
+      : await waitForMoment(momentMs, context, moments.followsLeader ? voters : followers, signal);
   // Even without that wait, a load can depose the leader while its last status is on the way.
-  if (context.load !== undefined && !isLeading(cluster, { id: leader, term })) {
+  const target =
+    context.load === undefined ? first : targetOf(cluster, first, moments.followsLeader && !hasDivergentLogs);
+  if (target === null) {
     if (hasDivergentLogs) await restoreLinks();
-    return false;
+    return first;
   }
+  if (target !== first) {
+    reportFalseElections(recording.recorder, task, context, first);
+    recording.recorder = new Recorder();
+  }
+  const [{ id: leader, term }, { recorder }] = [target, recording];
+  const survivors = voters.filter((id) => id !== leader);
   // Unlike `cluster.status()`, this call waits for no node.
   const before = await clientOf(cluster).call((supervisor) => supervisor.status());
   await monitor.longestMs();
@@ -221,11 +224,14 @@ async function loseLeader(
         clients?.first(atMs, term, limit),
       );
   clients?.[Symbol.dispose]();
-  const survivor = longestStallMs([...latest, ...statuses], await statusOf(cluster, survivors, signal));
+  const survivor = longestStallMs(
+    [...latest, ...settled.statuses],
+    await statusOf(cluster, survivors, signal),
+  );
   const observer = ownLateness();
   await end();
   if (hasDivergentLogs) await restoreLinks();
-  if (analysis.wasTooLate) return false;
+  if (analysis.wasTooLate) return target;
   deliver(analysis, recorder.since(sinceMs), task, {
     run: task.run,
     atMs: atMs - beganMs,
@@ -239,7 +245,7 @@ async function loseLeader(
       ...clocksOf(after),
     },
   });
-  return true;
+  return null;
 }
 
 /**

@@ -2,7 +2,7 @@
 import { sharedNowMs } from '../../base/time/clock.js';
 import { noCosts } from '../analysis/analyse.js';
 import type { CycleWaits } from '../faults/cycle-waits.js';
-import { faultTimingOf, loadPeriodsOf, type FaultMoments } from '../faults/fault-moments.js';
+import { faultTimingOf, loadPeriodOf, type FaultMoments } from '../faults/fault-moments.js';
 import { nextHeartbeatPhase } from '../faults/heartbeat-phase.js';
 import { pause } from '../watch/waiting.js';
 import type { Cell } from '../model/cell.js';
@@ -59,7 +59,7 @@ export function* restsOf({ cluster }: Cell, seed: number): Generator<number, nev
 
 /**
  * Waits for the moment of the next fault, which the caller must then inject at once.
- * @returns `dropped` if the leader changed meanwhile, and `over` if the moment is after `endMs`.
+ * @returns The fault's target, `dropped` if the leader was lost meanwhile, or `over` if the moment is after `endMs`.
  * @throws The abort reason of the processes' signal.
  */
 export async function waitForMoment(
@@ -67,14 +67,14 @@ export async function waitForMoment(
   moments: FaultMoments,
   leader: string,
   endMs: number = Infinity,
-): Promise<'due' | 'dropped' | 'over'> {
+): Promise<{ readonly leader: string } | 'dropped' | 'over'> {
   const momentMs = moments.choose(sharedNowMs(), endMs);
   if (momentMs !== null && momentMs > endMs) return 'over';
-  const isSample =
-    momentMs === null || (await observer.leadsUntil(leader, cell.cluster.voters, momentMs, processes.signal));
-  moments.record(isSample);
-  if (!isSample) task.dropped?.();
-  return isSample ? 'due' : 'dropped';
+  const members = { first: leader, ids: cell.cluster.voters, followsLeader: moments.followsLeader };
+  const target = momentMs === null ? leader : await observer.leaderAt(momentMs, members, processes.signal);
+  moments.record(target !== null);
+  if (target === null) task.dropped?.();
+  return target === null ? 'dropped' : { leader: target };
 }
 
 /** Leaves the fault in place. Rejects only with the abort reason of the processes' signal. */
@@ -107,7 +107,7 @@ export async function undoFault(
 ): Promise<void> {
   if (cell.fault === 'hang') {
     // SIGCONT would also end a pause of the load, into which the next fault may be meant to fall.
-    const limitMs = sharedNowMs() + loadPeriodsOf(cell).fixedMs;
+    const limitMs = sharedNowMs() + loadPeriodOf(cell);
     const isPaused = (): boolean => isSuspended?.(leader) === true;
     while (isPaused() && sharedNowMs() < limitMs) await pause(askEveryMs, processes.signal);
     await processes.send(leader, 'SIGCONT');

@@ -108,15 +108,27 @@ export class GroupObserver {
   }
 
   /**
-   * Resolves with true at `momentMs`, or with false once a reply has shown that `leader` no longer leads. It waits for
-   * no reply. The polls get denser towards the end, because a change that they miss would pass for a quick election.
+   * Resolves at `momentMs` with the member that leads then, or with null if none does. It waits for no reply. The polls
+   * get denser towards the end, because a change that they miss would pass for a quick election.
+   * @param followsLeader Without it, the result is null as soon as a reply shows that `first` no longer leads.
    */
-  leadsUntil(leader: string, ids: readonly string[], momentMs: number, outer: AbortSignal): Promise<boolean> {
+  leaderAt(
+    momentMs: number,
+    { first, ids, followsLeader }: { first: string; ids: readonly string[]; followsLeader: boolean },
+    outer: AbortSignal,
+  ): Promise<string | null> {
     return scoped(outer, async (signal) => {
-      const [pending, dissenters] = [new Set<string>(), new Set<string>()];
+      const pending = new Set<string>();
+      // The latest claim counts. A former leader that wakes from a pause repeats its own, which keeps its position.
+      const claimants = new Set([first]);
+      const dissenters = new Set<string>();
       const poll = async (id: string): Promise<void> => {
         pending.add(id);
-        if ((await this.#leads(id, signal)) === (id !== leader)) dissenters.add(id);
+        const leads = await this.#leads(id, signal);
+        if (leads === true) claimants.add(id);
+        else if (leads === false && [...claimants].at(-1) === id) claimants.clear();
+        else if (leads === false) claimants.delete(id);
+        if (!followsLeader && leads === (id !== first)) dissenters.add(id);
         pending.delete(id);
       };
       while (dissenters.size === 0 && sharedNowMs() < momentMs) {
@@ -124,7 +136,7 @@ export class GroupObserver {
         const leftMs = momentMs - sharedNowMs();
         await pause(leftMs < 2 * lastPollMs ? leftMs : Math.min(restPollMs, leftMs / 2), signal);
       }
-      return dissenters.size === 0;
+      return dissenters.size === 0 ? ([...claimants].at(-1) ?? null) : null;
     });
   }
 

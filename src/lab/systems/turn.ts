@@ -6,7 +6,7 @@ import { ElectorateError } from '../../base/errors.js';
 import { timesOfTree } from '../../base/process/process-tree.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { CycleWaits } from '../faults/cycle-waits.js';
-import { FaultMoments, waitsBeforeSettling } from '../faults/fault-moments.js';
+import { FaultMoments, waitBeforeTrialsMs } from '../faults/fault-moments.js';
 import { pause } from '../watch/waiting.js';
 import type { Found } from '../run/cell-log.js';
 import { plainText } from '../../base/text/plain-text.js';
@@ -105,15 +105,15 @@ export async function runFailovers(
   measure: (leader: string) => Promise<Found>,
 ): Promise<string> {
   const { system, cell, task, group, processes, observer } = context;
-  const [rests, waits] = [restsOf(cell, task.seed), waitsBeforeSettling(cell, task.seed, task.elections)];
-  const moments = new FaultMoments(cell, task.seed);
+  const [rests, moments] = [restsOf(cell, task.seed), new FaultMoments(cell, task.seed)];
+  const waitMs = waitBeforeTrialsMs(cell, task.elections);
+  if (waitMs > 0) await pause(waitMs, processes.signal);
   for (let held = 0; ;) {
-    const [restMs, waitMs] = [rests.next().value, waits.next().value];
-    if (waitMs > 0) await pause(waitMs, processes.signal);
-    const leader = await restBeforeFault(context, restMs).finally(() =>
-      task.lostLeaders?.(group.lostLeaders.take()),
-    );
-    if ((await waitForMoment(context, moments, leader)) === 'dropped') continue;
+    const outcome = await restBeforeFault(context, rests.next().value)
+      .then((settled) => waitForMoment(context, moments, settled))
+      .finally(() => task.lostLeaders?.(group.lostLeaders.take()));
+    if (typeof outcome === 'string') continue;
+    const { leader } = outcome;
     const found = await measure(leader);
     if (cell.fault === 'transfer' && found.election.winner === null)
       throw timedOut(system.name, 'transfer leadership', leaderLimitMs(cell), observer);

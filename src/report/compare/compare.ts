@@ -13,6 +13,7 @@ import { distributionCharts } from './page.js';
 import { caseTable, isOnlyDoubled, isUndecided, overviewTable, stallEffect } from './tables.js';
 import { counted, percent } from '../words.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
+import { haveDifferentDoses } from '../../lab/comparison/older-methods.js';
 
 /**
  * Builds the report that compares two results.
@@ -96,6 +97,11 @@ export function verdictOf(
   }
   if (!hasPassed(comparison))
     return judgement('The comparison does not pass, because these results cannot be fully compared.', 'bad');
+  if (comparison.tables.some(haveDifferentDoses))
+    return say(
+      'The doses of a load differ, so these results cannot tell whether the second is worse under it.',
+      'answer',
+    );
   const excused = all.filter((figure) => isExcusedByTiming(figure, maxRegression));
   if (excused.length > 0)
     return say(

@@ -371,6 +371,7 @@ class Actor {
         break;
       case 'stallDisk':
       case 'slowDisk':
+      case 'block':
       case 'burden':
         this.#injector.inject(input);
         break;

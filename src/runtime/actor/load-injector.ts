@@ -8,7 +8,7 @@ import type { ToNode } from './node-ports.js';
 import type { Strain } from './node-status.js';
 import type { Runtime } from './runtime.js';
 
-type Injection = Extract<ToNode, { type: 'stallDisk' | 'slowDisk' | 'burden' }>;
+type Injection = Extract<ToNode, { type: 'stallDisk' | 'slowDisk' | 'block' | 'burden' }>;
 
 interface LoadInjectorDeps extends BurdenDeps, Pick<Runtime, 'createBurdens'> {
   isStopping(): boolean;
@@ -66,6 +66,8 @@ function apply(injection: Injection, burdens: Burdens): void {
       return burdens.disk.set(injection.untilMs);
     case 'slowDisk':
       return burdens.disk.slow(injection.delay);
+    case 'block':
+      return burdens.block(injection.fromMs, injection.untilMs);
     case 'burden':
       return burdens.set(injection.burden);
     default:

@@ -106,6 +106,8 @@ export type ToNode =
   | { readonly type: 'stallDisk'; readonly untilMs: number | null }
   /** Add latency to writes. Null removes it. */
   | { readonly type: 'slowDisk'; readonly delay: WriteDelay | null }
+  /** Block the event loop once. Both times are on the shared clock, and a block that begins late ends late. */
+  | { readonly type: 'block'; readonly fromMs: number; readonly untilMs: number }
   /** Replace the injected load of the same type. Null removes all load. */
   | { readonly type: 'burden'; readonly burden: Burden | null };
 

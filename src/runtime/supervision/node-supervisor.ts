@@ -194,6 +194,21 @@ export class NodeSupervisor {
     return { atMs };
   }
 
+  /** When the latest disk stall ends or ended, or null if none is in place. */
+  get stalledUntilMs(): number | null {
+    return this.#faults.stalledUntilMs;
+  }
+
+  /** Whether the node runs, and does not hang. */
+  get isUp(): boolean {
+    return this.#state.name === 'up';
+  }
+
+  /** Blocks the node's event loop once. Both times are on the shared clock. */
+  block(fromMs: number, untilMs: number): void {
+    this.#running().thread.block(fromMs, untilMs);
+  }
+
   slowDisk(delay: WriteDelay): void {
     const { thread } = this.#running();
     this.#faults.writeDelay = delay;

@@ -246,6 +246,10 @@ export class NodeThread {
     this.#post({ type: 'burden', burden });
   }
 
+  block(fromMs: number, untilMs: number): void {
+    this.#post({ type: 'block', fromMs, untilMs });
+  }
+
   /** Lets a reusable thread outlive `stop`, for the node's next incarnation. */
   keep(): void {
     this.#isKept = this.#worker.retire !== undefined;

@@ -1,6 +1,6 @@
 /** Loads that need real timers or threads. `outside.system.test.ts` has those that need other processes. */
 import { pbkdf2 } from 'node:crypto';
-import { EventEmitter, once } from 'node:events';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -9,7 +9,6 @@ import test from 'ava';
 import { PackedList } from '../../../src/base/packed-list.js';
 import { Commands } from '../../../src/lab/client/commands.js';
 import { endAll, passed, repeat, type RunningLoad } from '../../../src/lab/contention/running-load.js';
-import { reserveDisk, stallDisks } from '../../../src/lab/contention/on-nodes.js';
 import { ElectorateError } from '../../../src/base/errors.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { floodWithProposals } from '../../../src/lab/contention/proposals.js';
@@ -21,7 +20,6 @@ import { PressureWatch } from '../../../src/lab/contention/watch-pressure.js';
 import { eventually, quick, valuesAt } from '../../cluster/support.js';
 import { testRequiring } from '../../support/requirements.js';
 import { replace } from '../../support/replace.js';
-import { injectors } from '../../../src/lab/faults/injectors.js';
 
 /** Counts what keeps the process alive. A load's timer does that through a port, so that fake timers cannot stop it. */
 function timersLeft(): number {
@@ -65,71 +63,6 @@ test('an error in a load is reported at the end, and the other loads still stop'
     ends.map(({ status }) => status),
     ['fulfilled', 'rejected', 'fulfilled'],
   );
-});
-
-const nodes = ['n1', 'n2'].map(asNodeId);
-const rhythm = { forMs: 1, everyMs: 2, random: false };
-const injectDiskStall = injectors['disk-stall'].inject;
-
-/** A stub cluster that emits `1`, `2`, … on each call to the first node. The second node rejects with the error. */
-function clusterWith(error: Error): {
-  readonly cluster: Parameters<typeof stallDisks>[0];
-  readonly calls: EventEmitter;
-} {
-  const calls = new EventEmitter();
-  let count = 0;
-  const cluster: Parameters<typeof stallDisks>[0] = {
-    async stallDisk(id) {
-      if (id === 'n2') throw error;
-      count += 1;
-      calls.emit(String(count));
-      return { atMs: 0 };
-    },
-    subscribe: () => () => {},
-  };
-  return { cluster, calls };
-}
-
-test('a disk stall skips a node that is down, and continues', async (t) => {
-  const { cluster, calls } = clusterWith(new ElectorateError('nodeDown', 'n2 is down'));
-  const underWay = stallDisks(cluster, nodes, rhythm, 1);
-  await once(calls, '2');
-  await t.notThrowsAsync(underWay.end());
-});
-
-test('regression: a timed disk stall does not replace a fault whose event is still on its way', async (t) => {
-  const { cluster, calls } = clusterWith(new Error('The load stalled the reserved disk'));
-  // The stub ends with the test, so nothing needs to end the reservation.
-  reserveDisk(cluster, asNodeId('n2'));
-  const underWay = stallDisks(cluster, nodes, rhythm, 1);
-  await once(calls, '1');
-  await t.notThrowsAsync(underWay.end());
-});
-
-test('regression: a fault that the cluster refuses does not keep the timed stalls from that disk', async (t) => {
-  const refusal = new ElectorateError('nodeDown', 'n2 is down');
-  const { cluster } = clusterWith(refusal);
-  const target = { cluster, leader: asNodeId('n2') } as Parameters<NonNullable<typeof injectDiskStall>>[0];
-  await t.throwsAsync(async () => await injectDiskStall?.(target), { is: refusal });
-  const stalled: string[] = [];
-  const firstStall = new Promise<void>((resolve) => {
-    cluster.stallDisk = async (id) => {
-      stalled.push(id);
-      resolve();
-      return { atMs: 0 };
-    };
-  });
-  const underWay = stallDisks(cluster, nodes, rhythm, 1);
-  await firstStall;
-  await underWay.end();
-  t.true(stalled.includes('n2'));
-});
-
-test('any other error in a disk stall is reported when it ends', async (t) => {
-  const { cluster, calls } = clusterWith(new ElectorateError('clusterFailed', 'all is lost'));
-  const underWay = stallDisks(cluster, nodes, rhythm, 1);
-  await once(calls, '1');
-  await t.throwsAsync(underWay.end(), { message: 'all is lost' });
 });
 
 /** Stub nodes that give scripted responses to proposals. */

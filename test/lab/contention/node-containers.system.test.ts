@@ -13,6 +13,7 @@ import { eventually } from '../../cluster/support.js';
 import { n1, n2 } from '../events.js';
 import { testRequiring } from '../../support/requirements.js';
 import { isThere, processStates, stateOf } from './process-state.js';
+import { heldSleep } from '../../../src/base/time/held-timers.js';
 
 const withSignals = testRequiring('posix', processStates);
 const withQuota = testRequiring('root', {
@@ -82,14 +83,18 @@ withQuota.serial('the watchdog removes the cgroup of a suspended node, with its 
 });
 
 withSignals.serial(
-  'stop@current-leader moves on without cutting a pause short, and its end resumes all',
+  'regression: a new leader neither ends nor begins a pause of stop@current-leader',
   async (t) => {
     const { containers, pids, first, second } = await start(t, 'stop:50000/50001@current-leader');
     await eventually(async () => stateOf(first) === 'T');
     t.not(stateOf(second), 'T');
     await containers.update({ leader: n2, pids });
-    await eventually(async () => stateOf(second) === 'T');
-    t.is(stateOf(first), 'T');
+    // The rest lasts 1 ms, so a timer for a new pause would fire before this one.
+    await heldSleep(20);
+    t.deepEqual(
+      [first, second].map((pid) => stateOf(pid) === 'T'),
+      [true, false],
+    );
     await containers.end();
     t.false([first, second].map(stateOf).includes('T'));
   },
@@ -122,6 +127,24 @@ for (const [target, count] of [
     },
   );
 }
+
+withQuota.serial(
+  "regression: the same burners move to a new leader, out of the old one's quota and pause",
+  async (t) => {
+    const { containers, pids, first } = await start(
+      t,
+      'quota:50@n1+stop:50000/50001@n1+burners:1@current-leader',
+    );
+    const burner = membersOf(cgroupOf(first)).find((pid) => pid !== first) ?? 0;
+    await eventually(async () => stateOf(burner) === 'T');
+    await containers.update({ leader: n2, pids });
+    await eventually(async () => stateOf(burner) === 'R');
+    t.deepEqual([cgroupOf(burner), stateOf(first)], [cgroupOf(process.pid), 'T']);
+    await containers.update({ leader: n1, pids });
+    await eventually(async () => stateOf(burner) === 'T');
+    t.is(cgroupOf(burner), cgroupOf(first));
+  },
+);
 
 withSignals.serial('stop@all suspends the nodes in turn', async (t) => {
   const { first, second } = await start(t, 'stop:30000/60000@all');

@@ -1,7 +1,7 @@
 /** Tests that each load on a node survives that node's restarts, in both placements. */
 import { readFileSync } from 'node:fs';
 import { getPriority } from 'node:os';
-import test, { type ExecutionContext } from 'ava';
+import type { ExecutionContext } from 'ava';
 import { clientOf, Cluster } from '../../../src/cluster/cluster.js';
 import { Watchdog } from '../../../src/cluster/watchdog.js';
 import { Commands } from '../../../src/lab/client/commands.js';
@@ -73,44 +73,6 @@ for (const [text, hasLoad] of Object.entries(probes)) {
   }
 }
 
-test.serial('a node that was down when a disk stall began gets the rest of it', async (t) => {
-  await using cluster = await Cluster.start({ nodes: 2 });
-  const stalled = stalledNodes(cluster);
-  await cluster.crash(n1);
-  const load = await startContention(readContention('disk:59999/60000'), cluster, {
-    commands: new Commands(),
-    leader: n1,
-    seed: 1,
-  });
-  await eventually(async () => stalled.length === 1);
-  await cluster.restart(n1);
-  await eventually(async () => stalled.length === 2);
-  t.deepEqual(stalled, ['n2', 'n1']);
-  await load.end();
-});
-
-test.serial('a periodic disk stall does not end the fault `disk-stall`, and returns after it', async (t) => {
-  await using cluster = await Cluster.start({ nodes: 2 });
-  const load = await startContention(readContention('disk:10/20'), cluster, {
-    commands: new Commands(),
-    leader: n1,
-    seed: 1,
-  });
-  let fault = await cluster.stallDisk(n1);
-  const stalled = stalledNodes(cluster);
-  await eventually(async () => {
-    // A timed stall that was already on its way can still replace the fault.
-    fault = await cluster.stallDisk(n1);
-    stalled.length = 0;
-    await eventually(async () => stalled.length >= 5);
-    return !stalled.slice(1).includes(n1);
-  });
-  stalled.length = 0;
-  await cluster.heal(fault);
-  await t.notThrowsAsync(eventually(async () => stalled.includes(n1)));
-  await load.end();
-});
-
 async function restartRepeatedly(
   t: ExecutionContext,
   cluster: Cluster,
@@ -124,12 +86,6 @@ async function restartRepeatedly(
       `after ${name}`,
     );
   }
-}
-
-function stalledNodes(cluster: Cluster): (string | null)[] {
-  const nodes: (string | null)[] = [];
-  cluster.subscribe(({ type, node }) => void (type === 'diskStalled' && nodes.push(node)));
-  return nodes;
 }
 
 function keepThread(cluster: Cluster): Promise<void> {

@@ -8,6 +8,7 @@ import { noCosts } from '../../../src/lab/analysis/analyse.js';
 import { restsOf } from '../../../src/lab/systems/failover.js';
 import { drawBetween } from '../../../src/raft/random.js';
 import { cellOf, electionOf } from '../../report/fixture.js';
+import { FaultMoments } from '../../../src/lab/faults/fault-moments.js';
 
 const { cell } = cellOf({ fault: 'hang' }, []);
 const system = { name: 'lease', about: '', askEveryMs: 5, spreadsFaults: true };
@@ -59,6 +60,37 @@ for (const [title, service] of Object.entries<Service>({
     t.true(withoutWaits < 25);
   });
 
+/** Returns how far shares from 0 to 1 are from an even spread, as the Kolmogorov-Smirnov distance. */
+function unevennessOf(shares: readonly number[]): number {
+  return Math.max(
+    ...shares.toSorted((a, b) => a - b).map((share, at) => Math.abs(share - (at + 0.5) / shares.length)),
+  );
+}
+
+test("regression: faults cover both the service's cycle and the load's period", (t) => {
+  for (const periodMs of [100, 700, 1000, 2000, 5000, 8000, 13_000])
+    // The new leader's cycle begins this long after the old lease has expired.
+    for (const takeoverMs of [0, 90, 236, 618]) {
+      const loaded = { ...cell, system, contention: `stop:10/${periodMs}@all` };
+      const [waits, moments] = [new CycleWaits(loaded, takeoverMs), new FaultMoments(loaded, takeoverMs)];
+      let cycleBeganMs = 0;
+      const faults = Array.from({ length: 120 }, () => {
+        const atMs = Number(moments.choose(cycleBeganMs + 500 + waits.next()));
+        const inCycleMs = (atMs - cycleBeganMs) % 1000;
+        moments.record(true);
+        waits.record(2000 - inCycleMs + takeoverMs);
+        cycleBeganMs = atMs + 2000 - inCycleMs + takeoverMs;
+        return { ofCycle: inCycleMs / 1000, ofPeriod: (atMs % periodMs) / periodMs };
+      });
+      // Independent faults stay below this distance in 999 of 1,000 runs.
+      for (const share of ['ofCycle', 'ofPeriod'] as const)
+        t.true(
+          unevennessOf(faults.map((fault) => fault[share])) < 0.18,
+          `${share} ${periodMs} ${takeoverMs}`,
+        );
+    }
+});
+
 test('the waits span twice the longest finished failover of all turns', (t) => {
   const log = new CellLog(cell, 1);
   t.is(new CycleWaits({ system }, 1, log.longestFailoverMs).next(), 0);
@@ -74,11 +106,11 @@ test('the waits span twice the longest finished failover of all turns', (t) => {
   );
 });
 
-test('only the faults of an adapter module without a periodic load wait', (t) => {
+test('only the faults of an adapter module wait, under any load', (t) => {
   for (const contention of [null, 'none', 'processes:1', 'quota:100m@all'])
     t.true(needsCycleWaits('./etcd.mjs', { ...cell, contention }));
   for (const contention of ['stop:400/1000@n3', 'stop:400/1000@current-leader'])
-    t.false(needsCycleWaits('./etcd.mjs', { ...cell, contention }));
+    t.true(needsCycleWaits('./etcd.mjs', { ...cell, contention }));
   for (const builtIn of ['etcd', 'Electorate']) t.false(needsCycleWaits(builtIn, cell));
   t.false(needsCycleWaits('./etcd.mjs', { ...cell, fault: null }));
 });

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { readContention } from '../../../src/lab/contention/contentions.js';
-import { FaultMoments, faultTimingOf, waitsBeforeSettling } from '../../../src/lab/faults/fault-moments.js';
+import { FaultMoments, faultTimingOf, waitBeforeTrialsMs } from '../../../src/lab/faults/fault-moments.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 
 const seeds = Array.from({ length: 20 }, (_, seed) => seed);
@@ -65,32 +65,34 @@ test('after three dropped trials in a row, faults do not wait until one gives a 
   t.deepEqual(waits, [true, true, false, false, true]);
 });
 
-test('regression: a load that follows the leader gets one whole period, and no wait after the members have settled', (t) => {
-  const cell = resolveCell({ contention: 'stop:50/3000@current-leader', elections: 1 });
-  const waits = waitsBeforeSettling(cell, 1, 1);
-  t.is(waits.next().value, 3000);
-  t.deepEqual([...new Set(seeds.map(() => Math.floor(waits.next().value / 1000)))].toSorted(), [0, 1, 2]);
-  t.is(new FaultMoments(cell, 1).choose(0), null);
-  t.is(faultTimingOf(cell), 'afterFirstPause');
+test('regression: the faults cover the period of a load on the current leader, and hit whoever leads then', (t) => {
+  const cell = resolveCell({ contention: 'stop:50/2000@current-leader', elections: 20 });
+  for (const everyMs of [0, 1000]) {
+    const moments = new FaultMoments(cell, 1, everyMs);
+    t.true(moments.followsLeader);
+    t.is(new Set(momentsOf(moments, (ms) => ms + 680).map((ms) => Math.floor((ms % 2000) / 100))).size, 20);
+  }
+  t.is(waitBeforeTrialsMs(cell, 20), 2000);
+  t.is(faultTimingOf(cell), 'spread');
+  t.false(new FaultMoments({ contention: 'stop:50/2000@all+burners:1@current-leader' }, 1).followsLeader);
 });
 
 test('regression: even a short turn, as after a suspension, lasts until a pause has verified its load', (t) => {
   const cell = resolveCell({ contention: 'stop:50/3000@n3', elections: 20 });
   for (const seed of seeds)
     for (const elections of [1, 2, 3, 4]) {
-      const [waits, moments] = [waitsBeforeSettling(cell, seed, elections), new FaultMoments(cell, seed)];
-      let nowMs = 0;
-      for (let trial = 0; trial < elections; trial += 1)
-        nowMs = moments.choose(nowMs + waits.next().value) ?? 0;
+      const moments = new FaultMoments(cell, seed);
+      let nowMs = waitBeforeTrialsMs(cell, elections);
+      for (let trial = 0; trial < elections; trial += 1) nowMs = moments.choose(nowMs) ?? 0;
       t.true(nowMs >= 3000, `${elections} elections with the seed ${seed}`);
     }
-  t.is(waitsBeforeSettling(cell, 1, 3).next().value, 0);
+  t.is(waitBeforeTrialsMs(cell, 3), 0);
 });
 
 test('without a periodic load, no fault waits', (t) => {
   for (const contention of [undefined, 'none', 'burners:1', 'quota:50/100']) {
     const cell = resolveCell({ contention, elections: 1 });
-    t.is(waitsBeforeSettling(cell, 1, 1).next().value, 0);
+    t.is(waitBeforeTrialsMs(cell, 1), 0);
     t.is(new FaultMoments(cell, 1, 1000).choose(0), null);
     t.is(faultTimingOf(cell), undefined);
   }

@@ -81,9 +81,12 @@ testRequiring('posix')('options that a system does not support are rejected by n
 });
 
 /** A member without an entry never replies. */
-function leadsFor(ms: number, replies: Record<string, boolean>): Promise<boolean> {
+async function leadsFor(ms: number, replies: Record<string, boolean>): Promise<boolean> {
   const leads = async (id: string): Promise<boolean> => replies[id] ?? (await never());
-  return new GroupObserver({ leads, write: never }).leadsUntil('a', ['a', 'b'], sharedNowMs() + ms, signal);
+  const members = { first: 'a', ids: ['a', 'b'], followsLeader: false };
+  return (
+    (await new GroupObserver({ leads, write: never }).leaderAt(sharedNowMs() + ms, members, signal)) === 'a'
+  );
 }
 
 test('the wait for the moment of a fault ends on time without any reply, and early if the leader has changed', async (t) => {
@@ -93,6 +96,30 @@ test('the wait for the moment of a fault ends on time without any reply, and ear
   t.true(await leadsFor(30, {}));
   t.false(await leadsFor(60_000, { a: false }));
   t.false(await leadsFor(60_000, { b: true }));
+});
+
+test('a fault that follows the leader hits the latest claimant, or nobody', async (t) => {
+  for (const [replies, expected] of [
+    [{ b: true }, 'b'],
+    [{ a: true, b: true }, 'b'],
+    [{ a: false, b: true }, 'b'],
+    [{ a: false, b: false }, null],
+    [{ b: false }, 'a'],
+  ] as [Record<string, boolean>, string | null][]) {
+    let polls = 0;
+    const leads = async (id: string): Promise<boolean> => {
+      polls += 1;
+      return replies[id] ?? (await never());
+    };
+    const members = { first: 'a', ids: ['a', 'b'], followsLeader: true };
+    const leader = await new GroupObserver({ leads, write: never }).leaderAt(
+      sharedNowMs() + 30,
+      members,
+      signal,
+    );
+    // A stall can outlast the whole wait.
+    t.is(leader, polls === 0 ? 'a' : expected, JSON.stringify(replies));
+  }
 });
 
 test('regression: a leader that does not reply during its rest does not prolong the rest', async (t) => {

@@ -15,7 +15,11 @@ async function watched(steps: string): Promise<{ interruptions: number; leaders:
     const reply = replies[ids.indexOf(id)];
     return reply === '-' ? null : reply === 'y';
   };
-  using watch = new LeaderWatch({ ids, leads, onLeader: (id) => void leaders.push(id) }, ids[0], loop);
+  using watch = new LeaderWatch(
+    { ids, leads, onLeader: (id) => void (id === null || leaders.push(id)) },
+    ids[0],
+    loop,
+  );
   for (replies of steps.split(' ')) {
     if (replies === 'fault') watch.beginFault(ids[0]);
     else if (replies.startsWith('exit-')) watch.exited(asNodeId(replies.slice(5)));

@@ -34,6 +34,8 @@ interface Need {
 export interface HeldGroup extends AsyncDisposable {
   /** The cgroup to limit or freeze. Read it at each use, because a later load may move the process. */
   readonly group: TemporaryCgroup;
+  /** Moves a process that was admitted to the group back into the command's own cgroup. */
+  release(pid: number): void;
 }
 
 /**
@@ -80,9 +82,12 @@ export async function holdInCgroup(
   const what = "The process can't be put into a cgroup";
   if (own === null) throw failure('startFailed', what, `the ${need.controller} controller is not available`);
   const key = `${own.mount}:${pid}`;
+  // In v2, the command itself may have moved since `own` was read.
+  const release = (member: number): void =>
+    folders.write(join((ownCgroup(need.controller) ?? own).folder, 'cgroup.procs'), String(member));
   const shared = occupied.get(key);
   if (need.controller === 'freezer' && shared !== undefined) {
-    return { group: shared, [Symbol.asyncDispose]: async () => {} };
+    return { group: shared, release, [Symbol.asyncDispose]: async () => {} };
   }
   try {
     const made = await makeGroups(need, pid, watchdog, own, folders);
@@ -97,6 +102,7 @@ export async function holdInCgroup(
       get group() {
         return need.isAbove ? made.outer : (occupied.get(key) ?? made.inner);
       },
+      release,
       [Symbol.asyncDispose]: async () => {
         if (occupied.get(key) === made.inner) occupied.delete(key);
         await made[Symbol.asyncDispose]();

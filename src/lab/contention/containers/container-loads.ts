@@ -1,16 +1,19 @@
 /** The forms of `quota`, `burners` and `stop` that target nodes, and the evidence of each. */
 import { counted, inMs, listed } from '../../../base/text/format.js';
-import { prepareBurners } from '../burners.js';
+import { prepareBurners, type IdleNeighbours } from '../burners.js';
 import { allHave, eachOf, minBusyMs, minShare, overrunOf } from '../evidence.js';
-import type { DutyCycle, NodeChoice } from '../level.js';
-import type { ContainerLoad } from '../load-generator.js';
-import { repeat } from '../running-load.js';
+import type { NodeChoice } from '../level.js';
+import type { ContainerLoad, MovableLoad } from '../load-generator.js';
+import { schedulePauses, type DutyCycle } from '../../../cluster/pause-schedule.js';
+import { heldEventLoop } from '../../../base/time/held-timers.js';
+import type { Cancel } from '../../../base/time/event-loop.js';
+import type { NodeContainer } from './node-container.js';
 
 /** A separate CPU quota for each of the nodes. It has an effect if it throttles any of them. */
 export function quotaOn(nodes: NodeChoice, percent: number, periodMs: number): ContainerLoad {
   return {
     nodes,
-    beginIn: async (container) => container.limit(percent, periodMs),
+    beginIn: async (containers) => steadyLoad(containers, (container) => container.limit(percent, periodMs)),
     evaluateIn: ({ targets, all }) => {
       const counters = all.flatMap(({ id, throttling }) =>
         throttling === null ? [] : { id, ...throttling },
@@ -40,15 +43,21 @@ export function burnersOn(nodes: NodeChoice, count: number): ContainerLoad {
   return {
     nodes,
     prepare: () => prepareBurners(count),
-    beginIn: async (container, { prepared }) => container.burn(prepared ?? (await prepareBurners(count))),
-    evaluateIn: ({ targets }) => {
+    beginIn: async (containers, { prepared }) => {
+      while (prepared.length < containers.length) prepared.push(await prepareBurners(count));
+      // The same processes move to each leader, because new ones would take a while to start.
+      const load = steadyLoad(containers, (container, at) => container.host(prepared[at] as IdleNeighbours));
+      for (const burners of prepared) burners.begin();
+      return load;
+    },
+    evaluateIn: ({ targets, prepared }) => {
       const burned = targets.map(({ id, burnedMs }) => ({ node: id, amount: burnedMs }));
       const isLimited = targets.every(({ wasLimited }) => wasLimited);
       const note = isLimited ? '' : ' (without a quota on their node, burners compete with all nodes)';
       return {
         exerted: allHave(burned, nodes, Number.MIN_VALUE),
         evidence: `CPU time of the burners: ${eachOf(burned, inMs)}${note}`,
-        deaths: targets.flatMap(({ burnerDeaths }) => burnerDeaths),
+        deaths: prepared.flatMap(({ deaths }) => deaths),
       };
     },
   };
@@ -56,13 +65,18 @@ export function burnersOn(nodes: NodeChoice, count: number): ContainerLoad {
 
 /** Suspends the nodes in turn. If they paused together, none would miss another's heartbeats. */
 export function stopOn(nodes: NodeChoice, cycle: DutyCycle): ContainerLoad {
-  const { forMs, everyMs } = cycle;
+  const { forMs } = cycle;
   return {
     nodes,
-    beginIn: async (container, { seed, phase, ended }) => {
-      const firstRestMs = (everyMs - forMs + (1 - phase) * everyMs) % everyMs;
-      // Only the end of the run cuts a pause short. A move to the next leader does not.
-      return repeat(cycle, seed, () => container.suspend(forMs, ended), firstRestMs);
+    beginIn: async (containers, { seed }) => {
+      const current: (NodeContainer | null)[] = [...containers];
+      const targets = containers.map((_, at) => () => current[at] ?? null);
+      return {
+        ...schedulePauses({ cycle, seed, loop: heldEventLoop, targets }, (container, signal) =>
+          container.suspend(forMs, signal),
+        ),
+        moveTo: (container) => void (current[0] = container),
+      };
     },
     evaluateIn: ({ targets, durationMs }) => {
       const lengths = targets.map(({ pauses }) =>
@@ -72,13 +86,43 @@ export function stopOn(nodes: NodeChoice, cycle: DutyCycle): ContainerLoad {
         node: id,
         amount: (lengths[at] ?? []).reduce((sum, ms) => sum + ms, 0),
       }));
-      // At each new leader the cycle starts over.
-      const expectedMs = nodes === 'current-leader' ? forMs : minBusyMs(cycle, durationMs);
+      const expectedMs = minBusyMs(cycle, durationMs, nodes);
       return {
         exerted: allHave(suspended, nodes, minShare * Math.min(expectedMs, durationMs)),
         evidence: `time suspended: ${eachOf(suspended, inMs)}`,
         overrun: overrunOf(lengths.flat(), forMs),
       };
     },
+  };
+}
+
+/**
+ * Applies a load to each container. While no node leads, it stays on the former leader.
+ * @param apply Returns the function that takes the load off again.
+ */
+function steadyLoad(
+  containers: readonly NodeContainer[],
+  apply: (container: NodeContainer, at: number) => Cancel,
+): MovableLoad {
+  const applied = new Map<NodeContainer, Cancel>();
+  const takeOff = (): void => {
+    for (const [container, cancel] of applied) {
+      applied.delete(container);
+      cancel();
+    }
+  };
+  try {
+    for (const [at, container] of containers.entries()) applied.set(container, apply(container, at));
+  } catch (error) {
+    takeOff();
+    throw error;
+  }
+  return {
+    moveTo(container) {
+      if (container === null || applied.has(container)) return;
+      takeOff();
+      applied.set(container, apply(container, 0));
+    },
+    end: async () => takeOff(),
   };
 }

@@ -12,7 +12,8 @@ import { failure, holdInCgroup, type HeldGroup } from '../cgroup/hold-in-cgroup.
 import { ownQuota } from '../../../base/cpu/own-quota.js';
 import type { NodePause } from '../pressure.js';
 import type { Throttling } from '../../../base/cpu/readings.js';
-import { passed, type RunningLoad } from '../running-load.js';
+import { passed } from '../running-load.js';
+import type { Cancel } from '../../../base/time/event-loop.js';
 
 /** How often the counters of a limited cgroup are read. A throttled span is recorded up to this much too late. */
 const sampleMs = 5;
@@ -23,10 +24,8 @@ export class NodeContainer implements AsyncDisposable {
   readonly pauses: NodePause[] = [];
   /** The kernel's counters of the node's cgroup since the run began, or null if they are unavailable. */
   throttling: Throttling | null = null;
-  /** The CPU time of the burners that have ended. */
+  /** The CPU time that burners used here until they ended or moved on. */
   burnedMs = 0;
-  /** One clause for each burner that exited before its load ended. */
-  readonly burnerDeaths: string[] = [];
   /** Whether the node has had a quota of its own. */
   wasLimited = false;
   isSuspended = false;
@@ -91,7 +90,7 @@ export class NodeContainer implements AsyncDisposable {
   }
 
   /** Sets a quota of `percent` of one CPU per period, and records when it throttles the node. */
-  limit(percent: number, periodMs: number): RunningLoad {
+  limit(percent: number, periodMs: number): Cancel {
     invariant(this.#cgroup !== null, 'a node has a cgroup before it is limited');
     const { group } = this.#cgroup;
     group.limit(percent, periodMs);
@@ -102,45 +101,37 @@ export class NodeContainer implements AsyncDisposable {
       if (forMs > 0) this.#record('throttled', sharedNowMs() - forMs);
     };
     const stopSampling = heldInterval(sampleMs, sample);
-    return {
-      end: async () => {
-        stopSampling();
-        group.lift();
-        sample();
-      },
+    return () => {
+      stopSampling();
+      group.lift();
+      sample();
     };
   }
 
-  /** Takes over CPU burners and lets them run. They were started outside the cgroup, whose quota would slow that. */
-  async burn(burners: IdleNeighbours): Promise<RunningLoad> {
+  /**
+   * Takes in CPU burners, until the returned function releases them from the node's quota and its pause. They were
+   * started outside the cgroup, whose quota would slow that.
+   */
+  host(burners: IdleNeighbours): Cancel {
+    const { pids } = burners;
+    // The burners report their own CPU time where the kernel does not.
+    const usedMs = (): number => pids.reduce((sum, pid) => sum + cpuTimeMs(pid), burners.cpuMs());
+    const beforeMs = usedMs();
     // A suspended burner cannot notice that the command has died.
-    const held = burners.pids.map((pid) => ({
-      pid,
-      release: this.#watchdog.holdProcess(pid),
-      startupMs: cpuTimeMs(pid),
-    }));
-    const end = async (): Promise<void> => {
-      for (const { pid, startupMs } of held) {
-        this.burnedMs += Math.max(0, cpuTimeMs(pid) - startupMs);
-        this.#burners.delete(pid);
-      }
-      // The burners report their own CPU time where the kernel does not.
-      this.burnedMs += burners.cpuMs();
-      this.burnerDeaths.push(...burners.deaths);
-      await burners.end();
-      for (const { release } of held) release();
-    };
-    try {
-      for (const { pid } of held) {
-        this.#burners.add(pid);
-        this.#admit(pid);
-      }
-    } catch (error) {
-      await end();
-      throw error;
+    const holds = pids.map((pid) => this.#watchdog.holdProcess(pid));
+    for (const pid of pids) {
+      this.#burners.add(pid);
+      this.#admit(pid);
     }
-    burners.begin();
-    return { end };
+    return () => {
+      this.burnedMs += Math.max(0, usedMs() - beforeMs);
+      for (const pid of pids) {
+        this.#burners.delete(pid);
+        this.#suspender.release(pid);
+        unlessExited(() => this.#cgroup?.release(pid));
+      }
+      for (const release of holds) release();
+    };
   }
 
   /** Suspends the node and its burners for `forMs`, or until the signal aborts. A restart does not end that. */
@@ -173,14 +164,7 @@ export class NodeContainer implements AsyncDisposable {
   #admit(root: number): void {
     this.#suspender.includeNew();
     if (this.#cgroup === null) return;
-    for (const pid of treeOf(root)) {
-      try {
-        this.#cgroup.group.admit(pid);
-      } catch (error) {
-        // An injected fault may have killed the process already.
-        if (codeOf(error) !== 'ESRCH') throw error;
-      }
-    }
+    for (const pid of treeOf(root)) unlessExited(() => this.#cgroup?.group.admit(pid));
   }
 
   #record(cause: NodePause['cause'], fromMs: number): void {
@@ -190,4 +174,13 @@ export class NodeContainer implements AsyncDisposable {
 
 function cpuTimeMs(pid: number): number {
   return timesOfThread(pid)?.ranMs ?? 0;
+}
+
+/** Moves a process between cgroups. An injected fault may have killed it already. */
+function unlessExited(move: () => void): void {
+  try {
+    move();
+  } catch (error) {
+    if (codeOf(error) !== 'ESRCH') throw error;
+  }
 }

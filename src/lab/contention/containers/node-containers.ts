@@ -8,21 +8,24 @@ import type { NodeId } from '../../../raft/brands.js';
 import type { IdleNeighbours } from '../burners.js';
 import { failure } from '../cgroup/hold-in-cgroup.js';
 import { chosenNodes } from '../level.js';
-import type { ContainerLoad, LoadGenerator } from '../load-generator.js';
+import type { ContainerLoad, LoadGenerator, MovableLoad } from '../load-generator.js';
 import type { Evidence, NodePause } from '../pressure.js';
-import { endAll, type RunningLoad } from '../running-load.js';
+import { endAll } from '../running-load.js';
 import { NodeContainer } from './node-container.js';
+import { invariant } from '../../../raft/invariant.js';
 
-/** The current leader, and the process of each node, which is null while the node is down. */
+/** Who leads, and where the nodes run. */
 export interface NodeProcesses {
-  readonly leader: NodeId;
+  /** Null while no node leads. The first update of a run names a leader. */
+  readonly leader: NodeId | null;
+  /** The process of each node, which is null while the node is down. */
   readonly pids: ReadonlyMap<NodeId, number | null>;
 }
 
 interface Part {
   readonly generator: LoadGenerator & ContainerLoad;
   readonly prepared: IdleNeighbours[];
-  readonly running: Map<NodeContainer, RunningLoad>;
+  readonly running: MovableLoad[];
   /** Every node that has had this load. */
   readonly targets: Set<NodeContainer>;
 }
@@ -33,19 +36,16 @@ export class NodeContainers implements AsyncDisposable {
   readonly #watchdog: Watchdog;
   readonly #seed: number;
   readonly #containers = new Map<NodeId, NodeContainer>();
-  readonly #ended = new AbortController();
-  /** The loads of former leaders, which may still be completing a pause. */
-  readonly #ending: ReturnType<typeof endAll>[] = [];
+  #hasEnded = false;
   #updated: Promise<void> = Promise.resolve();
   #beganMs: number | null = null;
-  #starts = 0;
 
   constructor(generators: readonly LoadGenerator[], watchdog: Watchdog, seed: number) {
     this.#parts = generators
       .flatMap((generator): Part[] =>
-        'beginIn' in generator ? [{ generator, prepared: [], running: new Map(), targets: new Set() }] : [],
+        'beginIn' in generator ? [{ generator, prepared: [], running: [], targets: new Set() }] : [],
       )
-      // Only a later leader's burners take time to start. With them first, all its loads begin together.
+      // Burners come first, so that they have left a former leader when its quota is lifted.
       .toSorted((a, b) => Number(b.generator.kind === 'burners') - Number(a.generator.kind === 'burners'));
     this.#watchdog = watchdog;
     this.#seed = seed;
@@ -90,7 +90,7 @@ export class NodeContainers implements AsyncDisposable {
         const isTarget = typeof nodes === 'string' ? nodes === 'all' : nodes.includes(id);
         if (kind !== 'quota' || !isTarget) continue;
         await container.makeCgroup();
-        await this.#beginIn(container, part, 0);
+        await this.#beginIn(part, [id]);
       }
     });
   }
@@ -109,20 +109,18 @@ export class NodeContainers implements AsyncDisposable {
    */
   async end(): Promise<(Evidence & { readonly text: string })[]> {
     const durationMs = this.#beganMs === null ? 0 : performance.now() - this.#beganMs;
-    this.#ended.abort();
+    this.#hasEnded = true;
     // `update` reports its own failure.
     await this.#updated.catch(() => {});
-    this.#ending.push(
-      endAll(this.#parts.flatMap(({ prepared, running }) => [...prepared, ...running.values()])),
-    );
-    for (const result of (await Promise.all(this.#ending)).flat())
+    const loads = await endAll(this.#parts.flatMap(({ running }) => running.splice(0)));
+    for (const result of [...loads, ...(await endAll(this.#parts.flatMap(({ prepared }) => prepared)))])
       if (result.status === 'rejected')
         throw failure('leftBehind', "A node's load can't be ended", result.reason);
     const all = [...this.#containers.values()];
     for (const container of all) container.readThrottling();
-    return this.#parts.map(({ generator, targets }) => ({
+    return this.#parts.map(({ generator, targets, prepared }) => ({
       text: generator.text,
-      ...generator.evaluateIn({ targets: [...targets], all, durationMs }),
+      ...generator.evaluateIn({ targets: [...targets], all, prepared, durationMs }),
     }));
   }
 
@@ -133,7 +131,7 @@ export class NodeContainers implements AsyncDisposable {
 
   /** Applies a change after the earlier ones, unless the loads have ended. */
   async #inTurn(change: () => Promise<void>): Promise<void> {
-    if (this.#ended.signal.aborted) return;
+    if (this.#hasEnded) return;
     try {
       await (this.#updated = this.#updated.then(change));
     } catch (error) {
@@ -148,50 +146,42 @@ export class NodeContainers implements AsyncDisposable {
   }
 
   async #update({ leader, pids }: NodeProcesses): Promise<void> {
-    const isFirst = this.#beganMs === null;
-    const ids = [...pids.keys()];
+    for (const [id, pid] of pids) this.#containerOf(id).setProcess(pid);
+    if (this.#beganMs === null) {
+      invariant(leader !== null, 'a run begins with a leader');
+      return await this.#begin(leader, [...pids.keys()]);
+    }
+    const container = leader === null ? null : this.#containerOf(leader);
+    for (const { generator, running, targets } of this.#parts) {
+      if (generator.nodes !== 'current-leader') continue;
+      if (container !== null) targets.add(container);
+      for (const load of running) load.moveTo(container);
+    }
+  }
+
+  async #begin(leader: NodeId, ids: readonly NodeId[]): Promise<void> {
     // The other nodes stay where they are. On a busy machine, a cgroup would give them more CPU than in the control.
     const limited = new Set(
       this.#parts.flatMap(({ generator: { kind, nodes } }) =>
         kind === 'quota' ? chosenNodes(nodes === 'current-leader' ? 'all' : nodes, leader, ids) : [],
       ),
     );
-    for (const [id, pid] of pids) {
-      const container = this.#containerOf(id);
-      container.setProcess(pid);
-      if (isFirst && limited.has(id)) await container.makeCgroup();
-      if (isFirst) container.beginRun();
+    for (const id of ids) {
+      if (limited.has(id)) await this.#containerOf(id).makeCgroup();
+      this.#containerOf(id).beginRun();
     }
     for (const part of this.#parts) {
       const { nodes } = part.generator;
-      if (nodes === 'current-leader') await this.#moveTo(part, [leader]);
-      else if (isFirst) await this.#moveTo(part, chosenNodes(nodes, leader, ids));
+      await this.#beginIn(part, chosenNodes(nodes === 'current-leader' ? 'leader' : nodes, leader, ids));
     }
-    if (isFirst) this.#beganMs = performance.now();
+    this.#beganMs = performance.now();
   }
 
-  async #moveTo(part: Part, ids: readonly NodeId[]): Promise<void> {
-    const { running } = part;
-    for (const [container, load] of running) {
-      if (ids.includes(container.id)) continue;
-      running.delete(container);
-      this.#ending.push(endAll([load]));
-    }
-    const starts = ids.map((id, at) => this.#beginIn(this.#containerOf(id), part, at / ids.length));
-    // A failure is thrown only when `end` can find all the loads that did start.
-    await Promise.allSettled(starts);
-    await Promise.all(starts);
-  }
-
-  async #beginIn(
-    container: NodeContainer,
-    { generator, prepared, running, targets }: Part,
-    phase: number,
-  ): Promise<void> {
-    if (running.has(container)) return;
-    const seed = seedOf(this.#seed, `${generator.text} ${this.#starts++}`);
-    targets.add(container);
-    const context = { prepared: prepared.pop(), seed, phase, ended: this.#ended.signal };
-    running.set(container, await generator.beginIn(container, context));
+  /** Starts a load on those of the nodes that do not have it yet. */
+  async #beginIn({ generator, prepared, running, targets }: Part, ids: readonly NodeId[]): Promise<void> {
+    const containers = ids.map((id) => this.#containerOf(id)).filter((container) => !targets.has(container));
+    if (containers.length === 0) return;
+    for (const container of containers) targets.add(container);
+    running.push(await generator.beginIn(containers, { prepared, seed: seedOf(this.#seed, generator.text) }));
   }
 }

@@ -55,8 +55,8 @@ export async function injectFaults(
     const outcome = await waitForMoment(context, moments, leader, during.untilMs);
     if (outcome === 'over') return;
     if (outcome === 'dropped') continue;
-    report(await measureUnderLoad(running, context, watch, leader));
-    await undoFault(context, leader);
+    report(await measureUnderLoad(running, context, watch, outcome.leader));
+    await undoFault(context, outcome.leader);
     waitMs = cycleWaits.next();
   }
 }

@@ -12,7 +12,8 @@ interface Polled {
   readonly ids: readonly NodeId[];
   /** Resolves with whether the member says that it leads, or with null without a reply. It never rejects. */
   readonly leads: (id: NodeId) => Promise<boolean | null>;
-  readonly onLeader: (id: NodeId) => void;
+  /** Called after each change, with null while no member leads. */
+  readonly onLeader: (id: NodeId | null) => void;
 }
 
 /**
@@ -108,8 +109,7 @@ export class LeaderWatch implements Disposable {
     const nowMs = this.#loop.nowMs();
     this.#past.push({ ...this.#current, untilMs: nowMs });
     this.#current = { leader, fromMs: nowMs };
-    if (leader === null) return;
-    this.#claimants.add(leader);
+    if (leader !== null) this.#claimants.add(leader);
     this.#group.onLeader(leader);
   }
 }

@@ -22,7 +22,7 @@ import { MemberWriter } from './member-writer.js';
 interface LoadedGroup extends RunningGroup {
   readonly beginLoad: (leader: NodeId) => Promise<void>;
   /** Makes the loads follow a new leader. A failure aborts the processes' signal. */
-  readonly moveLoad: (leader: NodeId) => Promise<void>;
+  readonly moveLoad: (leader: NodeId | null) => Promise<void>;
 }
 
 export interface Observation
@@ -58,8 +58,8 @@ export async function observe(loaded: LoadedGroup, leader: NodeId): Promise<Obse
   const leads = (id: NodeId): Promise<boolean | null> =>
     scoped(signal, (limit) => group.leads(id, limit), writeDeadlineMs).catch(() => null);
   using writer = new MemberWriter(group, ids, leader);
-  const onLeader = (id: NodeId): void => {
-    writer.follow(id);
+  const onLeader = (id: NodeId | null): void => {
+    if (id !== null) writer.follow(id);
     void loaded.moveLoad(id);
   };
   using watch = new LeaderWatch({ ids, leads, onLeader }, leader, heldEventLoop);

@@ -58,7 +58,7 @@ export async function stressTurn(turn: SystemTurn): Promise<void> {
     },
   );
   using times = new MemberTimes(ids, processes);
-  const moveLoad = (leader: NodeId): Promise<void> =>
+  const moveLoad = (leader: NodeId | null): Promise<void> =>
     containers
       .update({ leader, pids: new Map(ids.map((id) => [id, processes.pidOf(id)])) })
       .catch((error: unknown) => broken.abort(error));

@@ -3,7 +3,7 @@
  * when load or a disk fault is first injected, so production replicas never load it.
  */
 import { drawGapMs } from '../../../base/options/delay.js';
-import { maxDurationMs, maxKeptMb } from '../../../base/limits.js';
+import { maxDurationMs, maxKeptMb, minRestShare } from '../../../base/limits.js';
 import { seedOf, streamOf } from '../../../base/random-streams.js';
 import { drawBetween, type RandomState } from '../../../raft/random.js';
 import type { NodeId } from '../../../raft/brands.js';
@@ -60,6 +60,9 @@ export class Burdens {
   readonly #active = new Map<Burden['type'], Cancel>();
   readonly #spans = new Spans();
   #retained: Retained[] = [];
+  #cancelBlock: Cancel | null = null;
+  /** When the last single block was meant to end, and when it did. */
+  #lastBlock = { plannedMs: 0, endedMs: 0 };
   #allocations = 0;
   #blockedMs = 0;
   #allocatedMb = 0;
@@ -89,6 +92,22 @@ export class Burdens {
     this.#active.set(burden.type, this.#start(burden));
   }
 
+  /**
+   * Blocks the event loop once, for the whole length even if the request arrives late. It replaces a block that has
+   * not begun, so that the requests to a suspended node do not pile up.
+   */
+  block(fromMs: number, untilMs: number): void {
+    const { plannedMs, endedMs } = this.#lastBlock;
+    // This is the remainder of a block that the node has completed.
+    if (untilMs === plannedMs) return;
+    this.#cancelBlock?.();
+    const restedMs = endedMs + minRestShare * (fromMs - plannedMs);
+    this.#cancelBlock = this.#loop.after(Math.max(0, restedMs - this.#loop.nowMs()), () => {
+      this.#timed(() => this.#spin(this.#loop, this.#loop.nowMs() + untilMs - fromMs));
+      this.#lastBlock = { plannedMs: untilMs, endedMs: this.#loop.nowMs() };
+    });
+  }
+
   /** Returns how much of a recent interval on the shared clock was spent on injected load. */
   overlapMs(fromMs: number, untilMs: number): number {
     return this.#spans.overlapMs(fromMs, untilMs);
@@ -104,6 +123,7 @@ export class Burdens {
 
   close(): void {
     this.set(null);
+    this.#cancelBlock?.();
     this.disk.end();
   }
 
@@ -165,19 +185,19 @@ export class Burdens {
     let cancel: Cancel | null = null;
     const plan = (dueMs: number): void => {
       const delayMs = Math.min(maxDurationMs, Math.max(1, dueMs - this.#loop.nowMs()));
-      cancel = this.#loop.after(delayMs, () => plan(this.#timed(work, dueMs)));
+      cancel = this.#loop.after(delayMs, () => plan(this.#timed(() => work(dueMs))));
     };
     plan(this.#loop.nowMs() + inMs);
     return () => cancel?.();
   }
 
-  #timed(work: (dueMs: number) => number, dueMs: number): number {
+  #timed<T>(work: () => T): T {
     const fromMs = this.#loop.nowMs();
-    const nextMs = work(dueMs);
+    const result = work();
     const untilMs = this.#loop.nowMs();
     this.#spans.add(fromMs, untilMs);
     this.#blockedMs += untilMs - fromMs;
-    return nextMs;
+    return result;
   }
 }
 

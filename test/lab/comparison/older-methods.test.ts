@@ -15,9 +15,13 @@ function earlier(contention: string, ms: number, count = 30): CellResult {
   return cellOf({ contention, elections: count }, elections, [runOf({})]);
 }
 
+/** Returns a case as 1.0.0 measured it. */
 function present(...args: Parameters<typeof earlier>): CellResult {
   const measured = earlier(...args);
-  return { ...measured, faultTiming: faultTimingOf(measured.cell) };
+  return {
+    ...measured,
+    faultTiming: args[0] === following ? 'afterFirstPause' : faultTimingOf(measured.cell),
+  };
 }
 
 /** Returns whether a figure has regressed, and the types of the problems. */
@@ -60,6 +64,47 @@ test('the first pause under @current-leader excuses false elections and an idle 
   t.is(outcomeOf(withRuns(before, { exerted: false }), now), 'held note');
   t.is(outcomeOf(before, withRuns(now, { exerted: false })), 'held weak note');
   t.is(outcomeOf(before, present(following, 400)), 'regressed note');
+});
+
+function scheduled(...args: Parameters<typeof earlier>): CellResult {
+  const measured = earlier(...args);
+  return { ...measured, faultTiming: faultTimingOf(measured.cell), loadSchedule: 'wholeRun' };
+}
+
+test('against the older schedule of a load, a case is neither worse nor better', (t) => {
+  for (const load of [
+    following,
+    'burners:1@current-leader',
+    'disk:5/50@all',
+    'hog:5/50@n1',
+    'stop:5/~50@n1:n2',
+  ])
+    for (const ms of [50, 900]) {
+      const [before, now] = [present(load, 200), scheduled(load, ms)];
+      const { cells, problems } = compareCases([resultWith(before)], [resultWith(now)], 0);
+      t.deepEqual([outcomeOf(before, now), outcomeOf(now, before)], ['held note', 'held note'], load);
+      t.true(
+        cells[0]?.figures.every(({ shown }) => shown === 'none'),
+        load,
+      );
+      t.regex(problems[0]?.text ?? '', /doses of its load differ.*a new baseline/u);
+      t.regex(headlineOf(before, now), /^The doses of a load differ/u);
+      t.is(outcomeOf(withRuns(before, { exerted: false }), now), 'held note');
+      t.is(outcomeOf(before, withRuns(now, { exerted: false })), 'held weak note');
+    }
+});
+
+test('the older schedule excuses nothing under other loads, or between results of one schedule', (t) => {
+  for (const load of [
+    fixed,
+    'stop:5/50@all',
+    'disk:5/50',
+    'main:5/50',
+    'disk:5@current-leader',
+    'burners:1@all',
+  ])
+    t.is(outcomeOf(present(load, 200), scheduled(load, 900)), 'regressed', load);
+  for (const of of [present, scheduled]) t.is(outcomeOf(of(following, 200), of(following, 900)), 'regressed');
 });
 
 test.serial('the note names the earlier side, and a script gets no warning of it', async (t) => {

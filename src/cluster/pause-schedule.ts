@@ -1,0 +1,111 @@
+/**
+ * The schedule of a periodic load. It is fixed when the load begins, so no election, restart or late timer changes how
+ * often the load strikes. A pause is one active phase of the load, such as a block, a disk stall or a suspension.
+ */
+import { drawGapMs } from '../base/options/delay.js';
+import type { EventLoop } from '../base/time/event-loop.js';
+import { createRandom } from '../raft/random.js';
+import { minRestShare } from '../base/limits.js';
+
+/**
+ * A load that is active for `forMs` of every `everyMs`. With `random`, the intervals are random with the same
+ * mean.
+ */
+export interface DutyCycle {
+  readonly forMs: number;
+  readonly everyMs: number;
+  readonly random: boolean;
+}
+
+interface Schedule<Target> {
+  readonly cycle: DutyCycle;
+  /** The seed for random intervals. */
+  readonly seed: number;
+  readonly loop: EventLoop;
+  /**
+   * The targets take turns, and each gets one pause per period. A function is called when its pause is due. While it
+   * returns null, as when no node leads, the pause is postponed.
+   */
+  readonly targets: readonly (() => Target | null)[];
+}
+
+/**
+ * A postponed pause is tried this often per period. If it began with the next leader's election instead, it would
+ * prolong every failover that it had waited for.
+ */
+const attemptsPerPeriod = 10;
+
+/**
+ * Calls `pause` on the schedule until `end`, which waits for the running calls and rejects if one threw. A late pause
+ * keeps its length, and is left out only if its target's next one is due.
+ * @param pause Should take the cycle's `forMs`, and end early when the signal aborts.
+ */
+export function schedulePauses<Target>(
+  schedule: Schedule<Target>,
+  pause: (target: Target, signal: AbortSignal) => void | Promise<void>,
+): { end(): Promise<void> } {
+  const { cycle, loop, targets } = schedule;
+  const originMs = loop.nowMs();
+  const elapsedMs = (): number => loop.nowMs() - originMs;
+  const run = async (find: () => Target | null, turn: number, signal: AbortSignal): Promise<void> => {
+    const starts = startsOf(schedule, turn);
+    let [dueMs, nextMs] = [starts.next().value, starts.next().value];
+    let earliestMs = 0;
+    while (await passedOn(loop, Math.max(dueMs, earliestMs) - elapsedMs(), signal)) {
+      while (nextMs <= elapsedMs()) [dueMs, nextMs] = [nextMs, starts.next().value];
+      const target = find();
+      if (target === null) {
+        const retryMs = elapsedMs() + cycle.everyMs / attemptsPerPeriod;
+        earliestMs = Math.min(nextMs, retryMs);
+        if (retryMs < nextMs) continue;
+      } else {
+        await pause(target, signal);
+        earliestMs = elapsedMs() + minRestShare * (nextMs - dueMs - cycle.forMs);
+      }
+      [dueMs, nextMs] = [nextMs, starts.next().value];
+    }
+  };
+  const runs = targets.map((find, turn) => {
+    const ended = new AbortController();
+    return { ended, done: run(find, turn, ended.signal) };
+  });
+  const outcomes = Promise.allSettled(runs.map(({ done }) => done));
+  return {
+    async end() {
+      for (const { ended } of runs) ended.abort();
+      for (const outcome of await outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+    },
+  };
+}
+
+/** Yields when each pause of one target is due, in ms since the load began. */
+function* startsOf({ cycle, seed, targets }: Schedule<unknown>, turn: number): Generator<number, never> {
+  const { forMs, everyMs } = cycle;
+  const turnMs = everyMs / targets.length;
+  if (!cycle.random) {
+    // The first target's pauses end with the periods, so a run of N periods has N whole pauses.
+    const firstMs = (2 * everyMs - forMs - turn * turnMs) % everyMs;
+    for (let period = 0; ; period += 1) yield firstMs + period * everyMs;
+  }
+  // All targets draw the same sequence, and take its pauses in turn. Those overlap only if fixed ones would.
+  const random = createRandom(seed);
+  const minStepMs = forMs <= turnMs ? forMs : forMs / targets.length;
+  for (let count = 0, atMs = -minStepMs; ; count += 1) {
+    atMs += minStepMs + drawGapMs(turnMs - minStepMs, random);
+    if (count % targets.length === turn) yield atMs;
+  }
+}
+
+/** Sleeps for `ms` on an event loop. Returns false if the signal aborted first. */
+export function passedOn(loop: EventLoop, ms: number, signal: AbortSignal): Promise<boolean> {
+  return new Promise((resolve) => {
+    if (signal.aborted) return resolve(false);
+    const end = (): void => {
+      cancel();
+      signal.removeEventListener('abort', end);
+      resolve(!signal.aborted);
+    };
+    const cancel = loop.after(Math.max(0, ms), end);
+    signal.addEventListener('abort', end);
+  });
+}

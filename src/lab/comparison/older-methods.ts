@@ -1,0 +1,121 @@
+/** The methods of measurement that later releases replaced, and what a comparison allows for each. No side effects. */
+import { declaredLoads } from '../contention/contentions.js';
+import { faults } from '../model/faults.js';
+import type { Cell } from '../model/cell.js';
+import type { CellResult } from '../result/result.js';
+import type { ComparedFigure } from './compared.js';
+import { specOf } from './figures.js';
+import type { Table } from './sample-table.js';
+import { shiftByPauses, shiftInCycle, unspreadIn, untimedIn } from './timing-shift.js';
+import { completedRuns } from '../result/loads.js';
+
+type Sides = Pick<Table, 'a' | 'b'>;
+type Turns = Table['rows'][number]['turns'];
+
+interface OlderMethod {
+  /** Returns a measurement that used the method, unless all of them did. */
+  readonly findIn: (measured: readonly CellResult[]) => CellResult | undefined;
+  /** Returns by how much the method can move a figure in either direction, which widens its confidence interval. */
+  readonly noise?: (turns: Turns) => number;
+  /** Returns by how much the method alone can worsen a figure. With Infinity, the figure decides nothing. */
+  readonly allowance?: (compared: ComparedFigure, sides: Sides, older: Cell) => number;
+  /** Set if the method can explain any change under the load, so that no figure is better or worse. */
+  readonly changesDose?: true;
+  /** Set if the method could leave a load without any effect. */
+  readonly mayMissLoad?: true;
+  /** Returns the predicate of the note about the case. */
+  readonly note?: (side: 'first' | 'second') => string;
+}
+
+/** The widest allowance comes first. Only the first one that applies counts, and only its note is shown. */
+const olderMethods: readonly OlderMethod[] = [
+  // Up to 1.0.0, a load began anew at each new leader and each restart.
+  {
+    findIn: (measured) =>
+      measured.some(({ loadSchedule }) => loadSchedule !== undefined)
+        ? measured.find(({ cell, loadSchedule }) => loadSchedule === undefined && hadOtherDose(cell))
+        : undefined,
+    allowance: ({ figure }) => (figure === 'recovered' ? 0 : Infinity),
+    changesDose: true,
+    mayMissLoad: true,
+    note: (side) =>
+      `is not judged, because the doses of its load differ: the older release of the ${side} result did not keep the load on schedule. Measure ${side === 'first' ? 'a new baseline' : 'that result again'}`,
+  },
+  // Up to 0.9.0, and up to 1.0.0 under a periodic load, faults ignored the cycle of a service.
+  {
+    findIn: unspreadIn,
+    allowance: (compared, sides) => byTiming(compared, () => shiftInCycle(sides, compared)),
+    note: timingNote("hit only one point of the service's cycle"),
+  },
+  // Up to 0.7.0, faults ignored the period of a load.
+  {
+    findIn: untimedIn,
+    allowance: (compared, _, older) => byTiming(compared, () => shiftByPauses(older)),
+    mayMissLoad: true,
+    note: timingNote("avoid the load's pauses"),
+  },
+  // Up to 0.5.0, the client of `stress` kept no schedule. `client-shift.ts` estimates the effect on each sample.
+  {
+    findIn: (measured) =>
+      new Set(measured.map(clientMethodOf)).size > 1
+        ? measured.find((each) => clientMethodOf(each) !== 'scheduled')
+        : undefined,
+    noise: (turns) =>
+      Math.max(
+        ...turns.map(([a, b]) =>
+          a.client?.method === b.client?.method ? 0 : Math.max(a.client?.shift ?? 0, b.client?.shift ?? 0),
+        ),
+      ),
+  },
+];
+
+/** Returns the older methods in which the sides of a case differ, each with a measurement that used it. */
+export function olderMethodsIn({ a, b }: Sides): (OlderMethod & { readonly older: CellResult })[] {
+  return olderMethods.flatMap((method) => {
+    const older = method.findIn([...a, ...b]);
+    return older === undefined ? [] : { ...method, older };
+  });
+}
+
+/** Returns how much of a difference, in either direction, may come from the methods. More samples do not reduce it. */
+export function noiseOfMethods(sides: Sides, turns: Turns): number {
+  return olderMethodsIn(sides).reduce((sum, { noise }) => sum + (noise?.(turns) ?? 0), 0);
+}
+
+/** Returns by how much the methods alone can worsen a figure. Infinity means that no bound is known. */
+export function allowanceOfMethods(sides: Sides, compared: ComparedFigure): number {
+  const [method] = olderMethodsIn(sides);
+  return method?.allowance?.(compared, sides, method.older.cell) ?? 0;
+}
+
+/** Whether the two sides of a case got different amounts of the same load. */
+export function haveDifferentDoses(sides: Sides): boolean {
+  return olderMethodsIn(sides).some(({ changesDose }) => changesDose);
+}
+
+/** Whether releases up to 1.0.0 delivered a load of this case at other times, or in another amount. */
+function hadOtherDose({ contention, fault }: Cell): boolean {
+  const restartsNodes = fault !== null && faults[fault].keepsThread === true;
+  return declaredLoads(contention ?? 'none').some(({ kind, text, periodMs, selector, followsLeader }) => {
+    if (periodMs === undefined) return followsLeader && kind === 'burners';
+    const tookTurns = kind === 'stop' && !text.includes('~');
+    const hitsSeveral = selector === 'all' || selector?.includes(':') === true;
+    return followsLeader || (hitsSeveral && !tookTurns) || (kind === 'hog' && restartsNodes);
+  });
+}
+
+/** Returns the allowance for another timing of faults. It excuses no fault that never ended. */
+function byTiming({ figure }: ComparedFigure, ofFailover: () => number): number {
+  if (['unelected', 'unanswered', 'recovered'].includes(figure)) return 0;
+  // The waits give the load more time per fault, which changes every count and total.
+  return specOf(figure).isFailoverTime === true ? ofFailover() : Infinity;
+}
+
+function timingNote(flaw: string): NonNullable<OlderMethod['note']> {
+  return (side) =>
+    `was measured by another method in the ${side} result, whose older release let faults ${flaw}. A difference that the method can explain counts as no regression: measure that result again`;
+}
+
+function clientMethodOf({ runs }: CellResult): string | undefined {
+  return completedRuns(runs)[0]?.clients?.method?.name;
+}

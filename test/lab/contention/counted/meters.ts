@@ -1,0 +1,156 @@
+/** Measures real loads without their own evidence: from `/proc`, from events, and from the clock of a bystander. */
+import { createHook } from 'node:async_hooks';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readdirSync, readFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { timesOfThread, treeOf } from '../../../../src/base/process/process-tree.js';
+import { sharedNowMs } from '../../../../src/base/time/clock.js';
+import type { Cluster } from '../../../../src/cluster/cluster.js';
+import type { ExternalLoads } from '../../../../src/lab/contention/containers/external-loads.js';
+import { isThere, stateOf } from '../process-state.js';
+import type { Pause } from './pauses.js';
+
+/** A cluster whose load has not yet begun. */
+export interface Scene {
+  readonly cluster: Cluster;
+  readonly loads: ExternalLoads;
+  readonly teardown: (step: () => void) => void;
+}
+
+/** Returns a list that grows with each pause. */
+export type PauseMeter = (scene: Scene) => Pause[] | Promise<Pause[]>;
+/** Returns a function that reads the current level of a steady load, or its total so far. */
+export type LevelMeter = (scene: Scene) => () => number | Promise<number>;
+
+/** A gap in a clock that is shorter than this comes from the machine. */
+const minGapMs = 60;
+
+/** The times for which descendants of this process are stopped. */
+export function stoppedProcesses({ teardown }: Pick<Scene, 'teardown'>): Pause[] {
+  const [pauses, open] = [[] as Pause[], new Map<number, Pause>()];
+  let [pids, ticks] = [[] as number[], 0];
+  const timer = setInterval(() => {
+    if (ticks++ % 10 === 0) pids = treeOf(process.pid);
+    for (const pid of pids) {
+      const [pause, nowMs] = [open.get(pid), sharedNowMs()];
+      if (stateOf(pid) !== 'T') open.delete(pid);
+      else if (pause !== undefined) pause.untilMs = nowMs;
+      else pauses.push(open.set(pid, { node: `${pid}`, fromMs: nowMs, untilMs: nowMs }).get(pid) as Pause);
+    }
+  }, 4);
+  teardown(() => clearInterval(timer));
+  return pauses;
+}
+
+/** The gaps in the clock of a busy process, which gets the loads on a whole process in place of this one. */
+export const bystanderGaps: PauseMeter = async ({ loads, teardown }) => {
+  const program = `const now = () => Number(process.hrtime.bigint()) / 1e6;
+    fs.writeSync(1, '0\\n');
+    for (let last = now(), end = last + 60_000; last < end; ) {
+      const next = now();
+      if (next - last > ${minGapMs}) fs.writeSync(1, next - last + '\\n');
+      last = next;
+    }`;
+  const child = spawn(process.execPath, ['-e', program]);
+  teardown(() => child.kill('SIGKILL'));
+  const lines = createInterface(child.stdout);
+  await once(lines, 'line');
+  await loads.hold(Number(child.pid));
+  const pauses: Pause[] = [];
+  lines.on('line', (ms) =>
+    pauses.push({ node: '', fromMs: sharedNowMs() - Number(ms), untilMs: sharedNowMs() }),
+  );
+  return pauses;
+};
+
+/** The gaps in the timers of this thread. */
+export const ownGaps: PauseMeter = ({ teardown }) => {
+  const pauses: Pause[] = [];
+  let fromMs = sharedNowMs();
+  const timer = setInterval(() => {
+    const untilMs = sharedNowMs();
+    if (untilMs - fromMs > minGapMs) pauses.push({ node: '', fromMs, untilMs });
+    fromMs = untilMs;
+  }, 2);
+  teardown(() => clearInterval(timer));
+  return pauses;
+};
+
+/** Sums a figure over the first processes of the load. A replacement does not count, because its start is a gap. */
+function ofNeighbours(figure: (pid: number) => number | boolean): LevelMeter {
+  return () => {
+    let pids: number[] | undefined;
+    return () => {
+      pids ??= treeOf(process.pid).filter(
+        (pid) => read(`/proc/${pid}/cmdline`).includes('neighbour') && statOf(pid)[1] === `${process.pid}`,
+      );
+      return pids.reduce((sum, pid) => sum + Number(figure(pid)), 0);
+    };
+  };
+}
+
+export const busyProcesses: LevelMeter = ofNeighbours((pid) => stateOf(pid) === 'R');
+export const liveProcesses: LevelMeter = ofNeighbours(isThere);
+export const burnedMs: LevelMeter = ofNeighbours((pid) => timesOfThread(pid)?.ranMs ?? 0);
+
+export const busyThreads: LevelMeter = () => {
+  const before = new Set(readdirSync('/proc/self/task'));
+  let added: string[] | undefined;
+  return () => {
+    added ??= readdirSync('/proc/self/task').filter((id) => !before.has(id));
+    return added.filter((id) => stateOf(Number(id)) === 'R').length;
+  };
+};
+
+export const queuedHashes: LevelMeter = ({ teardown }) => {
+  const queued = new Set<number>();
+  const hook = createHook({
+    init: (id, type) => void (type === 'PBKDF2REQUEST' && queued.add(id)),
+    before: (id) => void queued.delete(id),
+  }).enable();
+  teardown(() => hook.disable());
+  return () => queued.size;
+};
+
+/** The nodes whose thread has the lowest priority, or had it when the node last ran. */
+export const starvedNodes: LevelMeter = ({ cluster }) => {
+  const niceness = new Map<string, string>();
+  return async () => {
+    for (const { id, threadId, lifecycle } of (await cluster.status()).nodes) {
+      const nice = statOf(Number(threadId))[16];
+      if (lifecycle === 'up' && nice !== undefined) niceness.set(id, nice);
+    }
+    return [...niceness.values()].filter((nice) => nice === '19').length;
+  };
+};
+
+/** The nodes that have a slow disk or a load on their thread. */
+export const loadedNodes: LevelMeter = ({ cluster }) => {
+  const loaded = new Set<string | null>();
+  cluster.subscribe(({ type, node }) => {
+    if (type === 'burdened' || type === 'diskSlowed') loaded.add(node);
+    else if (type === 'faultHealed') loaded.delete(node);
+  });
+  return () => loaded.size;
+};
+
+export const messages: LevelMeter =
+  ({ cluster }) =>
+  async () => {
+    const { router } = await cluster.status();
+    return router.direct + router.routed;
+  };
+
+/** Returns the fields of `/proc/ID/stat`, from the state on. */
+function statOf(id: number): string[] {
+  return read(`/proc/${id}/stat`).split(') ')[1]?.split(' ') ?? [];
+}
+
+function read(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
+}
