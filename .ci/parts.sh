@@ -69,7 +69,7 @@ tools_of() {
 }
 
 run_stages_of() {
-  local profile
+  local profile file
   case $1 in
     lint)
       stage npm run lint
@@ -123,7 +123,9 @@ run_stages_of() {
       stage .ci/as-user npm test -- test/cli/output/destinations.long.test.ts
       ;;
     # These files count loads, so no other file may run beside them.
-    long-loads) stage npm test -- long test/lab/contention/counted --concurrency 1 ;;
+    long-loads)
+      for file in test/lab/contention/counted/*.long.test.ts; do stage npm test -- long "$file"; done
+      ;;
     long-*) stage test_long "$1" ;;
     bench)
       stage vet_go_driver
