@@ -46,10 +46,13 @@ export function timesTable(
   ];
 }
 
+/** With fewer samples than this, the p90 says little more than the maximum. */
+export const minSamplesForP90 = 30;
+
 /** Returns the percentiles that a sample of this size supports. The others would be noise, or repeat the maximum. */
 export function percentilesOf(count: number): ('p50' | 'p90' | 'p99')[] {
   if (count >= minSamplesForP99) return ['p50', 'p90', 'p99'];
-  return count >= 30 ? ['p50', 'p90'] : ['p50'];
+  return count >= minSamplesForP90 ? ['p50', 'p90'] : ['p50'];
 }
 
 /**

@@ -52,3 +52,12 @@ test('regression: the chart of a simulation does not blame a busy machine', (t) 
   t.regex(textOf({}), /suggests a busy machine/u);
   t.notRegex(textOf({ engine: 'simulation' }), /busy machine/u);
 });
+
+function withElections(count: number): string {
+  return textOf({}, ...Array.from({ length: count - 1 }, () => electionOf(150)));
+}
+
+test('a run without a p90 says how many elections that needs', (t) => {
+  t.regex(withElections(29), /"note":"A p90 needs at least 30 elections\./u);
+  t.notRegex(withElections(30), /A p90 needs/u);
+});

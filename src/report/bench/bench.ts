@@ -30,6 +30,7 @@ import {
   cellCurves,
   formatLatency,
   formatPercentiles,
+  minSamplesForP90,
   percentilesOf,
   timesTable,
   describeFalseElections,
@@ -183,7 +184,10 @@ export function caseDetails(
     ideal === null
       ? ''
       : 'Expected: the theoretical mean without failed rounds, given the message and write latencies of this run.';
-  const table = times.map((block) => ({ ...block, pageOnlyParts, glossary }));
+  const note = won.length < minSamplesForP90 && {
+    note: `A p90 needs at least ${minSamplesForP90} elections.`,
+  };
+  const table = times.map((block) => ({ ...block, ...note, pageOnlyParts, glossary }));
   return [
     ...noteOmittedFaults(noteOmittedFaults(table, [measured]), [measured], 'outageMs'),
     // The curve sorts the elections, which takes little time if they are in order already.
