@@ -215,7 +215,7 @@ const misleading: Record<string, [...Parameters<typeof sweepOver>, RegExp]> = {
       nodes === 3
         ? electionsWith({ detect: 150 }, 21, 140)
         : electionsWith({ detect: nodes === 5 ? 120 : 180 }),
-    /takes 60\.0 ms .* with nodes=9 than with nodes=5/u,
+    /60\.0 ms .* with nodes=9 than with nodes=5; the tail is longer with nodes=3/u,
   ],
   'the order depends on the setting': [
     { system, nodes: [3, 5] },

@@ -38,7 +38,7 @@ test('cases that the data show to be about equal are called a tie', (t) => {
       ),
     );
   t.regex(textOf(faults(137, 138, 136, 256)), /takes 120 ms .* longer with "d" than with "c"/u);
-  t.regex(textOf(faults(137, 138, 136)), /p50 136 ms to 138 ms, a tie within 10 %/u);
+  t.regex(textOf(faults(137, 138, 136)), /p50 136 ms to 138 ms, a tie of the medians within 10 %/u);
   const noisy = [
     [100, 400, 900],
     [300, 500, 1500],
@@ -48,7 +48,7 @@ test('cases that the data show to be about equal are called a tie', (t) => {
     [{ name: 'a' }, around(137, 300)],
     [{ name: 'b' }, [...around(137, 290), ...around(700, 10)]],
   );
-  t.regex(textOf(tailed), /a tie within 10 %\..* p99 .*^b +137 +\S+ +700 /msu);
+  t.regex(textOf(tailed), /a tie of the medians within 10 %\..* p99 .*^b +137 +\S+ +700 /msu);
   const few = sweepOf([{ name: 'a' }, around(100, 2)], [{ name: 'b' }, around(200, 2)]);
   t.regex(textOf(few), /too few samples to show/u);
   const rates = [1000, 1010].map((rate, at) =>

@@ -274,7 +274,11 @@ function leastShift(a: readonly number[], b: readonly number[], share: number, r
  * The probability that the value of B at `rankB` exceeds that of A at `rankA`, if all orders of the values are equally
  * likely. That happens if at least `rankA` of the lowest `rankA + rankB − 1` values are from A, a hypergeometric tail.
  */
-function chanceAbove([rankA, rankB]: readonly [number, number], countA: number, countB: number): number {
+export function chanceAbove(
+  [rankA, rankB]: readonly [number, number],
+  countA: number,
+  countB: number,
+): number {
   const drawn = rankA + rankB - 1;
   // The terms vanish within ten standard deviations.
   const length = Math.min(Math.min(countA, drawn) - rankA + 1, Math.ceil(10 + 5 * Math.sqrt(drawn)));

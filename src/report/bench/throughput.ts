@@ -13,7 +13,7 @@ import { sweepHeadline } from '../sweep/headline.js';
 import type { Column } from '../sweep/option-columns.js';
 import { formatRange, type SweepFigure } from '../sweep/medians.js';
 import { compareSweep, type ComparedSweep } from '../sweep/pairs.js';
-import { sweepTables } from '../sweep/tables.js';
+import { differencesTable, sweepTable } from '../sweep/tables.js';
 import { trendCharts } from '../sweep/trends.js';
 import { counted, digits } from '../words.js';
 import { faults } from '../../lab/model/faults.js';
@@ -28,6 +28,7 @@ const writeThroughput: SweepFigure = {
   format: (rate) => `${rounded(rate)} writes/s`,
   digits: rounded,
   label: 'median',
+  hasTail: false,
   samplesOf: ({ throughput }) => throughput.map(({ writes }) => writes.perSecond),
 };
 
@@ -96,11 +97,13 @@ function throughputTables(sweep: ComparedSweep): Block[] {
     each.cell.name ? each : { ...each, cell: { ...each.cell, name: nameOf(each) } },
   );
   const expendable = ['read p99', 'read p50', 'reads/s', 'write p99', 'write p50'];
-  return sweepTables({ ...sweep, cells: named }, columns, expendable, {
+  const shown = { ...sweep, cells: named };
+  const table = sweepTable(shown, columns, expendable, {
     pageOnlyParts: ['max outage'],
     note: `${runs === 1 ? 'One run' : `Medians of ${runs} runs`}; latencies in ms. ${describeLoadModel(cells)}`,
     glossary: `Reads are linearizable.${runs === 2 ? ' The median of two runs is the lower value.' : ''}${cells.some(countHandovers) ? ' The figures include the handovers to a node with a higher priority.' : ''}`,
   });
+  return [table, ...differencesTable(shown)];
 }
 
 function latencyColumns(call: 'write' | 'read'): Column[] {

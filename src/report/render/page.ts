@@ -152,7 +152,7 @@ function tableMarkup(
   numbers: ReadonlyMap<Election, number>,
 ): Markup {
   // A wide table would be cut off in half of the page.
-  const isWide = head.length > 7 || rows.some((row) => row.some((cell) => cell.length > 60));
+  const isWide = head.length > 7 || rows.some((row) => row.join('').length > 60);
   const classes = head.map((_, column) => (holdsFigures(rows, column) ? 'figure' : 'text'));
   const cells = (row: readonly string[], at: number): Markup[] =>
     row.map((cell, column) => {

@@ -33,8 +33,9 @@ import { figureTable } from './table.js';
 import { severalLeadersVerdict, verdictBlocks } from './verdict.js';
 import { sweepGridOf } from '../sweep/grid.js';
 import { latencyCharts } from '../sweep/latency-charts.js';
-import { electionLatency, latencyHeadline, latencyTables } from '../sweep/latency-summary.js';
+import { electionLatency, latencyHeadline, latencyTable } from '../sweep/latency-summary.js';
 import { compareSweep } from '../sweep/pairs.js';
+import { differencesTable } from '../sweep/tables.js';
 import { causeWords, counted, outcomeWords, percent } from '../words.js';
 
 /** The number of false elections, or of write errors, that the report explains in words. */
@@ -61,7 +62,12 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
   const headline = isAboutLatency
     ? latencyHeadline(sweep)
     : verdictBlocks(undisturbed.length > 0 ? undisturbed : cells, judgedGrid, result);
-  const latency = [...fault, ...latencyTables(sweep)];
+  const latency = [
+    ...fault,
+    ...latencyTable(sweep),
+    ...onPage(...aboutCases(plannedFaults, latencyCharts(faulted, result.machine.cores))),
+    ...differencesTable(sweep),
+  ];
   const answer = [
     ...(several === null ? headline : [several]),
     ...(isAboutLatency ? latency : [...table, ...latency]),
@@ -95,7 +101,6 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
           undisturbed.map(({ of }) => of),
           ladderCharts(undisturbed, result.machine.cores),
         ),
-        ...aboutCases(plannedFaults, latencyCharts(faulted, result.machine.cores)),
         ...(judgedGrid === null ? [] : aboutCases(withoutFaults, [gridChart(judgedGrid)])),
         ...worst,
         ...worstTable(measured),

@@ -10,7 +10,9 @@ import { countFalseElections, isComparable, isExcluded } from './exclusions.js';
 import { formatRange, formatRatio, tieShare } from './medians.js';
 import {
   effectsOf,
+  isOfCampaign,
   isOutweighed,
+  leadingEffectOf,
   minCampaignShare,
   type ComparedSweep,
   type Effect,
@@ -19,11 +21,12 @@ import {
 } from './pairs.js';
 import { largestGrowth } from './phase-growth.js';
 import { phraseOf, valuesOf } from './swept-options.js';
+import { formatTails } from './tail-figures.js';
 
 /** Returns the headline for the first comparison of a sweep, and a sentence for each other one. */
 export function sweepHeadline(sweep: ComparedSweep): Block[] {
   return sweep.comparisons.flatMap((comparison, at) => {
-    const [largest] = effectsOf(comparison);
+    const largest = leadingEffectOf(comparison);
     const { wordings, unnamed, hasCaveats } =
       largest === undefined
         ? describeNoEffect(sweep, comparison)
@@ -64,7 +67,7 @@ interface Claim {
 /** Describes the value with the largest effect, over the settings at which it shows. The larger case comes first. */
 function describeEffect(sweep: ComparedSweep, comparison: PairedComparison, largest: Effect): Claim {
   const { option, settingOf } = comparison;
-  const { format, digits, excess } = sweep.figure;
+  const { format, digits, excess, label } = sweep.figure;
   const [high, low] = largerFirst(largest).map((each) => phraseOf(option, each));
   if (sizeOf(largest.shown) === Infinity) {
     const setting = settingOf(largest.measured);
@@ -82,12 +85,15 @@ function describeEffect(sweep: ComparedSweep, comparison: PairedComparison, larg
   const sizes = alike.map(({ shown }) => sizeOf(shown));
   const bounds = largest.shown.interval?.map(Math.abs).toSorted((a, b) => a - b);
   const interval = isSingle && bounds ? ` (CI ${bounds.map((bound) => digits(bound)).join(' to ')})` : '';
-  const settings = new Set(sweep.cells.map(settingOf)).size;
-  const scope = isSingle
-    ? ` given ${settingOf(largest.measured)}`
-    : ` at ${alike.length} of ${settings} settings`;
-  const amount = `${isOfCampaign(largest) ? 'the campaign takes' : excess[0]} ${formatRange(sizes, format)}`;
-  const cases = ` ${excess[1]} with ${high} than with ${low}${alike.length < settings ? scope : ''}`;
+  const scope = describeScope(
+    sweep,
+    comparison,
+    alike.map(({ measured }) => measured),
+  );
+  const tail = describeTail(sweep, comparison, largest);
+  const subject = tail === null ? excess[0] : `the ${label} is`;
+  const amount = `${isOfCampaign(largest) ? 'the campaign takes' : subject} ${formatRange(sizes, format)}`;
+  const cases = ` ${excess[1]} with ${high} than with ${low}${scope}`;
   const ratios = alike.map(({ shown: { a, b } }) => Math.max(a / b, b / a));
   const ratio =
     isSingle || isOfCampaign(largest)
@@ -100,14 +106,54 @@ function describeEffect(sweep: ComparedSweep, comparison: PairedComparison, larg
   const phase = describePhase(alike);
   const caveats = describeCaveats(sweep, comparison, largest, effectsBetween(low, high)[0]);
   const details = [interval + cases + ratio + phase, interval + cases + phase, interval + cases, cases];
+  const unnamed =
+    opposite === ''
+      ? `${amount} ${excess[1]} in one case than in another`
+      : 'the campaign and the whole election point in opposite directions';
   return {
-    wordings: details.map((detail) => amount + detail + opposite + caveats),
-    unnamed:
-      opposite === ''
-        ? `${amount} ${excess[1]} in one case than in another`
-        : 'the campaign and the whole election point in opposite directions',
+    wordings: (tail?.wordings ?? ['']).flatMap((clause) =>
+      details.map((detail) => amount + detail + opposite + clause + caveats),
+    ),
+    unnamed: unnamed + (tail?.unnamed ?? ''),
     hasCaveats: caveats !== '',
   };
+}
+
+/** Names the settings of these cases, unless they cover all. */
+function describeScope(
+  { cells }: ComparedSweep,
+  { settingOf }: PairedComparison,
+  cases: readonly CellResult[],
+): string {
+  const settings = [...new Set(cases.map(settingOf))];
+  const all = new Set(cells.map(settingOf)).size;
+  if (settings.length === all) return '';
+  return settings.length === 1 ? ` given ${settings[0]}` : ` at ${settings.length} of ${all} settings`;
+}
+
+/** Returns the clause on the tails that follows the medians. It prefers a tail that points against `effect`. */
+function describeTail(sweep: ComparedSweep, comparison: PairedComparison, effect?: Effect): Claim | null {
+  const { option, tails } = comparison;
+  const nameOf = (each: CellResult): string => phraseOf(option, each);
+  const tailsBetween = (long?: string, short?: string): typeof tails =>
+    tails.filter(({ longer, shorter }) => nameOf(longer) === long && nameOf(shorter) === short);
+  const [high, low] = effect === undefined ? [] : largerFirst(effect).map(nameOf);
+  const [opposite] = tailsBetween(low, high);
+  const tail = opposite ?? tails[0];
+  if (tail === undefined) return null;
+  const [long, short] = [nameOf(tail.longer), nameOf(tail.shorter)];
+  const alike = tailsBetween(long, short).map(({ longer }) => longer);
+  const scope = describeScope(sweep, comparison, alike);
+  const figures = new Set(alike).size > 1 ? '' : ` (${formatTails(tail, opposite?.shorter ?? tail.longer)})`;
+  if (opposite !== undefined) {
+    const clause = ', but the tail is shorter';
+    return { wordings: [clause + scope + figures, clause + scope], unnamed: clause };
+  }
+  const joint = effect === undefined ? ', but' : ';';
+  const clause = `${joint} the tail is longer with ${long}`;
+  const both = `${clause} than with ${short}${scope}`;
+  const unnamed = `${joint} the tails differ`;
+  return { wordings: [both + figures, both, clause + scope, unnamed], unnamed };
 }
 
 /** Returns the clauses without which a reader would draw a wrong conclusion from the largest effect. */
@@ -143,10 +189,10 @@ function describePhase(effects: readonly Effect[]): string {
   return `, mostly in ${/^(?:failure detection|failed rounds)/u.test(phases) ? '' : 'the '}${phases}`;
 }
 
-function describeNoEffect(
-  { cells, figure, options }: ComparedSweep,
-  { option, isLoad, pairs, extremes, settingOf }: PairedComparison,
-): Claim {
+/** Describes cases whose medians show no difference. */
+function describeNoEffect(sweep: ComparedSweep, comparison: PairedComparison): Claim {
+  const { cells, figure, options } = sweep;
+  const { option, isLoad, pairs, extremes, settingOf } = comparison;
   const comparable = cells.filter(isComparable);
   const [first] = comparable;
   const samples = (first === undefined ? cells : comparable)
@@ -156,6 +202,9 @@ function describeNoEffect(
     samples.map((each) => median(each)),
     figure.format,
   )}`;
+  const tail = describeTail(sweep, comparison);
+  if (tail !== null)
+    return { wordings: tail.wordings.map((clause) => range + clause), unnamed: range + tail.unnamed };
   const claim = (end: string): Claim => ({ wordings: [range + end], unnamed: range });
   const subject = isLoad ? 'load' : option.words;
   if (first === undefined) return claim('');
@@ -167,9 +216,10 @@ function describeNoEffect(
       `, from too few samples to show ${options.length > 1 ? `an effect of the ${subject}` : 'a difference'}`,
     );
   const possible = new Set(cells.map(settingOf)).size * (valuesOf(option, cells).length - 1);
-  if (pairs.length < possible) return claim(`, with a tie in ${pairs.length} of ${possible} comparisons`);
+  const tie = [...pairs, ...extremes].some((pair) => pair.isMedianTieOnly) ? 'a tie of the medians' : 'a tie';
+  if (pairs.length < possible) return claim(`, with ${tie} in ${pairs.length} of ${possible} comparisons`);
   return claim(
-    `, a tie within ${percent(tieShare)}${options.length > 1 ? ` of the cases that differ only in ${subject}` : ''}`,
+    `, ${tie} within ${percent(tieShare)}${options.length > 1 ? ` for the cases that differ only in ${subject}` : ''}`,
   );
 }
 
@@ -186,8 +236,4 @@ function isOpen({ whole, campaign }: Pair): boolean {
   return (
     whole.verdict === 'unknown' || (campaign !== null && sizeOf(campaign) > minCampaignShare * campaign.a)
   );
-}
-
-function isOfCampaign({ shown, campaign }: Effect): boolean {
-  return shown === campaign;
 }

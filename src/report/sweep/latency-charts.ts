@@ -9,12 +9,13 @@ import { counted, digits } from '../words.js';
 import { latencyPhases } from './phase-growth.js';
 import { caseColours, trendCharts } from './trends.js';
 
-/** Returns the line charts, the phases, the ranges and the distributions. */
+/** Returns the distributions, the ranges, the line charts and the phases. */
 export function latencyCharts(cells: readonly CellResult[], cores: number): Block[] {
   return [
-    ...latencyTrends(cells, cores),
-    ...noteOmittedFaults([...meanPhases(cells), ...latencyRanges(cells)], cells),
     ...cellCurves(cells, [], caseColours(cells, cores)),
+    ...noteOmittedFaults(latencyRanges(cells), cells),
+    ...latencyTrends(cells, cores),
+    ...noteOmittedFaults(meanPhases(cells), cells),
   ];
 }
 

@@ -1,4 +1,4 @@
-/** Builds the headline and the tables that compare the election latency of several cases. */
+/** Builds the headline and the table that compare the election latency of several cases. */
 import { latencyInMs } from '../../base/text/format.js';
 import { firstPhaseName } from '../../lab/model/losses.js';
 import { campaignsOf, latenciesOf, latencySummary } from '../../lab/result/latency.js';
@@ -13,8 +13,9 @@ import { isComparable } from './exclusions.js';
 import { describeDefects, sweepHeadline } from './headline.js';
 import { formatRatio, type SweepFigure } from './medians.js';
 import type { Column } from './option-columns.js';
-import type { ComparedSweep } from './pairs.js';
-import { sweepTables } from './tables.js';
+import { isOfCampaign, leadingEffectOf, type ComparedSweep } from './pairs.js';
+import { sweepTable } from './tables.js';
+import { tailStatisticOf } from './tail-figures.js';
 
 /** The figure of a sweep that injects faults. */
 export const electionLatency: SweepFigure = {
@@ -24,6 +25,7 @@ export const electionLatency: SweepFigure = {
   format: latencyInMs,
   digits,
   label: 'p50',
+  hasTail: true,
   samplesOf: latenciesOf,
 };
 
@@ -43,8 +45,8 @@ export function latencyHeadline(sweep: ComparedSweep): Block[] {
   return [say(inTwoLines(...headlines), 'answer')];
 }
 
-/** Builds the main table, and for the page the table of all differences. */
-export function latencyTables(sweep: ComparedSweep): Block[] {
+/** Builds the main table, which keeps a column for the tail at any width. */
+export function latencyTable(sweep: ComparedSweep): Block[] {
   const {
     cells,
     comparisons: [comparison],
@@ -71,12 +73,16 @@ export function latencyTables(sweep: ComparedSweep): Block[] {
   ];
   const waits = cells.flatMap(({ cell, summary }) => (summary.phases ? firstPhaseName(cell.fault) : []));
   const wait = [...new Set(waits)].join(' or ');
-  const [table, ...details] = sweepTables(sweep, columns, ['max', '95 % CI', 'campaign', 'p99'], {
+  const tail = tailStatisticOf(cells);
+  const largest = leadingEffectOf(comparison);
+  const spare = ['max', '95 % CI'].filter((head) => head !== tail);
+  const expendable = largest && isOfCampaign(largest) ? [...spare, 'campaign'] : ['campaign', ...spare];
+  const table = sweepTable(sweep, columns, expendable, {
     caption: 'Election latency, ms',
-    pageOnlyParts: ['ratio', 'p90', 'mean', 'expected', 'wait'],
+    pageOnlyParts: ['ratio', 'p90', 'mean', 'expected', 'wait'].filter((head) => head !== tail),
     glossary: `CI: the confidence interval of the p50, from six elections on. Ratio: to the p50 with ${comparison.reference}.${wait && ` Wait: the ${wait} before the campaign (p50).`}`,
   });
   const hasCampaign = wait !== '' && !table.pageOnlyParts?.includes('campaign');
   const note = `Campaign: the part of an election after the ${wait} (p50).`;
-  return [...noteOmittedFaults([hasCampaign ? { ...table, note } : table], cells, 'outageMs'), ...details];
+  return noteOmittedFaults([hasCampaign ? { ...table, note } : table], cells, 'outageMs');
 }

@@ -1,4 +1,4 @@
-/** Decides what the samples of two cases show about their medians. Every headline of a sweep rests on this rule. */
+/** Decides what the samples of two cases show about their medians. */
 import { differenceOf, type Difference } from '../../lab/result/difference.js';
 import type { CellResult } from '../../lab/result/result.js';
 import type { Interval } from '../../lab/result/statistics.js';
@@ -15,6 +15,8 @@ export interface SweepFigure {
   readonly digits: (value: number) => string;
   /** The word before a median, such as `p50`. */
   readonly label: string;
+  /** Whether the samples are elections, whose tails are compared too. */
+  readonly hasTail: boolean;
   readonly samplesOf: (measured: CellResult) => readonly number[];
 }
 

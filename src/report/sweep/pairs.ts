@@ -1,10 +1,11 @@
 /** Pairs each case of a sweep with its reference, and decides what the samples of each pair show. */
-import { campaignsOf } from '../../lab/result/latency.js';
+import { campaignsOf, latencySummary } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { studentQuantile } from '../../lab/result/statistics.js';
+import { areTailsWithin, compareTails, type TailDifference } from '../../lab/result/tails.js';
 import { isComparable } from './exclusions.js';
 import type { SweepComparison, SweepGrid } from './grid.js';
-import { compareMedians, type MedianDifference, type SweepFigure } from './medians.js';
+import { compareMedians, tieShare, type MedianDifference, type SweepFigure } from './medians.js';
 import { subjectOptions } from './swept-options.js';
 
 /** The cases of a sweep, compared along each of its options. */
@@ -22,6 +23,8 @@ export interface PairedComparison extends SweepComparison {
   readonly pairs: readonly Pair[];
   /** The lowest and the highest case of each setting, where the reference lies between them. */
   readonly extremes: readonly Pair[];
+  /** The differences of the tails that the medians do not show, from the largest to the smallest. */
+  readonly tails: readonly TailDifference[];
 }
 
 /** Two cases that differ in one option. */
@@ -32,6 +35,10 @@ export interface Pair {
   readonly whole: MedianDifference;
   /** Null for systems and for throughput. */
   readonly campaign: MedianDifference | null;
+  /** Null if the samples show no difference of the tails, or if the medians already differ in its direction. */
+  readonly tail: TailDifference | null;
+  /** Whether the medians are tied, but the tails may differ by more than a tie allows. */
+  readonly isMedianTieOnly: boolean;
 }
 
 /** A difference that the samples show. */
@@ -42,6 +49,9 @@ export interface Effect extends Pair {
 
 /** The confidence with which all intervals of a sweep hold together. */
 export const pairsLevel = 0.95;
+
+/** The risk of a false alarm that the tails of all pairs share. It is small, because it adds to that of the intervals. */
+const tailsRisk = 0.05 / 3;
 
 /** Compares the cases along each option. */
 export function compareSweep(
@@ -56,25 +66,41 @@ export function compareSweep(
       comparison.isLoad ? length : (length * (length + 1)) / 2,
     ),
   );
-  const intervals = counts.reduce((sum, count) => sum + count, 0) * (hasCampaign ? 2 : 1);
+  const pairCount = counts.reduce((sum, count) => sum + count, 0);
+  const intervals = pairCount * (hasCampaign ? 2 : 1);
   // Bonferroni correction: the headline may report any pair, so all pairs share one false positive rate.
   const level = 1 - (1 - pairsLevel) / intervals;
-  const pairOf = (reference: CellResult, measured: CellResult): Pair => ({
-    reference,
-    measured,
-    whole: compareMedians(figure.samplesOf(reference), figure.samplesOf(measured), level, figure),
-    campaign: hasCampaign ? compareCampaigns(reference, measured, level, figure) : null,
-  });
+  const pairOf = (reference: CellResult, measured: CellResult): Pair => {
+    const whole = compareMedians(figure.samplesOf(reference), figure.samplesOf(measured), level, figure);
+    const tail = figure.hasTail ? compareTails(reference, measured, tailsRisk / pairCount) : null;
+    const isShift =
+      whole.verdict === 'different' && tail?.longer === (whole.difference > 0 ? measured : reference);
+    return {
+      reference,
+      measured,
+      whole,
+      campaign: hasCampaign ? compareCampaigns(reference, measured, level, figure) : null,
+      tail: isShift ? null : tail,
+      isMedianTieOnly:
+        figure.hasTail && whole.verdict === 'tie' && !areTailsWithin(tieShare, reference, measured, level),
+    };
+  };
   const comparisons = grid.comparisons.map((comparison) => {
     const groups = groupsOf(cells, comparison).map(([reference, others]) =>
       others.map((each) => pairOf(reference, each)),
     );
-    const extremes = (comparison.isLoad ? [] : groups).flatMap((group) => {
-      const sorted = group.toSorted((a, b) => a.whole.b - b.whole.b);
-      const [low, high] = [sorted[0], sorted.at(-1)] as [Pair, Pair];
-      return low.whole.difference < 0 && high.whole.difference > 0 ? pairOf(low.measured, high.measured) : [];
-    });
-    return { ...comparison, pairs: groups.flat(), extremes };
+    const extremesBy = (excessOf: (pair: Pair) => number): Pair[] =>
+      (comparison.isLoad ? [] : groups).flatMap((group) => {
+        const sorted = group.toSorted((a, b) => excessOf(a) - excessOf(b));
+        const [low, high] = [sorted[0], sorted.at(-1)] as [Pair, Pair];
+        return excessOf(low) < 0 && excessOf(high) > 0 ? pairOf(low.measured, high.measured) : [];
+      });
+    const [pairs, extremes] = [groups.flat(), extremesBy(({ whole }) => whole.difference)];
+    const tailExtremes = extremesBy(({ reference, measured }) => skewOf(measured) - skewOf(reference));
+    const tails = [...pairs, ...extremes, ...tailExtremes]
+      .flatMap(({ tail }) => tail ?? [])
+      .toSorted(({ shares: a }, { shares: b }) => b[0] - b[1] - (a[0] - a[1]));
+    return { ...comparison, pairs, extremes, tails };
   });
   return {
     ...grid,
@@ -85,10 +111,15 @@ export function compareSweep(
   };
 }
 
-/** Returns what a pair shows, or null. */
+/** Returns what the medians of a pair show, or null. */
 export function effectOf(pair: Pair): Effect | null {
   const shown = [pair.whole, pair.campaign].find((each) => each?.verdict === 'different');
   return shown ? { ...pair, shown } : null;
+}
+
+/** Whether only the campaigns show the effect. */
+export function isOfCampaign({ shown, campaign }: Effect): boolean {
+  return shown === campaign;
 }
 
 /** Whether the whole latency points the other way than the campaign, and by more. */
@@ -103,8 +134,20 @@ export function effectsOf({ pairs, extremes }: PairedComparison): Effect[] {
     .toSorted((a, b) => Math.abs(b.shown.difference) - Math.abs(a.shown.difference));
 }
 
-/** An effect on the campaign alone yields to one on the whole figure, unless the sweep is about its option. */
+/** Returns the largest effect for the headline. One on the campaign alone yields to a difference of the tails. */
+export function leadingEffectOf(comparison: PairedComparison): Effect | undefined {
+  return effectsOf(comparison).find((effect) => comparison.tails.length === 0 || !isOfCampaign(effect));
+}
+
+/** Returns how far the tail of a case lifts its mean above its median, in ms. */
+function skewOf(measured: CellResult): number {
+  const latency = latencySummary(measured);
+  return latency === null ? 0 : latency.mean - latency.p50;
+}
+
+/** An effect on the campaign alone yields to one on the whole figure or its tail, unless the sweep is about its option. */
 function prominenceOf(comparison: PairedComparison): number {
+  if (comparison.tails.length > 0) return 2;
   const effects = effectsOf(comparison);
   if (effects.length === 0) return 0;
   return subjectOptions.includes(comparison.option.name) ||

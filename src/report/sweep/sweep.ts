@@ -14,8 +14,9 @@ import { counted } from '../words.js';
 import { sweepGridOf } from './grid.js';
 import { withOptionColumns } from './option-columns.js';
 import { latencyCharts } from './latency-charts.js';
-import { electionLatency, latencyHeadline, latencyTables } from './latency-summary.js';
+import { electionLatency, latencyHeadline, latencyTable } from './latency-summary.js';
 import { compareSweep } from './pairs.js';
+import { differencesTable } from './tables.js';
 import { caseColours } from './trends.js';
 
 /** With more cases, each gets only its tables and timelines, because drawing their charts would take minutes. */
@@ -27,7 +28,7 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
   const faults = new Set(cells.map(({ cell }) => cell.fault));
   const [fault = null] = faults.size === 1 ? faults : [];
   const sweep = compareSweep(cells, sweepGridOf(planned), electionLatency);
-  const tables = latencyTables(sweep);
+  const table = latencyTable(sweep);
   const colours = caseColours(cells, result.machine.cores);
   const outages = timesTable(
     'Client write outage, ms',
@@ -42,10 +43,11 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
       ...loadWarnings(result),
       ...casesWithoutLeader(cells),
       ...latencyHeadline(sweep).toSpliced(1, 0, say(describeFault(cells), 'quiet')),
-      ...tables,
-      ...(tables.length === 0 ? unstableCases(cells) : onPage(...unstableCases(cells))),
-      ...onPage(...withOptionColumns(noteOmittedFaults(outages, cells, 'outageMs'), cells, sweep)),
+      ...table,
       ...latencyCharts(cells, result.machine.cores),
+      ...differencesTable(sweep),
+      ...(table.length === 0 ? unstableCases(cells) : onPage(...unstableCases(cells))),
+      ...onPage(...withOptionColumns(noteOmittedFaults(outages, cells, 'outageMs'), cells, sweep)),
       ...onPage({ type: 'heading', text: 'Each case' }),
       ...rows.map(({ of, latency }): Block => {
         const { name } = of.cell;

@@ -5,8 +5,9 @@ import { onPage, type Block } from '../blocks.js';
 import { digits, formatDifference, percent } from '../words.js';
 import { countFalseElections } from './exclusions.js';
 import { keyColumnsOf, type Column } from './option-columns.js';
-import { effectOf, isOutweighed, pairsLevel, type ComparedSweep, type Pair } from './pairs.js';
+import { effectOf, isOfCampaign, isOutweighed, pairsLevel, type ComparedSweep, type Pair } from './pairs.js';
 import { largestGrowth } from './phase-growth.js';
+import { formatSlowShares } from './tail-figures.js';
 
 type Table = Extract<Block, { type: 'table' }>;
 
@@ -19,12 +20,12 @@ const maxReferenceLength = 24;
  * Tabulates these figures of each case, followed by its false elections and its difference from its reference.
  * @param expendable The heads of the columns that move to the page, in this order, until a row fits in one line.
  */
-export function sweepTables(
+export function sweepTable(
   sweep: ComparedSweep,
   figures: readonly Column[],
   expendable: readonly string[],
   parts: Pick<Table, 'caption' | 'note' | 'glossary' | 'pageOnlyParts'>,
-): [Table, ...Block[]] {
+): Table {
   const table = tableOf(sweep, sweep.cells, [
     ...figures,
     [`${lossNoun(sweep.cells)}s`, (each) => String(countFalseElections(each) || '')],
@@ -32,7 +33,7 @@ export function sweepTables(
   ]);
   const pageOnlyParts = [...(parts.pageOnlyParts ?? [])];
   for (const head of expendable) if (widthOf(table, pageOnlyParts) > terminalWidth) pageOnlyParts.push(head);
-  return [{ ...table, ...parts, pageOnlyParts }, ...onPage(...differencesTable(sweep))];
+  return { ...table, ...parts, pageOnlyParts };
 }
 
 /** Leaves out the columns that are empty. */
@@ -59,7 +60,13 @@ function differenceColumn({ comparisons, figure }: ComparedSweep): Column {
     if (pair === undefined)
       return !isNamed && pairs.some((other) => other.reference === each) ? 'reference' : '';
     const effect = effectOf(pair);
-    if (effect === null) return pair.whole.verdict === 'tie' ? 'tie' : 'too few samples';
+    if (pair.tail !== null) {
+      const tail = `${pair.tail.longer === each ? 'longer' : 'shorter'} tail`;
+      if (effect === null) return tail;
+      return `${isOfCampaign(effect) ? 'campaign' : 'p50'} ${signed(effect.shown.difference)}, ${tail}`;
+    }
+    if (effect === null && pair.whole.verdict !== 'tie') return 'too few samples';
+    if (effect === null) return pair.isMedianTieOnly ? 'p50 tie' : 'tie';
     const text = formatDifference(effect.shown, figure.digits);
     if (effect.shown === pair.whole) return text;
     if (!isOutweighed(effect)) return `campaign ${text}`;
@@ -68,7 +75,8 @@ function differenceColumn({ comparisons, figure }: ComparedSweep): Column {
   return [isNamed ? `against ${reference}` : 'difference', textOf];
 }
 
-function differencesTable(sweep: ComparedSweep): Block[] {
+/** Tabulates, for the page, every difference along the first option. */
+export function differencesTable(sweep: ComparedSweep): Block[] {
   const { options, figure, intervals, comparisons } = sweep;
   const { pairs = [], reference = '' } = comparisons[0] ?? {};
   if (pairs.every(({ whole }) => whole.interval === null)) return [];
@@ -80,13 +88,18 @@ function differencesTable(sweep: ComparedSweep): Block[] {
   const columns = [
     column(`${figure.label} (CI)`, ({ whole }) => formatDifference(whole, figure.digits)),
     column('campaign p50 (CI)', ({ campaign }) => campaign && formatDifference(campaign)),
+    column('slow elections', ({ tail, measured }) => tail && formatSlowShares(tail, measured)),
     column('phase whose mean differs most', (pair) => pair.campaign && describeGrowth(pair)),
   ];
   const note =
     `Against ${reference}${options.length > 1 ? ' at equal settings' : ''}. ` +
     `CI: the ${percent(pairsLevel)} confidence interval${intervals > 1 ? `, corrected for ${intervals} comparisons` : ''}.` +
     (pairs.some(({ whole }) => whole.isRough) ? ' With so few samples, it comes from geometric means.' : '');
-  return [{ ...tableOf(sweep, [...byCase.keys()], columns), caption: `Difference, ${figure.unit}`, note }];
+  return onPage({
+    ...tableOf(sweep, [...byCase.keys()], columns),
+    caption: `Difference, ${figure.unit}`,
+    note,
+  });
 }
 
 function describeGrowth(pair: Pair): string {
