@@ -4,8 +4,8 @@ import { refuseOption, resolveOptions } from '../base/options/option-table.js';
 import { compareCases, hasPassed } from '../lab/comparison/compare.js';
 import { readResult } from '../lab/result/read.js';
 import type { Result } from '../lab/result/result.js';
-import { say } from '../report/blocks.js';
 import { comparisonReport, verdictOf } from '../report/compare/compare.js';
+import { describePossibleRegression } from '../report/compare/possible-regression.js';
 import { setupDifferences } from '../report/compare/setup-differences.js';
 import { identityOf, reserveStreams } from '../report/output/destination.js';
 import { writePage } from '../report/output/files.js';
@@ -71,9 +71,9 @@ export const comparison: CommandSpec = {
     for (const file of files) all.push(await readResult(file));
     const [ofA, ofB] = [all.slice(0, all.length / 2), all.slice(all.length / 2)];
     const found = compareCases(ofA, ofB, maxRegression / 100);
-    const { unlabelled: cells, problems } = found;
+    const { unlabelled: cells, problems, newFindings } = found;
     const differing = setupDifferences(ofA, ofB);
-    const compared = comparisonReport(found, maxRegression / 100, differing);
+    const compared = comparisonReport(found, maxRegression / 100, differing, { first, second });
     const report = {
       ...compared,
       blocks: [...flushWarnings(...all), ...preparedDataNotes(...all), ...compared.blocks],
@@ -81,16 +81,16 @@ export const comparison: CommandSpec = {
     const regressed = cells.some(({ figures }) => figures.some((figure) => figure.regressed));
     const passed = hasPassed(found);
     const headline = verdictOf(found, maxRegression / 100);
+    const verdict = [headline.text, ...describePossibleRegression(found)].join(' ');
     if (format === 'text') print(report, screen);
     else
       process.stdout.write(
         format === 'markdown'
           ? renderMarkdown(report)
-          : `${JSON.stringify({ passed, regressed, verdict: headline.text, problems, differing, cells })}\n`,
+          : `${JSON.stringify({ passed, regressed, verdict, problems, newFindings, differing, cells })}\n`,
       );
     if (page !== null) {
-      const sources = say(`First: ${first.join(', ')}. Second: ${second.join(', ')}.`, 'quiet');
-      await writePage(page, await renderPage({ ...report, blocks: [sources, ...report.blocks] }));
+      await writePage(page, await renderPage(report));
       if (page !== '-') (format === 'text' ? screen : process.stderr).write(`HTML report: ${page}\n`);
     }
     if (format === 'text') {

@@ -31,6 +31,8 @@ export type Block = { readonly pageOnly?: boolean; readonly needsRoom?: true } &
       readonly tone: 'answer' | 'plain' | 'quiet' | 'warning' | 'good' | 'bad';
       /** Replaces `text` at the end of the command that measured, which has said the rest before it began. */
       readonly reminder?: string;
+      /** Set if the text is the user's, so that a page does not take its backticks for code. */
+      readonly isLiteral?: true;
       /** The findings that the sentence puts into words. */
       readonly findings?: readonly Finding['type'][];
     }

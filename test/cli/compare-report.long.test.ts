@@ -21,12 +21,13 @@ test('a page on stdout sends the text to stderr', async (t) => {
   const { code, stdout, stderr } = await compare(t, '--report -');
   t.is(code, 0);
   t.regex(stdout, /^<!doctype html>.*Distribution of the election latency/su);
-  t.regex(stderr, /^The second result/u);
+  t.regex(stderr, /^The second result.*First \(baseline\): a\.json\. Second: a\.json\./su);
 });
 
 test('--force lets the page replace a foreign file, and JSON keeps stdout to itself', async (t) => {
   const { stdout, stderr, notes } = await compare(t, '--report notes --force --format json');
-  t.like(JSON.parse(stdout), { passed: true });
+  t.like(JSON.parse(stdout), { passed: true, newFindings: [] });
+  t.regex(stdout, /cannot rule out/u);
   t.regex(stderr, /^HTML report: .*notes$/mu);
   t.regex(notes, /^<!doctype html>/u);
 });

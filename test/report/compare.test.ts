@@ -87,13 +87,6 @@ test('Markdown has the same tables, and no name becomes markup in it', (t) => {
   t.true(text.includes(String.raw`### \<b\>\|@<!-- -->all \`x\``));
 });
 
-test('a comparison that passes says how large a regression its samples leave open', (t) => {
-  t.regex(
-    renderMarkdown(reportOf(benchOf({}), benchOf({}))),
-    /not significantly worse, but the samples cannot rule out \d+ % higher election latency\./u,
-  );
-});
-
 test('regression: a difference whose values vary between turns or cases has one row', (t) => {
   const turns = ['a', 'b'].map((name) => benchOf({ name }));
   const slower = turns.map((turn, at) => ({

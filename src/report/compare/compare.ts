@@ -6,14 +6,20 @@ import { isExcusedByTiming } from '../../lab/comparison/judge.js';
 import type { Table } from '../../lab/comparison/sample-table.js';
 import type { Quality } from '../../lab/result/quality.js';
 import { inMs, listed } from '../../base/text/format.js';
+import { plainText } from '../../base/text/plain-text.js';
+import { caseRules } from '../../lab/verdict/finding-table.js';
 import { onPage, say, type Block, type Report } from '../blocks.js';
 import { judgement } from '../findings/judgement.js';
 import { clientMethodLabel, type SetupDifference } from './setup-differences.js';
 import { distributionCharts } from './page.js';
+import { describePossibleRegression } from './possible-regression.js';
 import { caseTable, isOnlyDoubled, isUndecided, overviewTable, stallEffect } from './tables.js';
 import { counted, percent } from '../words.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
 import { haveDifferentDoses } from '../../lab/comparison/older-methods.js';
+
+/** The paths of the results of each side. */
+type ComparedFiles = Readonly<Record<'first' | 'second', readonly string[]>>;
 
 /**
  * Builds the report that compares two results.
@@ -25,6 +31,7 @@ export function comparisonReport(
   comparison: Comparison,
   maxRegression: number,
   differing: readonly SetupDifference[] = [],
+  files?: ComparedFiles,
 ): Report {
   const { cells, tables, problems } = comparison;
   const level = cells[0]?.level ?? comparisonLevel;
@@ -47,13 +54,16 @@ export function comparisonReport(
     cells: [],
     blocks: [
       ...problems.map(({ text, type }) => judgement(text, type === 'note' ? 'warning' : 'bad')),
+      ...comparison.newFindings.map(({ text }) => judgement(text, 'warning')),
       ...(comparison.isSecondUnstable
         ? [judgement('The second result is unstable: it lost a leader without an injected fault.', 'warning')]
         : []),
       ...undecided(cells),
       ...(differing.some(({ name }) => name === clientMethodLabel) ? [say(differentClients)] : []),
       verdictOf(comparison, maxRegression),
+      ...describePossibleRegression(comparison).map((text) => say(text, 'quiet')),
       ...doubled(cells),
+      ...(files === undefined ? [] : [describeFiles(files)]),
       ...(cells.length > 1
         ? [overviewTable(cells), ...setup, ...onPage(...details)]
         : [...details, ...setup]),
@@ -130,9 +140,12 @@ export function verdictOf(
     );
   if (better.length > 0 && isSecondUnstable)
     return judgement(describeChange(better, 1, ', but it has false elections'), 'warning');
+  const [finding] = comparison.newFindings;
+  if (better.length > 0 && finding !== undefined)
+    return judgement(describeChange(better, 1, `, but it ${caseRules[finding.type].what}`), 'warning');
   const but = campaign && `, but ${campaign}`;
   if (better.length > 0) return say(describeChange(better, 1, but), but === '' ? 'good' : 'answer');
-  const reservation = but === '' ? describeReach(all, maxRegression) : ` in any deciding figure${but}`;
+  const reservation = but && ` in any deciding figure${but}`;
   return say(`The second result is not significantly worse${bound}${reservation}.`, 'answer');
 }
 
@@ -147,20 +160,10 @@ function describeSlowerCampaign(cells: readonly ComparedCells[]): string {
     : `its campaign is slower (${slowest.statistic} ${inMs(slowest.b)} against ${inMs(slowest.a)})`;
 }
 
-/** Says how large a regression of the main figure the samples leave open, if that is more than is tolerated. */
-function describeReach(figures: readonly ComparedFigure[], maxRegression: number): string {
-  const [widest] = figures
-    .flatMap(({ figure, statistic, a, interval }) => {
-      if (statistic !== 'mean' || interval === null || a <= 0) return [];
-      if (figure === 'elected') return [{ share: interval[1] / a, what: 'higher election latency' }];
-      return figure === 'writesPerSecond'
-        ? [{ share: Math.min(1, -interval[0] / a), what: 'lower throughput' }]
-        : [];
-    })
-    .toSorted((a, b) => b.share - a.share);
-  return widest === undefined || widest.share < maxRegression + 0.005
-    ? ''
-    : `, but the samples cannot rule out ${Math.round(100 * widest.share)} % ${widest.what}`;
+/** A shell pattern sorts `after.json` before `before.json`, so the report says which files are the baseline. */
+function describeFiles({ first, second }: ComparedFiles): Block {
+  const text = plainText(`First (baseline): ${first.join(', ')}. Second: ${second.join(', ')}.`);
+  return { ...say(text, 'quiet'), isLiteral: true };
 }
 
 /** Explains the regressions that no confidence interval shows. */

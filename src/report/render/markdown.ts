@@ -38,7 +38,7 @@ function tableOf(head: readonly string[], rows: readonly (readonly string[])[]):
 /** Escapes Markdown syntax and @-mentions, because names come from untrusted result files. */
 function plain(text: string): string {
   return text
-    .replaceAll(/[\\`*_[\]<>|#~]/gu, String.raw`\$&`)
+    .replaceAll(/[\\`*_[\]<>|#~$]|&(?=\w+;)/gu, String.raw`\$&`)
     .replaceAll(/(?<!\w)@(?=\w)/gu, '@<!-- -->')
     .replaceAll('\n', ' ');
 }

@@ -95,7 +95,7 @@ function blockMarkup(block: Block, { drawn, numbers }: Context): Markup {
     case 'sentence':
       return block.tone === 'answer'
         ? markup`<h1>${textMarkup(block.text)}</h1>`
-        : markup`<p class="${block.tone}">${textMarkup(block.text)}</p>`;
+        : markup`<p class="${block.tone}">${block.isLiteral ? block.text : textMarkup(block.text)}</p>`;
     case 'table':
       return tableMarkup(block, numbers);
     case 'facts': {

@@ -1,0 +1,51 @@
+/** Says how large a regression the samples of a passed comparison still allow, and how to narrow that. */
+import { formatRate } from '../../base/text/format.js';
+import { hasPassed, type Comparison } from '../../lab/comparison/compare.js';
+import type { ComparedCells, ComparedFigure } from '../../lab/comparison/compared.js';
+import { specOf } from '../../lab/comparison/figures.js';
+import { isHigherBetter } from '../../lab/result/quality.js';
+
+/** The table has the intervals of any further figures. */
+const maxFigures = 3;
+
+/** Gives the worst case of each main figure. Returns no sentence after a failure, or if those figures cannot be worse. */
+export function describePossibleRegression(comparison: Comparison): string[] {
+  if (!hasPassed(comparison)) return [];
+  const bounds = comparison.cells
+    .flatMap((compared) =>
+      mainFigures(compared).map((each) => ({ ...boundOf(each), figure: each.figure, compared })),
+    )
+    .filter(({ size }) => size > 0);
+  const widestFirst = bounds.toSorted((a, b) => b.size - a.size);
+  const widest = bounds
+    .filter((bound) => bound === widestFirst.find(({ figure }) => figure === bound.figure))
+    .slice(0, maxFigures);
+  if (widest.length === 0) return [];
+  const flags = widest.flatMap(({ compared }) =>
+    compared.b.cell.runs === null ? '`--elections`' : ['`--runs`', '`--duration`'],
+  );
+  return [
+    `The samples cannot rule out ${widest.map(({ text }) => text).join(', or ')}. To narrow that, raise ${[...new Set(flags)].join(' or ')} on both sides.`,
+  ];
+}
+
+/** Returns the first deciding figure of a case, its write latency, and each figure that is worse within the tolerance. */
+function mainFigures({ figures }: ComparedCells): ComparedFigure[] {
+  const main = figures
+    .filter(({ decides }) => decides)
+    .filter(({ figure, shown }, at) => at === 0 || figure === 'writeP99' || shown === 'worse');
+  return main.filter((each) => each === main.find(({ figure }) => figure === each.figure));
+}
+
+/** Words the worse end of a confidence interval. A count of events is often 0, so it gets no percentage. */
+function boundOf({ figure, statistic, a, interval }: ComparedFigure): { size: number; text: string } {
+  const { label, decides } = specOf(figure);
+  const name = `${label.replace(/,.*/u, '').replace(/^until/u, 'time until')}${statistic === 'mean' ? '' : ` ${statistic}`}`;
+  if (interval === null) return { size: Number.MAX_VALUE, text: `any regression of the ${name}` };
+  const [low, high] = interval;
+  if (decides === 'stability') return { size: high, text: `${formatRate(high)} more ${name}` };
+  const [share, direction] = isHigherBetter(decides)
+    ? [Math.min(1, -low / a), 'lower']
+    : [high / a, 'higher'];
+  return { size: a > 0 ? share : 0, text: `${formatRate(100 * share)} % ${direction} ${name}` };
+}
