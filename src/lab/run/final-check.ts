@@ -7,6 +7,7 @@ import { runningTimeout } from '../../base/time/ticker.js';
 import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { NodeStatus } from '../../runtime/actor/node-status.js';
+import { healableFaults, loadFaults, type NodeFault } from '../../runtime/client/active-faults.js';
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import { statusOf } from '../faults/settle.js';
 import { stuckType, type Trouble } from '../result/trouble.js';
@@ -15,6 +16,9 @@ import { stuckType, type Trouble } from '../result/trouble.js';
 const minWaitMs = 1_000;
 /** The pause between two polls of a node doubles from 1 ms up to this length. */
 const maxPauseMs = 32;
+
+/** A node checks its state machine at intervals, so it reports a stuck call somewhat after the timeout. */
+const selfReportFactor = 1.5;
 
 /** What the polls of one node have shown. */
 interface Polled {
@@ -30,7 +34,7 @@ export class FinalCheck {
   readonly #started = new Map<NodeId, number | null>();
   readonly #halted = new Map<NodeId, number>();
   /** The end of a load cannot cut short a block of the event loop that has begun, so the wait allows for one. */
-  #longestHogMs = 0;
+  readonly #longestHogMs = new Map<NodeId | null, number>();
 
   /** Takes every event of the cluster, from before its start. */
   see(event: ClusterEvent): void {
@@ -38,16 +42,19 @@ export class FinalCheck {
       this.#started.set(event.node, event.incarnation);
     else if (event.type === 'machineHalted') this.#halted.set(event.node, event.incarnation);
     else if (event.type === 'burdened' && event.burden?.type === 'hog')
-      this.#longestHogMs = Math.max(this.#longestHogMs, event.burden.forMs);
+      this.#longestHogMs.set(
+        event.node,
+        Math.max(this.#longestHogMs.get(event.node) ?? 0, event.burden.forMs),
+      );
   }
 
   /**
    * Returns the trouble of each node that stays stuck for `stateMachineTimeoutMs` of running time. Sound nodes cost
-   * one status request. The caller must have ended its faults and loads.
+   * one status request. The caller must have ended its own faults and loads, but those of a script may remain.
    * @param interrupted Ends the check at once, without any trouble.
    */
   async run(cluster: Cluster, interrupted: AbortSignal): Promise<Trouble[]> {
-    const waitMs = Math.max(minWaitMs, cluster.options.stateMachineTimeoutMs) + this.#longestHogMs;
+    const waitMs = Math.max(...cluster.nodeIds.map((id) => this.#waitMs(cluster, id)));
     const expired = new AbortController();
     const cancel = runningTimeout(waitMs, () => expired.abort(), clientOf(cluster).engine.platform);
     const polls = cluster.nodeIds.map((id) =>
@@ -58,7 +65,7 @@ export class FinalCheck {
     const statuses = nodes.flatMap(({ status }) => status ?? []);
     const time = `${waitMs / 1000} s at the end of a run`;
     return nodes
-      .filter(({ isStuck }) => isStuck)
+      .filter(({ id, status, isStuck }) => isStuck && !isExplainedByFault(cluster, id, status))
       .map(({ id, status }) => ({
         type: stuckType,
         class: 'failure',
@@ -76,6 +83,12 @@ export class FinalCheck {
     await this.#poll(cluster, id, signal);
   }
 
+  #waitMs(cluster: Cluster, id: NodeId): number {
+    const timeoutMs = Math.max(minWaitMs, cluster.options.stateMachineTimeoutMs);
+    const blockMs = hasFault(cluster, id, ['hog']) ? 0 : (this.#longestHogMs.get(id) ?? 0);
+    return timeoutMs * (hasFault(cluster, id, healableFaults) ? selfReportFactor : 1) + blockMs;
+  }
+
   /** Polls a node until it has shown that it works, it no longer runs, or the signal aborts. */
   async #poll(cluster: Cluster, id: NodeId, signal: AbortSignal): Promise<Polled> {
     let last: NodeStatus | null = null;
@@ -83,7 +96,12 @@ export class FinalCheck {
       for (let pauseMs = 1; this.#shouldWork(cluster, id); pauseMs = Math.min(2 * pauseMs, maxPauseMs)) {
         const [status = null] = await statusOf(cluster, [id], signal);
         // A node whose store has failed applies nothing, and has reported why.
-        if (status === null || !status.participating || isWorking(status, last ?? status))
+        if (
+          status === null ||
+          !status.participating ||
+          isWorking(status, last ?? status) ||
+          awaitsHealing(cluster, status)
+        )
           return { id, status, isStuck: false };
         last = status;
         await cluster.sleep(pauseMs, { signal });
@@ -96,11 +114,34 @@ export class FinalCheck {
     return { id, status: last, isStuck: false };
   }
 
-  /** Whether the node's latest incarnation has started and not halted. If it has exited since, it refuses requests. */
+  /** Whether the node's latest incarnation has started, and is neither halted nor hung. After an exit it refuses requests. */
   #shouldWork(cluster: Cluster, id: NodeId): boolean {
     const { incarnation } = clientOf(cluster).nodes.remote(id);
-    return this.#started.get(id) === incarnation && this.#halted.get(id) !== incarnation;
+    return (
+      this.#started.get(id) === incarnation &&
+      this.#halted.get(id) !== incarnation &&
+      !hasFault(cluster, id, ['hung'])
+    );
   }
+}
+
+function hasFault(cluster: Cluster, id: NodeId, faults: readonly NodeFault[]): boolean {
+  return faults.some((fault) => clientOf(cluster).conditions.faults.eventOf(id, fault) !== null);
+}
+
+/**
+ * An injected hang or load can keep a node from replying, and a disk fault can also keep it from applying. None of them
+ * explains a call that the node itself reports as stuck.
+ */
+function isExplainedByFault(cluster: Cluster, id: NodeId, status: NodeStatus | null): boolean {
+  const faults = status === null ? loadFaults : healableFaults;
+  return status?.waitsFor === undefined && hasFault(cluster, id, ['hung', ...faults]);
+}
+
+/** A disk stall without an end would cost every run the whole wait. */
+function awaitsHealing(cluster: Cluster, { id, waitsFor }: NodeStatus): boolean {
+  const stall = clientOf(cluster).conditions.faults.eventOf(id, 'stallDisk');
+  return waitsFor === undefined && stall?.type === 'diskStalled' && stall.untilMs === null;
 }
 
 /** The applied index alone is not enough, because it moves only after a whole batch, which can take minutes. */

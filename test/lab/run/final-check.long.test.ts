@@ -3,9 +3,12 @@ import test from 'ava';
 import { clientOf, type Cluster } from '../../../src/cluster/cluster.js';
 import { checkResult, runExperiment } from '../../../src/lab.js';
 import { parseResult } from '../../../src/lab/result/read.js';
+import type { NodeId } from '../../../src/raft/brands.js';
 import { renderText } from '../../../src/report/render/text.js';
 import { reportOf } from '../../../src/report/report.js';
 import { followersOf, poll, temporaryFolder } from '../../cluster/support.js';
+import { freeze } from './freeze.js';
+import { lastingFaults } from './lasting-faults.js';
 import { runners } from './trouble.js';
 
 const stateMachine = new URL('../../state-machines/deadlocking.js', import.meta.url).href;
@@ -51,6 +54,28 @@ for (const placement of ['threads', 'processes'] as const) {
     },
   );
 
+  for (const [name, inject] of Object.entries(lastingFaults))
+    test.serial(
+      `regression: ${name} that a script leaves in a run on ${placement} makes no node stuck`,
+      async (t) => {
+        let injected: Promise<unknown> | undefined;
+        const result = await runExperiment(
+          'bench',
+          [{ ...writes, clients: 1, cluster: { ...three, placement } }],
+          {
+            // The run can end before a restart does.
+            onCluster: (cluster) =>
+              void (injected = busyFollower(cluster).then((id) =>
+                inject(cluster, id).catch((error: unknown) => t.like(error, { code: 'clusterStopped' })),
+              )),
+          },
+        );
+        await injected;
+        const { passed, message } = checkResult(result);
+        t.true(passed, message);
+      },
+    );
+
   test.serial(`regression: a throughput run on ${placement} fails with a frozen follower`, async (t) => {
     let frozen: ReturnType<typeof freezeFollower> | undefined;
     const result = await runExperiment('bench', [{ ...writes, cluster: { ...three, placement } }], {
@@ -83,9 +108,15 @@ for (const runner of ['bench', 'stress'] as const)
 
 /** Freezes a follower once the writes have begun. A process gets SIGSTOP. */
 async function freezeFollower(cluster: Cluster): Promise<{ id: string; pid: number | null }> {
+  const id = await busyFollower(cluster);
+  const pids = new Map(await clientOf(cluster).call((supervisor) => supervisor.processIds([id])));
+  await freeze(cluster, id);
+  return { id, pid: pids.get(id) ?? null };
+}
+
+/** Resolves with a follower once the writes have begun. */
+async function busyFollower(cluster: Cluster): Promise<NodeId> {
   const [id] = await followersOf(cluster, (await cluster.waitForLeader()).id);
   await poll(cluster, async () => (await cluster.node(id).status()).commitIndex > 10);
-  const pids = new Map(await clientOf(cluster).call((supervisor) => supervisor.processIds([id])));
-  await cluster.hang(id);
-  return { id, pid: pids.get(id) ?? null };
+  return id;
 }

@@ -6,6 +6,8 @@ import { fakeRealLimits } from '../../cluster/fake-limits.js';
 import { followersOf, poll, simulated } from '../../cluster/support.js';
 import { collectWarnings } from '../../cluster/warnings.js';
 import { gate } from '../../state-machines/gated.js';
+import { freeze } from './freeze.js';
+import { lastingFaults } from './lasting-faults.js';
 
 const stateMachine = new URL('../../state-machines/gated.js', import.meta.url);
 
@@ -49,6 +51,7 @@ const harmless: Readonly<Record<string, (started: Started) => Promise<unknown>>>
   'has yet to hear of the last commit': ({ cluster }) => cluster.propose(4),
   'is isolated': ({ cluster, follower }) => cluster.isolate(follower).then(() => cluster.propose(4)),
   'has a stalled disk': ({ cluster, follower }) => cluster.stallDisk(follower).then(() => cluster.propose(4)),
+  'was hung by a script': ({ cluster, follower }) => cluster.hang(follower),
   'has crashed': ({ cluster, follower }) => cluster.crash(follower),
   'has just restarted': ({ cluster, follower }) => cluster.restart(follower),
   'was removed': ({ cluster, follower }) => cluster.removeNode(follower),
@@ -88,7 +91,7 @@ test.serial('a follower that starts a new call is not stuck, although its applie
 
 test.serial('regression: a follower that does not reply for `stateMachineTimeoutMs` is stuck', async (t) => {
   const { cluster, follower, check } = await start(t, 5000);
-  await cluster.hang(follower);
+  await freeze(cluster, follower);
   await cluster.propose(4);
   const { messages, ms } = await check();
   t.deepEqual(messages, [
@@ -98,10 +101,10 @@ test.serial('regression: a follower that does not reply for `stateMachineTimeout
 });
 
 for (const end of ['resume', 'crash', 'interruption'] as const)
-  test.serial(`the wait for a hung follower ends without trouble on ${end}`, async (t) => {
+  test.serial(`the wait for a frozen follower ends without trouble on ${end}`, async (t) => {
     const { cluster, follower, check } = await start(t);
     const interruption = new AbortController();
-    await cluster.hang(follower);
+    await freeze(cluster, follower);
     const checked = check(interruption.signal);
     await cluster.sleep(300);
     if (end === 'interruption') interruption.abort();
@@ -128,3 +131,27 @@ test.serial('a block of a hog that outlasts its load makes no node stuck', async
   t.deepEqual(messages, []);
   t.true(ms > 4000, `${ms} ms`);
 });
+
+for (const [name, inject] of Object.entries(lastingFaults))
+  for (const role of ['follower', 'leader'])
+    test.serial(
+      `regression: ${name} that a script leaves on a busy ${role} makes no node stuck`,
+      async (t) => {
+        const { cluster, follower, check } = await start(t);
+        const id = role === 'leader' ? (await cluster.waitForLeader()).id : follower;
+        await cluster.propose(4);
+        await inject(cluster, id);
+        for (const command of [5, 6]) await cluster.propose(command, { timeoutMs: 100 }).catch(() => {});
+        const { messages, ms } = await check();
+        t.deepEqual(messages, []);
+        t.true(ms < 2000, `${ms} ms`);
+      },
+    );
+
+for (const name of ['isolate', 'stallDisk', 'slowDisk', 'a flood'] as const)
+  test.serial(`${name} does not hide a deadlock of the same node`, async (t) => {
+    const started = await start(t);
+    await holdReplay(started);
+    await lastingFaults[name](started.cluster, started.follower);
+    t.regex((await started.check()).messages.join(), /started no call/u);
+  });
