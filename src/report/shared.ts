@@ -15,6 +15,7 @@ import type { Block, Chart, Line } from './blocks.js';
 import { noteOmittedFaults } from './findings/omitted-faults.js';
 import { counted, digits } from './words.js';
 import { latenciesOf } from '../lab/result/latency.js';
+import { inObservedTime } from '../lab/result/observed-time.js';
 
 /** The minimum number of elections for a comparison with a published figure. */
 export const minSamplesToCompare = 30;
@@ -80,11 +81,14 @@ export function formatMedianInterval(measured: CellResult): string {
   return interval === null || interval[0] === Infinity ? '' : interval.map(digits).join('–');
 }
 
-/** Counts the false elections of a case, with the virtual time in which a simulation saw them, or the losses of a system. */
-export function describeFalseElections({ summary, stability, lostLeaders }: CellResult): string {
-  if (lostLeaders !== undefined) return `at least ${counted(lostLeaders, 'lost leader')}`;
-  const time = stability === undefined ? '' : ` in ${Number((stability.durationMs / 1000).toPrecision(2))} s`;
-  return `${counted(summary.falseElections, 'false election')}${time}`;
+/** Counts the false elections of a case, or the losses of a system, with the time observed. */
+export function describeFalseElections(measured: CellResult): string {
+  const { summary, lostLeaders } = measured;
+  const count =
+    lostLeaders === undefined
+      ? counted(summary.falseElections, 'false election')
+      : `at least ${counted(lostLeaders, 'lost leader')}`;
+  return `${count}${inObservedTime([measured])}`;
 }
 
 /** Lists the cases that had false elections. */

@@ -125,9 +125,9 @@ const answers: Readonly<Record<string, readonly string[]>> = {
   ],
   stress: [
     'Nothing was measured.',
-    'No false elections without contention.',
+    'No false elections with no load injected.',
     'No false elections under burners:4x.',
-    '2 false elections, 1 of them under hog:100/500@leader.',
+    '2 false elections in 2.7 minutes, 1 of them under hog:100/500@leader.',
   ],
   ablate: [
     'Nothing was measured.',

@@ -323,7 +323,7 @@ test('overload is reported with the offered, completed and refused requests, and
     'The leader stayed.',
   ]);
   t.deepEqual(sentences({ offeredPerSecond: 500 }, 2), [
-    '2 new terms began in 1 of 1 run, although no fault was injected. The figures include these elections. Raise `--election-timeout` to avoid them.',
+    '2 new terms began in 0.003 s, in 1 of 1 run, although no fault was injected. The figures include these elections. Raise `--election-timeout` to avoid them.',
     'Of 1 writes, offered at 500 per second, 1 completed and none was refused. The load generator did not reach 1,000 per second, and latency includes its delay.',
   ]);
 });

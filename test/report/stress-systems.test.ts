@@ -81,8 +81,8 @@ function sweep(system: string, ...sketches: Sketch[]): CellResult[] {
 test('the headline and the table tell an exact count from a lower bound and from none', (t) => {
   for (const [sketch, headline, row] of [
     [exact(0), /^No interruptions under/u, '0 10 20 0 12 30'],
-    [{ ...exact(2), failed: 4 }, /^6 interruptions, under/mu, '6 10 20 12 12 30'],
-    [polled(0), /^No interruptions seen under/u, '≥0 10 20 0 12 30'],
+    [{ ...exact(2), failed: 4 }, /^6 interruptions in 60 s, under/mu, '6 10 20 12 12 30'],
+    [polled(0), /^No interruptions seen in 60 s under/u, '≥0 10 20 0 12 30'],
     [polled(1), /^At least 3 interruptions/u, '≥3 10 20 0 12 30'],
     [unknown, /^Inconclusive/mu, '– 10 20 0 –'],
     [stopped, /no write was acknowledged.*^etcd stopped serving under/msu, '0 10 20 0 12 30'],
@@ -117,8 +117,8 @@ test("regression: a system's threshold blames the timeout only for lost leaders,
   const exit = { member: 'n2', code: 1, signal: null, afterFault: false, run: 1, output: '' };
   const exited = { ...caseOf(exact(1)), exits: { last: [exit], count: 1 } };
   for (const [heavier, headline] of [
-    [caseOf(exact(1)), /^The 150 ms timeout held up to .*\(3 interruptions\)/u],
-    [caseOf({ failed: 1 }), /^etcd held up to .*\(3 failed writes\)/u],
+    [caseOf(exact(1)), /^The 150 ms timeout held up to .*\(3 interruptions in 60 s\)/u],
+    [caseOf({ failed: 1 }), /^etcd held up to .*\(3 failed writes in 60 s\)/u],
     [caseOf(stopped), /^etcd held up to .*stopped serving\)/mu],
     [exited, /^etcd held up to .*a member exited\)/mu],
   ] as const) {
@@ -180,8 +180,8 @@ test('each of two systems under a quota has one row of 80 columns', (t) => {
 
 test('a limit fails on an unknown count and on a system that stopped serving, and names a lower bound', (t) => {
   for (const [limit, sketch, expected, reason] of [
-    ['false-elections=0', exact(0), true, /interruption count of 0 is within/u],
-    ['interruptions=2', exact(1), false, /count of 3 exceeds/u],
+    ['false-elections=0', exact(0), true, /interruption count of 0 in 60 s is within/u],
+    ['interruptions=2', exact(1), false, /count of 3 in 60 s exceeds/u],
     ['interruptions=2/min', polled(1), false, /rate of 3 per minute exceeds/u],
     ['interruptions=99/min', polled(0), true, /only a lower bound/u],
     ['interruptions=99', unknown, false, /has no count of interruptions/u],

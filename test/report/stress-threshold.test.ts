@@ -18,7 +18,7 @@ for (const [what, loads, headline] of [
   [
     'loads in any order',
     { 'disk:90': broke, 'disk:5': {}, 'disk:40': broke, 'disk:20': {} },
-    /^The 150 ms timeout held up to disk:20, and failed under disk:40 \(1 false election\)\./u,
+    /^The 150 ms timeout held up to disk:20, and failed under disk:40 \(1 false election in 20 s\)\./u,
   ],
   [
     'quotas',
@@ -33,7 +33,7 @@ for (const [what, loads, headline] of [
   [
     'failed writes',
     { 'disk:5': writes(9), 'disk:20': writes(9, 998) },
-    /^The cluster held up to disk:5, and failed under disk:20 \(2 failed writes\)/mu,
+    /^The cluster held up to disk:5, and failed under disk:20 \(2 failed writes in 20 s\)/mu,
   ],
   [
     'untested loads',
@@ -64,12 +64,12 @@ for (const [what, loads, headline] of [
   [
     'failed writes in every case',
     { none: writes(9, 900), 'disk:5': writes(9, 900), 'disk:20': broke },
-    /^The cluster failed even without contention \(100 failed writes in 20 s\)/mu,
+    /^The cluster failed even with no load injected \(100 failed writes in 20 s\)/mu,
   ],
   [
     'failed writes out of order',
     { 'disk:5': writes(9, 998), 'disk:20': {} },
-    /Did not hold: disk:5 \(2 failed writes\)/mu,
+    /Did not hold: disk:5 \(2 failed writes in 20 s\)/mu,
   ],
   [
     'false elections that failed writes',
@@ -97,7 +97,7 @@ for (const [what, loads, headline] of [
     { 'main:5/500': {}, 'main:9/500': {}, 'main:900/1000': broke },
     /below 9 per minute.*No false elections up to main:9\/500\./su,
   ],
-  ['two kinds', { 'disk:5': {}, 'pool:20': broke }, /^1 false election, under pool:20/u],
+  ['two kinds', { 'disk:5': {}, 'pool:20': broke }, /^1 false election in 20 s, under pool:20/u],
 ] as const)
   test(`regression: the threshold of a stress test with ${what}`, (t) => {
     t.regex(textOf(ladder(loads)), headline);

@@ -101,7 +101,7 @@ const sweeps: readonly (readonly [title: string, loads: Record<string, Sketch[]>
   ['a long gap in the control leaves no margin', { none: [gap(1.3), {}], [pause]: [{}, {}] }, stable(200)],
   ['an averted election leaves no margin', { none: [{}, {}], [pause]: [averted, {}] }, stable(200)],
   ['unknown gaps leave the margin open', { [pause]: [broke, { heartbeatGaps: null }] }, /is 200 ms.*\nThe margin is unknown/u],
-  ['a false election in the control rules a timeout out', { none: [broke, {}], [pause]: [{}, {}] }, /is 200 ms.*\n.*100 ms had false elections without contention/u],
+  ['a false election in the control rules a timeout out', { none: [broke, {}], [pause]: [{}, {}] }, /is 200 ms.*\n.*100 ms had false elections with no load injected/u],
   ['a load that confirms nothing still rules a timeout out', { 'hog:1/2@leader': [{ ...broke, ...led('hog:1/2@leader', 1, 9) }, {}], 'disk:5': [{}, {}] }, /under disk:5 is 200 ms/u],
   ['two leaders in one run rule a timeout out', { none: [{}, {}], [pause]: [{}, { runs: [{}, { violations: 1 }] }] }, /^1 of \d cases had a safety violation/u],
   ['a clearly lower p99 wins', { [pause]: [fastButBroken, writes(120)] }, better(100)],
@@ -138,7 +138,7 @@ const sweeps: readonly (readonly [title: string, loads: Record<string, Sketch[]>
   ['a load need not be planned for each timeout', { 'disk:5': [{}], [pause]: [{}, {}] }, stable(100)],
   ['a timeout that only the control had is not stable', { none: [{}, {}], [pause]: [broke] }, /^No timeout/u],
   ['two leaders count even if the load had no effect', { [pause]: [{ exerted: false }, { exerted: false, violations: 1 }] }, /^1 of \d cases had a safety violation/u],
-  ['clients at the bounds were served', { [pause]: [writes(150, 900), {}] }, /is 100 ms \(0 false elections, write p99 150 ms, 90 %/u],
+  ['clients at the bounds were served', { [pause]: [writes(150, 900), {}] }, /is 100 ms \(0 false elections in 20 s, write p99 150 ms, 90 %/u],
   ['a further load on a follower does no harm', { [`${pause}+disk:5@follower`]: [{}, {}] }, stable(100)],
   ['a follower that led for a while confirms nothing', { 'disk:5@follower': [led('disk:5@follower', 1, 9), {}] }, /^No timeout.*spared/u],
   ['a leader that was deposed at once lost its load', { 'disk:5@leader': [led('disk:5@leader', 0, 9), {}] }, /^No timeout.*because the load disk:5@leader left/u],
@@ -153,12 +153,12 @@ const sweeps: readonly (readonly [title: string, loads: Record<string, Sketch[]>
   ['loads that were skipped or had no effect show nothing', { none: [{}, {}], [pause]: [skipped, idle] }, /^Inconclusive; not fully tested: /u],
   ['a shorter timeout without a margin is explained', { 'disk:5': [gap(0.99), gap(0.5), {}], [pause]: [broke, gap(0.85), {}] }, /is 300 ms .*\nA timeout of 200 ms had no margin, .* 85 % /u],
   ['a quota that was never used up counts as tested', { 'quota:50': [idle, idle] }, /under quota:50 is 100 ms.*in 2 of 2 runs.*--contention quota:50@all\+burners:1@all/su],
-  ['false elections in the controls are named', { none: [broke, broke], [pause]: [{}, {}] }, /^No timeout is confirmed.*control without contention had 2 false elections/su],
+  ['false elections in the controls are named', { none: [broke, broke], [pause]: [{}, {}] }, /^No timeout is confirmed.*control had 2 false elections/su],
   ['a false election in a recovery rules a timeout out', { [pause]: [{ ...broke, relievedMs: 500 }, {}] }, /is 200 ms.*\n.*100 ms had false elections in the recovery/u],
-  ['both sides of the choice have their figures', { 'disk:5': [{ ...broke, ...writes(120, 980) }, writes(2873, 140)] }, /with 100 ms \(1 false election, .* 120 ms, 98 % .*\) than with 200 ms \(0, 2,?873 ms, 14 %\)/u],
+  ['both sides of the choice have their figures', { 'disk:5': [{ ...broke, ...writes(120, 980) }, writes(2873, 140)] }, /with 100 ms \(1 false election in 20 s, .* 120 ms, 98 % .*\) than with 200 ms \(0, 2,?873 ms, 14 %\)/u],
   ['slow writes qualify the stable timeout', { [pause]: [{ ...broke, ...writes(70, 500) }, writes(400)] }, /is 200 ms, but writes were slow/u],
   ['failed writes qualify the stable timeout', { 'disk:5': [{ ...idle, ...writes(5) }, writes(900, 50)] }, /is 200 ms, but writes failed .* 5 % acknowledged/u],
-  ['one failed write is not rounded away', { 'disk:5': [{ ...broke, ...writes(20) }, writes(60, 999)] }, /is 200 ms \(0 false elections, .* 60.0 ms, 99.9 %/u],
+  ['one failed write is not rounded away', { 'disk:5': [{ ...broke, ...writes(20) }, writes(60, 999)] }, /is 200 ms \(0 false elections in 20 s, .* 60.0 ms, 99.9 %/u],
   ['an unstable longest timeout has its figures', { 'disk:5': [{ ...broke, ...writes(300, 900) }, { ...broke, ...writes(400, 900) }] }, /^No timeout is confirmed.* 400 ms, 90 %/u],
 ];
 
@@ -272,10 +272,16 @@ test('without a sweep, the headline counts the false elections or qualifies thei
   const twice = { elections: [needlessOf('flush'), needlessOf('flush')] };
   const failed = { ...caseOf(pause), failure: { code: 'storeFailed', message: 'full' } } as const;
   for (const [cells, expected] of [
-    [[caseOf('none', broke), caseOf('disk:5', twice)], /^3 false elections, 2 of them under disk:5\./u],
-    [[caseOf('none', broke), caseOf('disk:5')], /^1 false election, without contention\./u],
+    [
+      [caseOf('none', broke), caseOf('disk:5', twice)],
+      /^3 false elections in 40 s, 2 of them under disk:5\./u,
+    ],
+    [[caseOf('none', broke), caseOf('disk:5')], /^1 false election in 20 s, with no load injected\./u],
     [[caseOf(pause, { missing: { type: 'skipped', reason: 'Windows' } })], /^Nothing was measured/u],
-    [[caseOf('disk:5', twice), caseOf(pause, broke)], /^3 false elections, 2 of them under disk:5\./u],
+    [
+      [caseOf('disk:5', twice), caseOf(pause, broke)],
+      /^3 false elections in 40 s, 2 of them under disk:5\./u,
+    ],
     [[failed], /^Inconclusive/u],
     [[caseOf('disk:5', gap(0.98))], /^No false elections under disk:5\.\nThe margin .* 98 %/u],
     ...[idle, skipped, halfFailed].flatMap((untested) => [
@@ -333,7 +339,7 @@ test('regression: a missing margin says that it comes from the control', (t) => 
   for (const control of [gap(1.59), averted])
     t.regex(
       textOf(sweep({ none: [control, {}], [pause]: [{}, {}] })),
-      /100 ms had no margin without contention/u,
+      /100 ms had no margin with no load injected/u,
     );
 });
 

@@ -98,7 +98,7 @@ test('unstable cases show the cost of a load or a profile, with their false elec
   for (const lists of [{ contention }, { profile }])
     t.regex(
       headlineOf(sweepOver({ ...lists, electionTimeoutMs }, unstable)),
-      /takes 30\.0 ms to 60\.0 ms longer .*; 4 false elections occurred$/u,
+      /takes 30\.0 ms to 60\.0 ms longer .*; 4 false elections in \d+ s$/u,
     );
 });
 

@@ -154,8 +154,11 @@ const withTerms = (options: CellOptions, ...all: number[]): string =>
     textOf(resultOf('bench', [cellOf({ writes: true, ...options }, [], [], all.map((newTerms) => ({ ...throughputOf(100), newTerms })))])); // prettier-ignore
 
 test('a throughput report names the terms that began without a fault', (t) => {
-  t.regex(withTerms({}, 14, 0, 34), /^48 new terms began in 2 of 3 runs, although no fault was injected/u);
-  t.regex(withTerms({ fault: 'crash' }, 1, 3), /^2 new terms began in 1 of 2 runs, beyond/u);
+  t.regex(
+    withTerms({}, 14, 0, 34),
+    /^48 new terms began in [\d.]+ s, in 2 of 3 runs, although no fault was injected/u,
+  );
+  t.regex(withTerms({ fault: 'crash' }, 1, 3), /^2 new terms began in [\d.]+ s, in 1 of 2 runs, beyond/u);
   t.notRegex(withTerms({}, 0) + withTerms({ fault: 'crash' }, 1), /new term/u);
 });
 
@@ -256,7 +259,7 @@ test('a limit that is met says so, and says if the elections are too few for its
 test('a stress test is limited in false elections and client wait, and a skipped or unfinished one never passes', (t) => {
   t.regex(
     verdictOf(stressed, 'false-elections=1,client-wait=0.4s').join(),
-    /^false,✗ The false election count of 2 exceeds the limit of 1 \(burners:4x\)\.\s+✓ The longest client wait/u,
+    /^false,✗ The false election count of 2 in 20 s exceeds the limit of 1 \(burners:4x\)\.\s+✓ The longest client wait/u,
   );
   t.deepEqual(
     ['false-elections=2', 'false-elections=6/min', 'false-elections=300/h', 'client-wait=399'].map(

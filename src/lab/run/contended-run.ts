@@ -40,6 +40,7 @@ import { runLoadedTrials } from './loaded-trials.js';
 import { mayReuseThreads, optionsToStart, startMeasured } from './threads.js';
 import { timeoutAt, type WatchedRun } from '../watch/watched-run.js';
 import { defaultFault } from '../model/faults.js';
+import { recoveryMs } from '../result/observed-time.js';
 
 export interface ContendedTask {
   readonly cell: Cell;
@@ -89,8 +90,6 @@ export interface ParentProcess extends Pick<Task, 'recordTrouble' | 'recordWrite
   }>;
 }
 
-/** How long leader faults are injected after the contention has ended. */
-const recoveryMs = 10_000;
 /** The number of slowest elections per run that keep their timelines. */
 const maxTimelines = 20;
 /** The maximum number of stalls in the result. */

@@ -11,6 +11,7 @@ import { limitedValue } from './limited-values.js';
 import type { Limit } from './limits.js';
 import { reservationOf, sampleShortage } from './reservations.js';
 import { caseNoun, describeLimitation, lossNoun } from './words.js';
+import { inObservedTime } from '../result/observed-time.js';
 
 /** One sentence of a verdict. */
 export interface Sentence {
@@ -70,7 +71,7 @@ function aboveLimit(limit: Limit, measured: CellResult): Sentence | null {
   const subject = nameOf(limit, [measured]);
   const where = measured.cell.name === '' ? '' : ` (${measured.cell.name})`;
   if (Number.isNaN(value)) return failureSentence(`${subject} was not measured${where}.`);
-  const [shown, max] = formatApart(limit, value);
+  const [shown, max] = formatApart(limit, value, measured);
   // More samples can outweigh one slow outlier, but they do not excuse a fault or a write that never ended.
   const shortage = value === Infinity ? null : sampleShortage(measured, limit);
   const caveat = shortage === null ? '' : ` ${shortage.text.replace(/^it/u, 'It')}.`;
@@ -93,10 +94,9 @@ function stallNote(limit: Limit, measured: CellResult): string {
 
 /** Words a limit that all cases meet, with what their samples leave open. */
 function withinLimit(limit: Limit, cells: readonly CellResult[]): Sentence {
-  const [shown, max] = formatApart(
-    limit,
-    Math.max(...cells.map((measured) => limitedValue(measured, limit))),
-  );
+  const values = cells.map((measured) => limitedValue(measured, limit));
+  const worst = Math.max(...values);
+  const [shown, max] = formatApart(limit, worst, cells[values.indexOf(worst)] as CellResult);
   const where = cells.length > 1 ? ', in the worst case,' : '';
   const text = `✓ ${nameOf(limit, cells)} of ${shown}${where} is within the limit of ${max}`;
   const reservations = cells.map((measured) => reservationOf(measured, limit));
@@ -142,12 +142,12 @@ function nameOf(limit: Limit, cells: readonly CellResult[]): string {
 }
 
 /** Formats a value and its limit, with more digits if a value above the limit would look equal to it. */
-function formatApart(limit: Limit, value: number): [value: string, max: string] {
+function formatApart(limit: Limit, value: number, measured: CellResult): [value: string, max: string] {
   if (limit.figure === 'falseElections') {
     const unit = limit.per === null ? '' : ` per ${limit.per}`;
     const factor = limit.per === 'hour' ? 60 : 1;
     return [
-      `${Number((factor * value).toFixed(2))}${unit}`,
+      `${Number((factor * value).toFixed(2))}${unit || inObservedTime([measured], 'all')}`,
       `${Number((factor * limit.max).toPrecision(3))}${unit}`,
     ];
   }

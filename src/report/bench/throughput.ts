@@ -17,6 +17,7 @@ import { differencesTable, sweepTable } from '../sweep/tables.js';
 import { trendCharts } from '../sweep/trends.js';
 import { counted, digits } from '../words.js';
 import { faults } from '../../lab/model/faults.js';
+import { inObservedTime } from '../../lab/result/observed-time.js';
 
 const kinds = ['writes', 'reads'] as const;
 type Kind = (typeof kinds)[number];
@@ -118,7 +119,7 @@ function leaderChanges(measured: CellResult, prefix: string): Block[] {
   const { cell, throughput } = measured;
   const extra = unplannedTerms(measured);
   const why = cell.fault === null ? 'although no fault was injected' : 'beyond the one that the fault causes';
-  const text = `${counted(sumOf(extra), 'new term')} began in ${extra.length} of ${counted(throughput.length, 'run')}, ${why}. The figures include these elections. Raise \`--election-timeout\` to avoid them.`;
+  const text = `${counted(sumOf(extra), 'new term')} began${inObservedTime([measured])}, in ${extra.length} of ${counted(throughput.length, 'run')}, ${why}. The figures include these elections. Raise \`--election-timeout\` to avoid them.`;
   return extra.length === 0 ? [] : caseAlert([measured], ['unstable'], prefix + text);
 }
 

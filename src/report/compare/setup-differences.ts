@@ -21,6 +21,7 @@ import { describeCommands } from '../../lab/result/client-commands.js';
 import { busyShare, notableShare } from '../../lab/verdict/machine-findings.js';
 import { inGigabytes } from '../setup/machine.js';
 import { optionWords, percent } from '../words.js';
+import { inObservedTime } from '../../lab/result/observed-time.js';
 
 export interface SetupDifference {
   readonly name: string;
@@ -166,8 +167,10 @@ function backgroundLoad({ machine: a }: Result, { machine: b }: Result): SetupDi
 function incidents(a: CellResult, b: CellResult): SetupDifference[] {
   return Object.entries(incidentCounts).flatMap(([what, count]) => {
     const name = a.cell.name === '' ? what : `${what} (${a.cell.name})`;
+    const isOverTime = what === 'false elections' || what === 'new terms without a fault';
     const [first, second] = [count(a), count(b)];
-    return first + second === 0 ? [] : [{ name, first: String(first), second: String(second) }];
+    const time = (side: CellResult): string => (isOverTime ? inObservedTime([side]) : '');
+    return first + second === 0 ? [] : [{ name, first: `${first}${time(a)}`, second: `${second}${time(b)}` }];
   });
 }
 

@@ -10,6 +10,7 @@ import type { CaseFindingType, StressOutcome } from '../../lab/verdict/finding-t
 import { caseFindings, hasFinding, stressOutcomeOf, type MatchedRule } from '../../lab/verdict/findings.js';
 import { lossNoun } from '../../lab/verdict/words.js';
 import { counted, outcomeWords } from '../words.js';
+import { inObservedTime } from '../../lab/result/observed-time.js';
 
 /** One benchmark case with its completed runs. */
 export interface Contended {
@@ -90,6 +91,11 @@ export function withoutControls(cases: readonly Contended[]): readonly Contended
   return loaded.length > 0 ? loaded : cases;
 }
 
+/** Says in a phrase which load a case had. With `none`, the user may have run a load of their own. */
+export function loadPhrase(contention: string): string {
+  return contention === 'none' ? 'with no load injected' : `under ${contention}`;
+}
+
 /** Returns the distinct contentions of these cases. */
 export function contentionsOf(cases: readonly Contended[]): string[] {
   return [...new Set(cases.map(({ contention }) => contention))];
@@ -122,14 +128,18 @@ export function isExact(cases: readonly Contended[]): boolean {
   return cases.every(({ counting, runs }) => counting === 'exact' || runs.length === 0);
 }
 
-/** Words the count of these cases, such as `2 false elections` or `at least 1 interruption`. */
-export function describeCount(cases: readonly Contended[]): string {
+/**
+ * Words the count of these cases, such as `2 false elections in 20 s` or `at least 1 interruption in 10 s`.
+ * @param observed The cases whose time is given, if the sentence attributes the whole count to them.
+ */
+export function describeCount(cases: readonly Contended[], observed: readonly Contended[] = cases): string {
   const count = falseElectionsOf(cases);
-  const text = counted(count, eventOf(cases));
+  const time = inObservedTime(observed.map(({ of }) => of));
+  const text = `${counted(count, eventOf(cases))}${time}`;
   if (isExact(cases)) return text;
   if (count > 0) return `at least ${text}`;
   return cases.some(({ counting }) => counting === 'polled')
-    ? 'no interruption seen'
+    ? `no interruption seen${time}`
     : 'interruptions unknown';
 }
 

@@ -131,7 +131,7 @@ function tileOf(each: Contended | undefined): Tile {
   if (verdict === 'ineffective') return withoutRate('0*', 'the load did not take effect');
   if (verdict === 'broke' && (each.failures.length > 0 || falseElections === 0)) return tile('broke');
   const value = falseElections === 0 ? 0 : falseElections / minutes;
-  const about = `${name}: ${describeCount([each])} in ${formatRate(60 * minutes)} s`;
+  const about = `${name}: ${describeCount([each])}`;
   return {
     value,
     text: `${counting === 'exact' ? '' : '≥'}${formatRate(value)}`,

@@ -1,5 +1,13 @@
 /** Groups the cases of a `stress` sweep by the setting of the nodes, and finds what speaks against each setting. */
-import { closestCall, describeLosses, eventOf, falseElectionsOf, isTested, type Contended } from './cases.js';
+import {
+  closestCall,
+  describeLosses,
+  eventOf,
+  falseElectionsOf,
+  isTested,
+  loadPhrase,
+  type Contended,
+} from './cases.js';
 import { serviceOf, type Service } from './clients.js';
 import { describeValue, timeoutOption, type Grid } from './grid.js';
 
@@ -88,5 +96,5 @@ export function missingMarginOf({ cases, others }: Setting): string | null {
 
 /** Names a case that is not under the loads of the verdict. */
 function placeOf({ contention }: Contended): string {
-  return contention === 'none' ? 'without contention' : 'under another load';
+  return loadPhrase(contention === 'none' ? contention : 'another load');
 }

@@ -37,6 +37,7 @@ import { electionLatency, latencyHeadline, latencyTable } from '../sweep/latency
 import { compareSweep } from '../sweep/pairs.js';
 import { differencesTable } from '../sweep/tables.js';
 import { causeWords, counted, outcomeWords, percent } from '../words.js';
+import { inObservedTime } from '../../lab/result/observed-time.js';
 
 /** The number of false elections, or of write errors, that the report explains in words. */
 const maxExplained = 3;
@@ -165,7 +166,7 @@ function missingFaultWarning(cells: readonly Contended[]): Block[] {
 function controlWarning(cells: readonly Contended[]): Block[] {
   const judged = withoutControls(cells);
   const controls = cells.filter((each) => !judged.includes(each));
-  const text = `The control without contention had ${describeCount(controls)}, so the load alone does not explain these figures. Close other programs, or raise \`--election-timeout\`.`;
+  const text = `The control had ${describeCount(controls)}, so the load alone does not explain these figures. Close other programs, or raise \`--election-timeout\`.`;
   return caseAlert(controls, ['unstable'], text);
 }
 
@@ -173,7 +174,11 @@ function controlWarning(cells: readonly Contended[]): Block[] {
 function recoveryWarning(cells: readonly Contended[]): Block[] {
   const hit = cells.filter(({ inRecovery }) => inRecovery > 0);
   const count = hit.reduce((sum, { inRecovery }) => sum + inRecovery, 0);
-  const text = `The recovery after the load had ${counted(count, 'false election')} (${brieflyListed(hit.map(({ name }) => name))}). \`electorate explain\` gives the cause.`;
+  const time = inObservedTime(
+    hit.map(({ of }) => of),
+    'recovery',
+  );
+  const text = `The recovery after the load had ${counted(count, 'false election')}${time} (${brieflyListed(hit.map(({ name }) => name))}). \`electorate explain\` gives the cause.`;
   return caseAlert(hit, ['unstableRecovery'], text);
 }
 

@@ -1,5 +1,5 @@
 /** Words the threshold of a ladder: the heaviest load that held, and the lightest that did not. */
-import { counted, formatDuration, listed } from '../../base/text/format.js';
+import { counted, listed } from '../../base/text/format.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
 import { failedWritesOf } from '../../lab/result/system-figures.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
@@ -9,12 +9,14 @@ import {
   eventOf,
   isExact,
   isTested,
+  loadPhrase,
   withoutControls,
   type Contended,
 } from './cases.js';
 import { describeService, serviceOf } from './clients.js';
 import type { Ladder } from './ladder.js';
 import { loadCaveat } from './loads.js';
+import { inObservedTime } from '../../lab/result/observed-time.js';
 
 /** What a ladder shows. */
 interface Threshold {
@@ -83,9 +85,8 @@ export function thresholdOf({ cases, scale, hasAllLoads }: Ladder): Threshold | 
   const claim =
     heaviest !== undefined
       ? `held up to ${heaviest.contention}, and failed under ${lightest.contention}`
-      : `failed even ${lightest.contention === 'none' ? 'without contention' : `under ${lightest.contention}${rank('lightest')}`}`;
-  // If a load held, the evidence for that load gives the duration.
-  const why = ` (${whyNotHeld(lightest)}${heaviest === undefined ? ` in ${formatDuration(lightest.minutes)}` : ''})`;
+      : `failed even ${loadPhrase(lightest.contention)}${lightest.contention === 'none' ? '' : rank('lightest')}`;
+  const why = ` (${whyNotHeld(lightest)})`;
   const reasons = blamesTimeout(lightest) ? [why, ''] : [why];
   return word(
     reasons.map((reason) => `${subjectOf([lightest])} ${claim}${reason}${caveat}.`),
@@ -103,7 +104,7 @@ function whyNotHeld(each: Contended): string | null {
   if (failure !== undefined) return `that case ${failure.what}`;
   if (hasFinding(each.of, 'unstable')) return describeLosses([each]);
   const failedWrites = failedWritesOf(each.runs) ?? 0;
-  return failedWrites > 0 ? counted(failedWrites, 'failed write') : null;
+  return failedWrites > 0 ? `${counted(failedWrites, 'failed write')}${inObservedTime([each.of])}` : null;
 }
 
 function namesOf(cases: readonly Contended[]): string {

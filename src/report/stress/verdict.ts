@@ -16,6 +16,7 @@ import {
   formatCount,
   isExact,
   isTested,
+  loadPhrase,
   withoutControls,
   type Contended,
 } from './cases.js';
@@ -34,6 +35,7 @@ import {
 } from './settings.js';
 import { thresholdOf } from './threshold.js';
 import { counted } from '../words.js';
+import { inObservedTime } from '../../lab/result/observed-time.js';
 
 interface Verdict {
   /** Wordings of the headline, from the most detailed to the shortest. */
@@ -169,7 +171,7 @@ function rankSystems(systems: readonly string[], all: readonly Contended[]): Ver
   const settings = systems.map((name) => under(name, loads));
   const places =
     loads[0] === 'none'
-      ? [' without contention']
+      ? [` ${loadPhrase('none')}`]
       : [` under ${listed(loads)}`, ` under ${counted(loads.length, 'load')}`];
   const delays = settings.flatMap(({ name, service }) =>
     service === null ? [] : `${inMs(service.delayMs)} for ${name}`,
@@ -199,9 +201,9 @@ function stoppedVerdict(cases: readonly Contended[]): Verdict | null {
   const stopped = cases.filter(({ stoppedServing }) => stoppedServing !== null);
   if (stopped.length === 0) return null;
   const names = listed([...new Set(stopped.map(({ system }) => system ?? 'The cluster'))]);
-  const [load, ...others] = contentionsOf(stopped);
+  const [load = '', ...others] = contentionsOf(stopped);
   const number = `in ${stopped.length} of ${counted(cases.length, 'case')}`;
-  const place = load === 'none' ? 'without contention' : `under ${load}`;
+  const place = loadPhrase(load);
   return {
     wordings: [
       `${names} stopped serving ${others.length === 0 ? place : number}.`,
@@ -223,7 +225,7 @@ function sweepVerdict(all: readonly Contended[], grid: Grid, isComplete: boolean
   if (judged.length === 0) return limitedVerdict(cases, limited);
   const settings = settingsOf(grid, judged, isComplete);
   const places = [
-    judged[0] === 'none' ? ' without contention' : ` under ${listed(judged)}`,
+    ` ${loadPhrase(listed(judged))}`,
     ...(judged.length < loads.length
       ? [` under ${judged.length} of ${loads.length} loads`]
       : [...(loads.length > 1 ? [` under ${loads.length} loads`] : []), '']),
@@ -360,9 +362,9 @@ function countVerdict(cases: readonly Contended[]): Verdict {
     const most = falseElectionsOf([worst]);
     const place =
       worst.contention === 'none'
-        ? `without contention${worst.name === 'none' ? '' : ` (${worst.name})`}`
+        ? `${loadPhrase('none')}${worst.name === 'none' ? '' : ` (${worst.name})`}`
         : `under ${worst.name}`;
-    const total = describeCount(cases).replace(/^at/u, 'At');
+    const total = describeCount(cases, most === all ? [worst] : cases).replace(/^at/u, 'At');
     const clients = clientsOf(cases, withoutControls(cases).length > 1 ? 'worst of all cases: ' : '');
     return {
       wordings: word(
@@ -371,13 +373,15 @@ function countVerdict(cases: readonly Contended[]): Verdict {
       ),
     };
   }
-  const none = `No ${eventOf(cases)}s${isExact(cases) ? '' : ' seen'}`;
+  // The evidence below the headline gives the time, unless the cases bound no rate.
+  const timed = describeEvidence(cases, []).length > 0 ? [] : withoutControls(cases).filter(isTested);
+  const none = `No ${eventOf(cases)}s${isExact(cases) ? '' : ' seen'}${inObservedTime(timed.map(({ of }) => of))}`;
   const quiet = cases.filter((each) => each.contention !== 'none' && isTested(each));
   if (quiet.length === 0)
     return untested.length > 0
       ? { wordings: word('Inconclusive') }
       : {
-          wordings: word(`${none} without contention${loadCaveat(cases)}${clientsOf(cases)}`),
+          wordings: word(`${none} ${loadPhrase('none')}${loadCaveat(cases)}${clientsOf(cases)}`),
           held: cases,
         };
   const loads = contentionsOf(quiet);

@@ -2,6 +2,7 @@
 import { counted, listed, percent } from '../../base/text/format.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
 import type { Difference } from '../../lab/result/difference.js';
+import { inObservedTime } from '../../lab/result/observed-time.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';
 import { lossNoun } from '../../lab/verdict/words.js';
@@ -48,7 +49,7 @@ export function describeDefects({ cells }: ComparedSweep): string {
   const bound = cells.some(({ cell }) => cell.system) ? 'at least ' : '';
   const excluded = cells.filter(isExcluded).length;
   return (
-    (elections === 0 ? '' : `; ${bound}${counted(elections, lossNoun(cells))} occurred`) +
+    (elections === 0 ? '' : `; ${bound}${counted(elections, lossNoun(cells))}${inObservedTime(cells)}`) +
     (excluded === 0
       ? ''
       : `; ${counted(excluded, 'unsound case')} ${excluded === 1 ? 'is' : 'are'} not compared`)

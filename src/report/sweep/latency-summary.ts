@@ -38,7 +38,7 @@ export function latencyHeadline(sweep: ComparedSweep): Block[] {
   const only = elected.length === 1 ? latencySummary(first) : null;
   if (only === null) return sweepHeadline(sweep);
   const { name, contention } = first.cell;
-  const load = ` with ${name === 'none' ? 'no load' : name}`;
+  const load = ` with ${name === 'none' ? 'no load injected' : name}`;
   const headlines = [name === contention ? load : ` in the case "${name}"`, ' in one case', ''].map(
     (scope) => `Election latency: ${formatLatency(only)}${scope}${describeDefects(sweep)}.`,
   );

@@ -87,7 +87,7 @@ test.serial('a leader lost between two faults is counted separately', async (t) 
   const [told] = reportOf(result).blocks.flatMap((block) =>
     block.type === 'sentence' && block.tone === 'answer' ? [block.text] : [],
   );
-  t.regex(told ?? '', /, but unstable: 1 false election$/u);
+  t.regex(told ?? '', /, but unstable: 1 false election in [\d.]+ s$/u);
 });
 
 test.serial('a leader that was only cut off stays lost until it has a successor', async (t) => {
