@@ -245,7 +245,11 @@ export const raftReplication: MutantsByFile = {
       'if (reply.term > state.currentTerm) {',
       'if (false) {',
     ],
-    ['everything that a snapshot stands for is forgotten', 'keptShare = 1 / 10', 'keptShare = 0'],
+    [
+      'everything that a snapshot stands for is forgotten',
+      'keptShare: number = 1 / 10',
+      'keptShare: number = 0',
+    ],
     ['a snapshot is replaced under its receiver', 'receipt !== null && contact !== null', 'false'],
     [
       'a peer loses its snapshot, and nobody is told',

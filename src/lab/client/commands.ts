@@ -5,15 +5,18 @@ import { briefText } from '../../base/text/plain-text.js';
 import type { Committed } from '../../runtime/client/call-results.js';
 import { noRejectedWrites, type RejectedWrites } from '../result/trouble.js';
 
+/** Takes the counts of one cluster. `unsent` is the number of commands at the end of the list that it never got. */
+export type RecordWrites = (writes: RejectedWrites, unsent: number) => void;
+
 /** The commands for one cluster. Disposal reports the counts. */
 export class Commands implements Disposable {
   readonly #list: readonly JsonValue[] | undefined;
-  readonly #report: ((writes: RejectedWrites) => void) | undefined;
+  readonly #report: RecordWrites | undefined;
   readonly #writes = { ...noRejectedWrites };
   #sent = 0;
 
   /** @param list The option `clientCommands`, if the case has it. */
-  constructor(list?: readonly JsonValue[], report?: (writes: RejectedWrites) => void) {
+  constructor(list?: readonly JsonValue[], report?: RecordWrites) {
     this.#list = list;
     this.#report = report;
   }
@@ -21,6 +24,14 @@ export class Commands implements Disposable {
   /** The number of the user's commands, which take turns. */
   get length(): number {
     return this.#list?.length ?? 0;
+  }
+
+  /** The size of the user's largest command as JSON. */
+  get maxBytes(): number {
+    return (this.#list ?? []).reduce<number>(
+      (max, each) => Math.max(max, Buffer.byteLength(JSON.stringify(each))),
+      0,
+    );
   }
 
   /**
@@ -48,6 +59,6 @@ export class Commands implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#report?.({ ...this.#writes });
+    this.#report?.({ ...this.#writes }, Math.max(0, this.length - this.#sent));
   }
 }

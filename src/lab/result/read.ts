@@ -418,6 +418,7 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   ),
   rejectedWrites: maybe(object({ count: number, applied: number, firstError: multiline })),
   appliedWrites: maybe(number),
+  unsentCommands: maybe(number),
   snapshots: maybe(object({ taken: number, restored: number })),
   exits: maybe(object({ count: number, last: listOf(memberExit) })),
 });

@@ -123,6 +123,11 @@ export interface CellResult {
    * before or after a run. Absent without that option, and in results of earlier releases.
    */
   readonly appliedWrites?: number | undefined;
+  /**
+   * The number of commands at the end of `clientCommands` that no run has sent. Absent without that option, and in
+   * results of earlier releases.
+   */
+  readonly unsentCommands?: number | undefined;
   /** The snapshots of all nodes. Absent for a simulation or a system, and in results of earlier releases. */
   readonly snapshots?:
     | {

@@ -11,7 +11,8 @@ import { isLoadedBench, type Cell } from '../model/cell.js';
 import type { Run } from '../result/run.js';
 import type { CellResult, Costs, MemberExit, Throughput } from '../result/result.js';
 import { summarizeCell } from '../result/summary.js';
-import { noRejectedWrites, type RejectedWrites, type Trouble } from '../result/trouble.js';
+import { addRejectedWrites, noRejectedWrites, type RejectedWrites, type Trouble } from '../result/trouble.js';
+import type { RecordWrites } from '../client/commands.js';
 
 /**
  * A measured election. Its costs and timeline are computed lazily, because only a few elections need them.
@@ -59,7 +60,7 @@ export interface Task {
   /** Called with the trouble that a node reports. */
   readonly recordTrouble: (trouble: Trouble) => void;
   /** Called once for each cluster, with what its state machine made of the measurement's proposals. */
-  readonly recordWrites: (writes: RejectedWrites) => void;
+  readonly recordWrites: RecordWrites;
   /** Called when a node has taken or restored a snapshot. */
   readonly recordSnapshot?: ((use: SnapshotUse) => void) | undefined;
   readonly found: (found: Found) => void;
@@ -98,7 +99,8 @@ export class CellLog {
   lostLeaders: number | undefined;
   droppedTrials = 0;
   trouble: readonly Trouble[] = [];
-  rejectedWrites: RejectedWrites = noRejectedWrites;
+  #rejectedWrites: RejectedWrites = noRejectedWrites;
+  #unsentCommands: number | undefined;
   readonly snapshots: Record<SnapshotUse, number> = { taken: 0, restored: 0 };
   #exits: CellResult['exits'];
   readonly #sampled: Costs[] = [];
@@ -207,6 +209,12 @@ export class CellLog {
     if (this.#slowest.length > 2 * this.#timelines) this.#dropFastest();
   }
 
+  /** Adds the counts of one cluster. Each starts at the first command, so the longest run decides what was never sent. */
+  recordWrites(writes: RejectedWrites, unsent: number): void {
+    this.#rejectedWrites = addRejectedWrites(this.#rejectedWrites, writes);
+    this.#unsentCommands = Math.min(this.#unsentCommands ?? unsent, unsent);
+  }
+
   /** Counts the exit of a member, and keeps it among the most recent ones. */
   exited(exit: MemberExit): void {
     const { count = 0, last = [] } = this.#exits ?? {};
@@ -243,8 +251,9 @@ export class CellLog {
       ...(this.#suspensionsMs.length > 0 && { suspensionsMs: [...this.#suspensionsMs] }),
       ...(this.includesSuspensions && { includesSuspensions: true }),
       ...(this.trouble.length > 0 && { trouble: this.trouble }),
-      ...(this.rejectedWrites.count > 0 && { rejectedWrites: this.rejectedWrites }),
-      ...(clientCommands && { appliedWrites: this.rejectedWrites.applied }),
+      ...(this.#rejectedWrites.count > 0 && { rejectedWrites: this.#rejectedWrites }),
+      ...(clientCommands && { appliedWrites: this.#rejectedWrites.applied }),
+      ...(clientCommands && this.#unsentCommands !== undefined && { unsentCommands: this.#unsentCommands }),
       ...(engine === 'threads' && system === undefined && { snapshots: { ...this.snapshots } }),
       ...(this.#exits && { exits: this.#exits }),
     };

@@ -209,7 +209,7 @@ class RunProcess {
         if (message.type === 'located') await loads.containers.update(message.processes);
         else if (message.type === 'trouble') recordTrouble(message.trouble);
         else if (message.type === 'warning') warn(message.text);
-        else if (message.type === 'writes') recordWrites(message.writes);
+        else if (message.type === 'writes') recordWrites(message.writes, message.unsent);
         else if (message.type === 'snapshot') recordSnapshot?.(message.use);
         else if (message.type === 'found' || message.type === 'dropped') {
           if (!signal.aborted) leftMs = limitMs;

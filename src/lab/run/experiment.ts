@@ -16,7 +16,7 @@ import { oldSpaceBytes } from '../../base/process/heap.js';
 import { checkNotBundled } from '../../base/installation.js';
 import { manifest } from '../../base/version.js';
 import { whyNoLeader } from '../analysis/no-leader.js';
-import { addRejectedWrites, withTrouble } from '../result/trouble.js';
+import { withTrouble } from '../result/trouble.js';
 import { resolveCell } from './cell.js';
 import type { CellOptions } from './cell-options.js';
 import { CellLog, type Task } from './cell-log.js';
@@ -232,7 +232,7 @@ export async function runCells(
           dropped: () => void (log.droppedTrials += 1),
           exited: (exit) => log.exited(exit),
           recordTrouble: (trouble) => void (log.trouble = withTrouble(log.trouble, trouble)),
-          recordWrites: (writes) => void (log.rejectedWrites = addRejectedWrites(log.rejectedWrites, writes)),
+          recordWrites: (writes, unsent) => log.recordWrites(writes, unsent),
           recordSnapshot: (use) => void (log.snapshots[use] += 1),
           recordRun: (run) => void log.runs.push(run),
           wrote: (throughput) => void log.throughput.push(throughput),

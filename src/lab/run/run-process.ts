@@ -41,7 +41,7 @@ export type FromRun =
   /** A node has reported trouble. It is sent at once, so that a run that fails later does not lose it. */
   | { readonly type: 'trouble'; readonly trouble: Trouble }
   | { readonly type: 'warning'; readonly text: string }
-  | { readonly type: 'writes'; readonly writes: RejectedWrites }
+  | { readonly type: 'writes'; readonly writes: RejectedWrites; readonly unsent: number }
   | { readonly type: 'snapshot'; readonly use: SnapshotUse }
   /**
    * The duration has passed and the in-process contention has ended, so the parent can end the external one.
@@ -82,7 +82,7 @@ export async function serveRun(): Promise<void> {
     found: (found) => send({ type: 'found', found }),
     dropped: () => send({ type: 'dropped' }),
     recordTrouble: (trouble) => send({ type: 'trouble', trouble }),
-    recordWrites: (writes) => send({ type: 'writes', writes }),
+    recordWrites: (writes, unsent) => send({ type: 'writes', writes, unsent }),
     recordSnapshot: (use) => send({ type: 'snapshot', use }),
     warn: (text) => send({ type: 'warning', text }),
     relieve: async () => {

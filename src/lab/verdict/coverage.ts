@@ -15,9 +15,10 @@ export function describeCoverage({ cells }: Result): string[] {
   ].filter((describe) => new Set(tested.map(describe)).size > 1);
   const subjectOf = (measured: CellResult): string =>
     ['The state machine', ...varying.map((describe) => describe(measured))].join(' ');
-  return [...new Set(tested.map(subjectOf))].map(
-    (subject) => `${subject} ${describeCases(tested.filter((each) => subjectOf(each) === subject))}`,
-  );
+  return [...new Set(tested.map(subjectOf))].map((subject) => {
+    const cases = tested.filter((each) => subjectOf(each) === subject);
+    return `${subject} ${describeCases(cases)}${describeUnsent(cases)}`;
+  });
 }
 
 function describeCases(cases: readonly CellResult[]): string {
@@ -38,6 +39,14 @@ function describeCases(cases: readonly CellResult[]): string {
   if (restored > 0 || mayHaveThrown) return `${ran}.`;
   const untested = taken === 0 ? '`snapshot` and `restore` are' : '`restore` is';
   return `${ran}, so ${untested} untested. Combine the fault \`crash\` with a low \`snapshotAfter\`, such as 50.`;
+}
+
+/** Counts the commands that none of these cases has sent, or returns nothing. The cases have the same list. */
+function describeUnsent(cases: readonly CellResult[]): string {
+  const unsent = Math.min(...cases.map(({ unsentCommands = Infinity }) => unsentCommands));
+  if (unsent === 0 || unsent === Infinity) return '';
+  const all = counted(cases[0]?.cell.clientCommands?.length ?? 0, 'command');
+  return ` The last ${unsent.toLocaleString('en')} of ${all} ${unsent === 1 ? 'was' : 'were'} never sent. Shorten the list, or lower \`clientIntervalMs\`.`;
 }
 
 /** A stress test counts the writes that its table shows. The clients of a benchmark have no count of their own. */

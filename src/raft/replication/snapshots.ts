@@ -73,7 +73,7 @@ function replaceSnapshot(turn: Turn, snapshot: Snapshot): void {
  * The fraction of a snapshot's new entries that stays in the log, so that a slightly lagging peer needs no
  * snapshot.
  */
-const keptShare = 1 / 10;
+export const keptShare: number = 1 / 10;
 
 /**
  * Whether this node may replace its snapshot. A leader may not while a peer is receiving the snapshot or the

@@ -10,6 +10,7 @@ import { setupDifferences } from '../../../src/report/compare/setup-differences.
 import type { Committed } from '../../../src/runtime/client/call-results.js';
 import { cellOf, electionOf, resultOf } from '../../report/fixture.js';
 import { testRequiring } from '../../support/requirements.js';
+import { CellLog } from '../../../src/lab/run/cell-log.js';
 
 const cluster = {
   stateMachine: new URL('../../state-machines/troubled.js', import.meta.url),
@@ -56,6 +57,17 @@ test('the commands go out in turn, and a rejected one still has its term', async
   }
   t.deepEqual(sent, [null, 'bad', null, 'bad', null]);
   t.deepEqual(reports, [{ count: 2, applied: 5, firstError: 'error 2' }]);
+});
+
+test('a saved case counts the commands that its longest run did not reach', async (t) => {
+  const { cell } = cellOf({ ...valid, clientCommands: [1, 2, 3, 4, 5] }, []);
+  const log = new CellLog(cell, 1);
+  for (const count of [1, 3, 2]) {
+    using commands = new Commands(cell.clientCommands, (writes, unsent) => log.recordWrites(writes, unsent));
+    for (let at = 0; at < count; at += 1) await commands.commit(async () => ({ term: 1 }) as Committed);
+  }
+  const saved = parseResult(JSON.stringify(resultOf('bench', [log.result()])), 'the result');
+  t.like(saved.cells[0], { appliedWrites: 6, unsentCommands: 2 });
 });
 
 function savedWith(clientCommands: readonly unknown[] | undefined): Result {

@@ -16,10 +16,10 @@ function optionsOf(flaw: string) {
   return { ...simulated, stateMachine, snapshotAfter: 1, audit: false };
 }
 
-async function start(t: ExecutionContext, flaw = 'none') {
+async function start(t: ExecutionContext, flaw = 'none', snapshotAfter = 1) {
   collectWarnings(t);
   fakeRealLimits(t);
-  const cluster = await Cluster.start(optionsOf(flaw));
+  const cluster = await Cluster.start({ ...optionsOf(flaw), snapshotAfter });
   t.teardown(() => cluster.stop());
   await cluster.propose(1);
   const [follower] = await followersOf(cluster, (await cluster.settle()).id);
@@ -49,11 +49,31 @@ test('the final writes report a node that stays behind, unless they are interrup
   ]);
 });
 
-test('regression: the final writes include every command of a long list', async (t) => {
-  const { cluster } = await start(t);
-  await sendFinalWrites(cluster, new Commands([...Array.from({ length: 30 }, () => 0), 1000]), never);
-  t.like(await cluster.propose(0), { result: 1001 });
+const ones = Array.from({ length: 1000 }, () => 1);
+
+for (const snapshotAfter of [50, 400])
+  test(`regression: a slow follower applies 1,000 final writes itself, with a snapshot every ${snapshotAfter}`, async (t) => {
+    const { cluster, follower } = await start(t, 'none', snapshotAfter);
+    await cluster.slowDisk(follower, 10);
+    const installed = cluster.waitFor('snapshotInstalled', { timeoutMs: 11_000 }).catch(() => null);
+    t.deepEqual(await sendFinalWrites(cluster, new Commands(ones), never), []);
+    t.like(await cluster.propose(0), { result: 1001 });
+    t.is(await installed, null);
+  });
+
+test('regression: the final writes report a list that they could not finish', async (t) => {
+  const { cluster, follower } = await start(t);
+  await cluster.slowDisk(follower, 100);
+  const [trouble] = await sendFinalWrites(cluster, new Commands(ones), never);
+  t.regex(trouble?.message ?? '', /^Only \d\d of 1,000 final writes had been applied 10 s after/u);
 });
+
+for (const fault of ['hang', 'crash', 'isolate'] as const)
+  test(`the final writes do not wait for a follower after a script's ${fault}`, async (t) => {
+    const { cluster, follower } = await start(t);
+    await cluster[fault](follower);
+    t.deepEqual(await sendFinalWrites(cluster, new Commands([1]), never), []);
+  });
 
 for (const restores of [true, false])
   test(`regression: a node that ${restores ? 'restores only after' : 'misses'} the final writes leaves ${restores ? 'an' : 'no'} untested restore`, async (t) => {

@@ -37,6 +37,19 @@ for (const [title, cases, line] of [
     /machine had .* 1 restore\./u,
   ],
   [
+    'a list that no case has finished',
+    [3, 2].map((unsentCommands) => ({
+      ...tested(kinds.stress, none, undefined, [1, 2, 3, 4]),
+      unsentCommands,
+    })),
+    /untested.* The last 2 of 4 commands were never sent/u,
+  ],
+  [
+    'an unfinished list with a restore',
+    [{ ...tested(kinds.bench, some, undefined, [1, 2]), unsentCommands: 1 }],
+    /1 restore\. The last 1 of 2 commands was never sent/u,
+  ],
+  [
     'two classes',
     [tested(kinds.stress, some), tested(kinds.stress, none, 'file:///b.js')],
     /b\.js had .* untested/u,
