@@ -135,13 +135,17 @@ test.serial('a block of a hog that outlasts its load makes no node stuck', async
 for (const [name, inject] of Object.entries(lastingFaults))
   for (const role of ['follower', 'leader'])
     test.serial(
-      `regression: ${name} that a script leaves on a busy ${role} makes no node stuck`,
+      `regression: ${name} that a script leaves on a lagging ${role} makes no node stuck`,
       async (t) => {
         const { cluster, follower, check } = await start(t);
         const id = role === 'leader' ? (await cluster.waitForLeader()).id : follower;
+        // The node falls behind, so that its next write brings entries that are already committed.
+        const isolation = await cluster.isolate(id);
         await cluster.propose(4);
         await inject(cluster, id);
-        for (const command of [5, 6]) await cluster.propose(command, { timeoutMs: 100 }).catch(() => {});
+        await cluster.heal(isolation);
+        // A hog starts its first block within one period.
+        await cluster.sleep(name === 'burden' ? 11_000 : 500);
         const { messages, ms } = await check();
         t.deepEqual(messages, []);
         t.true(ms < 2000, `${ms} ms`);
