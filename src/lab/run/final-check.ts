@@ -7,7 +7,7 @@ import { runningTimeout } from '../../base/time/ticker.js';
 import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { NodeStatus } from '../../runtime/actor/node-status.js';
-import { healableFaults, loadFaults, type NodeFault } from '../../runtime/client/active-faults.js';
+import { loadFaults, type NodeFault } from '../../runtime/client/active-faults.js';
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import { statusOf } from '../faults/settle.js';
 import { stuckType, type Trouble } from '../result/trouble.js';
@@ -16,9 +16,6 @@ import { stuckType, type Trouble } from '../result/trouble.js';
 const minWaitMs = 1_000;
 /** The pause between two polls of a node doubles from 1 ms up to this length. */
 const maxPauseMs = 32;
-
-/** A node checks its state machine at intervals, so it reports a stuck call somewhat after the timeout. */
-const selfReportFactor = 1.5;
 
 /** What the polls of one node have shown. */
 interface Polled {
@@ -54,7 +51,10 @@ export class FinalCheck {
    * @param interrupted Ends the check at once, without any trouble.
    */
   async run(cluster: Cluster, interrupted: AbortSignal): Promise<Trouble[]> {
-    const waitMs = Math.max(...cluster.nodeIds.map((id) => this.#waitMs(cluster, id)));
+    const blocksMs = cluster.nodeIds
+      .filter((id) => !hasFault(cluster, id, 'hog'))
+      .map((id) => this.#longestHogMs.get(id) ?? 0);
+    const waitMs = Math.max(minWaitMs, cluster.options.stateMachineTimeoutMs) + Math.max(0, ...blocksMs);
     const expired = new AbortController();
     const cancel = runningTimeout(waitMs, () => expired.abort(), clientOf(cluster).engine.platform);
     const polls = cluster.nodeIds.map((id) =>
@@ -83,12 +83,6 @@ export class FinalCheck {
     await this.#poll(cluster, id, signal);
   }
 
-  #waitMs(cluster: Cluster, id: NodeId): number {
-    const timeoutMs = Math.max(minWaitMs, cluster.options.stateMachineTimeoutMs);
-    const blockMs = hasFault(cluster, id, ['hog']) ? 0 : (this.#longestHogMs.get(id) ?? 0);
-    return timeoutMs * (hasFault(cluster, id, healableFaults) ? selfReportFactor : 1) + blockMs;
-  }
-
   /** Polls a node until it has shown that it works, it no longer runs, or the signal aborts. */
   async #poll(cluster: Cluster, id: NodeId, signal: AbortSignal): Promise<Polled> {
     let last: NodeStatus | null = null;
@@ -96,12 +90,7 @@ export class FinalCheck {
       for (let pauseMs = 1; this.#shouldWork(cluster, id); pauseMs = Math.min(2 * pauseMs, maxPauseMs)) {
         const [status = null] = await statusOf(cluster, [id], signal);
         // A node whose store has failed applies nothing, and has reported why.
-        if (
-          status === null ||
-          !status.participating ||
-          isWorking(status, last ?? status) ||
-          awaitsHealing(cluster, status)
-        )
+        if (status === null || !status.participating || isWorking(status, last ?? status))
           return { id, status, isStuck: false };
         last = status;
         await cluster.sleep(pauseMs, { signal });
@@ -120,28 +109,24 @@ export class FinalCheck {
     return (
       this.#started.get(id) === incarnation &&
       this.#halted.get(id) !== incarnation &&
-      !hasFault(cluster, id, ['hung'])
+      !hasFault(cluster, id, 'hung')
     );
   }
 }
 
-function hasFault(cluster: Cluster, id: NodeId, faults: readonly NodeFault[]): boolean {
-  return faults.some((fault) => clientOf(cluster).conditions.faults.eventOf(id, fault) !== null);
+function hasFault(cluster: Cluster, id: NodeId, fault: NodeFault): boolean {
+  return clientOf(cluster).conditions.faults.eventOf(id, fault) !== null;
 }
 
 /**
- * An injected hang or load can keep a node from replying, and a disk fault can also keep it from applying. None of them
- * explains a call that the node itself reports as stuck.
+ * An injected hang or load can block a node's thread, but does not explain a call that the node itself reports as stuck.
+ * Under a fault of its disk or its links, a node still replies, and applies what it reports as committed.
  */
 function isExplainedByFault(cluster: Cluster, id: NodeId, status: NodeStatus | null): boolean {
-  const faults = status === null ? loadFaults : healableFaults;
-  return status?.waitsFor === undefined && hasFault(cluster, id, ['hung', ...faults]);
-}
-
-/** A disk stall without an end would cost every run the whole wait. */
-function awaitsHealing(cluster: Cluster, { id, waitsFor }: NodeStatus): boolean {
-  const stall = clientOf(cluster).conditions.faults.eventOf(id, 'stallDisk');
-  return waitsFor === undefined && stall?.type === 'diskStalled' && stall.untilMs === null;
+  return (
+    status?.waitsFor === undefined &&
+    (['hung', ...loadFaults] as const).some((fault) => hasFault(cluster, id, fault))
+  );
 }
 
 /** The applied index alone is not enough, because it moves only after a whole batch, which can take minutes. */
