@@ -11,7 +11,7 @@ import { Cluster } from '../../cluster/cluster.js';
 import { Commands } from '../client/commands.js';
 import type { NodeProcesses } from '../contention/containers/node-containers.js';
 import { followProcesses } from '../contention/containers/follow-processes.js';
-import { needsProcesses, readContention } from '../contention/contentions.js';
+import { needsProcesses, readContention, pauseLengthsMs } from '../contention/contentions.js';
 import { startContention } from '../contention/start-contention.js';
 import type { Evidence, NodePause } from '../contention/pressure.js';
 import { StallMonitor } from '../contention/stall-monitor.js';
@@ -252,7 +252,10 @@ export async function runUnderContention(
       }),
     },
   };
-  await started.checkNodes(interrupted, cell.clientCommands && commands);
+  const blocksMs = contention.generators.flatMap(({ kind, text }) =>
+    kind === 'hog' ? pauseLengthsMs(text) : [],
+  );
+  await started.checkNodes(interrupted, cell.clientCommands && commands, Math.max(0, ...blocksMs));
   return report;
 }
 

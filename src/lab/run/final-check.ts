@@ -49,12 +49,14 @@ export class FinalCheck {
    * Returns the trouble of each node that stays stuck for `stateMachineTimeoutMs` of running time. Sound nodes cost
    * one status request. The caller must have ended its own faults and loads, but those of a script may remain.
    * @param interrupted Ends the check at once, without any trouble.
+   * @param ownBlockMs The longest block of the caller's own loads, which no event announces.
    */
-  async run(cluster: Cluster, interrupted: AbortSignal): Promise<Trouble[]> {
+  async run(cluster: Cluster, interrupted: AbortSignal, ownBlockMs: number = 0): Promise<Trouble[]> {
     const blocksMs = cluster.nodeIds
       .filter((id) => !hasFault(cluster, id, 'hog'))
       .map((id) => this.#longestHogMs.get(id) ?? 0);
-    const waitMs = Math.max(minWaitMs, cluster.options.stateMachineTimeoutMs) + Math.max(0, ...blocksMs);
+    const waitMs =
+      Math.max(minWaitMs, cluster.options.stateMachineTimeoutMs) + Math.max(ownBlockMs, ...blocksMs);
     const expired = new AbortController();
     const cancel = runningTimeout(waitMs, () => expired.abort(), clientOf(cluster).engine.platform);
     const polls = cluster.nodeIds.map((id) =>

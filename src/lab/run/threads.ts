@@ -84,7 +84,7 @@ interface StartedCluster extends AsyncDisposable {
    * It is no part of the disposal, because a run that throws may not have undone its fault.
    * @param commands The user's commands. If the run had a snapshot, the nodes first apply them once more.
    */
-  checkNodes(interrupted: AbortSignal, commands?: Commands): Promise<void>;
+  checkNodes(interrupted: AbortSignal, commands?: Commands, ownBlockMs?: number): Promise<void>;
   /** Resolves once a node would pass that check, or the signal aborts. */
   readonly awaitProgress: (id: NodeId, signal: AbortSignal) => Promise<void>;
 }
@@ -127,11 +127,11 @@ export async function startMeasured(
   let untested: readonly Trouble[] = [];
   return {
     cluster,
-    checkNodes: async (interrupted, commands) => {
+    checkNodes: async (interrupted, commands, ownBlockMs) => {
       // A node that is behind may have yet to restore a snapshot.
       if (snapshots.size > 0 && commands !== undefined)
         untested = await sendFinalWrites(cluster, commands, interrupted);
-      for (const trouble of await check.run(cluster, interrupted)) recordTrouble(trouble);
+      for (const trouble of await check.run(cluster, interrupted, ownBlockMs)) recordTrouble(trouble);
     },
     awaitProgress: (id, limit) => check.awaitProgress(cluster, id, limit),
     [Symbol.asyncDispose]: async () => {
