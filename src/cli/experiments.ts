@@ -128,7 +128,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     description:
       'Creates CPU, memory or disk contention, counts false elections (a healthy leader is replaced), ' +
       'and identifies the thread that caused each one. Takes under three minutes. Options accept comma-separated lists, such as --election-timeout 50,150. ' +
-      'With a selector such as @all, @current-leader or @n1, the loads quota, burners and stop hit each node separately.',
+      'With a selector such as @all, @current-leader or @n1, the loads quota, burners, stop and disk hit each node separately.',
     examples: [
       'stress',
       'stress --contention quota:10@all --election-timeout 50,300',

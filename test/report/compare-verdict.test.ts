@@ -60,6 +60,17 @@ for (const [words, cases, plant] of defects)
     }
   });
 
+test("regression: the baseline's trouble hides no other kind, and a dropped trial is no defect of the nodes", (t) => {
+  const before = { ...bench, trouble: [troubleOf('tailDropped', 'trouble')] };
+  const trouble = [...before.trouble, troubleOf('restoreUntested', 'trouble')];
+  t.deepEqual(textOf(before, { ...bench, trouble }).match(/Planted \w+/gu), ['Planted restoreUntested']);
+  const { newFindings } = comparisonOf(loadedBench, { ...loadedBench, droppedTrials: 5, rejectedWrites });
+  t.deepEqual(
+    newFindings.map(({ type }) => type),
+    ['rejectedWrites'],
+  );
+});
+
 test('a finding that fails a comparison appears once, and hides no other', (t) => {
   const trouble = [troubleOf('outcomesDiffer', 'divergence'), troubleOf('nodeStuck', 'failure')];
   t.deepEqual(textOf(bench, { ...bench, trouble }).match(/Planted \w+/gu), [

@@ -125,6 +125,7 @@ export class NodeProcess implements NodeIncarnation {
     this.#call('stallDisk', untilMs === Infinity ? Number.MAX_SAFE_INTEGER / 2 : untilMs);
   slowDisk: NodeIncarnation['slowDisk'] = (delay) => this.#call('slowDisk', delay);
   burden: NodeIncarnation['burden'] = (burden) => this.#call('burden', burden);
+  /** Only a stress test calls this, and it refuses hosts, so the times need no translation to another clock. */
   block: NodeIncarnation['block'] = (fromMs, untilMs) => this.#call('block', fromMs, untilMs);
 
   /** Freezes the whole process. */

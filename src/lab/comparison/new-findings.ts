@@ -20,16 +20,29 @@ export interface NewFinding {
  */
 export function newFindings(first: readonly CellResult[], second: readonly CellResult[]): NewFinding[] {
   if (first.length === 0) return [];
-  const all = second.flatMap((turn) =>
-    caseFindings(turn).map((rule) => ({ ...rule, turn, weight: caseRules[rule.type].severity?.(turn) ?? 0 })),
-  );
+  // One finding covers all lesser trouble, so the baseline accounts only for the events that it had itself.
+  const known = new Set(first.flatMap(({ trouble = [] }) => trouble.map(({ type }) => type)));
+  const withoutKnown = (turn: CellResult): CellResult => ({
+    ...turn,
+    trouble: turn.trouble?.filter((each) => each.class !== 'trouble' || !known.has(each.type)),
+  });
+  const all = second
+    .map(withoutKnown)
+    .flatMap((turn) =>
+      caseFindings(turn).map((rule) => ({
+        ...rule,
+        turn,
+        weight: caseRules[rule.type].severity?.(turn) ?? 0,
+      })),
+    );
   const problem = all.find(({ fails }) => fails.includes('comparison'));
   const worstFirst = all.toSorted((a, b) => b.weight - a.weight);
   return all
     .filter(({ type, isShownByFigures, isNote }) => type !== problem?.type && !isShownByFigures && !isNote)
+    .filter(({ isAboutMeasurement }) => !isAboutMeasurement)
     .filter(({ impliedBy }) => !all.some(({ type }) => impliedBy?.includes(type)))
     .filter(({ type, turn }) => turn === worstFirst.find((each) => each.type === type)?.turn)
-    .filter(({ type }) => !first.some((turn) => hasFinding(turn, type)))
+    .filter(({ type }) => !first.some((turn) => hasFinding(withoutKnown(turn), type)))
     .map(({ type, turn, what, reason }) => ({
       type,
       name: turn.cell.name,

@@ -35,7 +35,7 @@ const olderMethods: readonly OlderMethod[] = [
       measured.some(({ loadSchedule }) => loadSchedule !== undefined)
         ? measured.find(({ cell, loadSchedule }) => loadSchedule === undefined && hadOtherDose(cell))
         : undefined,
-    allowance: ({ figure }) => (figure === 'recovered' ? 0 : Infinity),
+    allowance: (compared) => byTiming(compared, () => Infinity),
     changesDose: true,
     mayMissLoad: true,
     note: (side) =>
@@ -95,16 +95,25 @@ export function haveDifferentDoses(sides: Sides): boolean {
 
 /** Whether releases up to 1.0.0 delivered a load of this case at other times, or in another amount. */
 function hadOtherDose({ contention, fault }: Cell): boolean {
-  const restartsNodes = fault !== null && faults[fault].keepsThread === true;
-  return declaredLoads(contention ?? 'none').some(({ kind, text, periodMs, selector, followsLeader }) => {
+  const loads = declaredLoads(contention ?? 'none');
+  // A block had a random phase, which a restart drew again, and which decided whether it met another load's pause.
+  const didPhaseMatter =
+    (fault !== null && faults[fault].keepsThread === true) ||
+    loads.filter((load) => 'periodMs' in load).length > 1;
+  return loads.some(({ kind, text, periodMs, selector, followsLeader }) => {
     if (periodMs === undefined) return followsLeader && kind === 'burners';
     const tookTurns = kind === 'stop' && !text.includes('~');
     const hitsSeveral = selector === 'all' || selector?.includes(':') === true;
-    return followsLeader || (hitsSeveral && !tookTurns) || (kind === 'hog' && restartsNodes);
+    return (
+      followsLeader ||
+      (hitsSeveral && !tookTurns) ||
+      (kind === 'hog' && didPhaseMatter) ||
+      kind === 'realtime'
+    );
   });
 }
 
-/** Returns the allowance for another timing of faults. It excuses no fault that never ended. */
+/** Returns the allowance for another timing of faults or pauses. It excuses no fault that never ended. */
 function byTiming({ figure }: ComparedFigure, ofFailover: () => number): number {
   if (['unelected', 'unanswered', 'recovered'].includes(figure)) return 0;
   // The waits give the load more time per fault, which changes every count and total.

@@ -20,6 +20,7 @@ import { watchTimes, type BusyLoad } from './cpu-use.js';
 import { HelperThread } from './helper-thread.js';
 import { cpuTickMs, type NeighbourLoad } from './neighbour.js';
 import type { RunningLoad } from './running-load.js';
+import { sharedNowMs } from '../../base/time/clock.js';
 
 const run = promisify(execFile);
 
@@ -136,9 +137,10 @@ async function prepareNeighbours(
     await Promise.all(children.map((child) => isReady(child, priority)));
     const pids = children.flatMap(({ pid }) => pid ?? []);
     const begin = (): void => {
+      const originMs = sharedNowMs();
       for (const { stdin, stdout } of children) {
         stdout.on('data', ({ length }: Buffer) => (reports += length));
-        stdin.write('begin\n');
+        stdin.write(`${originMs}\n`);
       }
     };
     return {

@@ -5,6 +5,7 @@ import { existsSync, fsyncSync, openSync, unlinkSync, writeSync } from 'node:fs'
 import { join } from 'node:path';
 import { processCpuMs, spin } from './burn.js';
 import { minRestShare } from '../../base/limits.js';
+import { sharedNowMs } from '../../base/time/clock.js';
 
 /** The action that the process repeats. */
 export type NeighbourLoad =
@@ -21,25 +22,29 @@ export const cpuTickMs = 10;
 const chunk = Buffer.alloc(1_000_000, 'x');
 
 /**
- * The main function. It prints `ready`, starts on the first input, and prints one character per flush or
- * {@link cpuTickMs}. It exits when stdin closes, so it never outlives its parent.
+ * The main function. It prints `ready`, starts on the first input, which is the time on the shared clock at which
+ * its schedule begins, and prints one character per flush or {@link cpuTickMs}.
+ * It exits when stdin closes, so it never outlives its parent.
  */
 export function disturb(load: NeighbourLoad): void {
   const act = actOf(load);
   // Each report wakes the parent, so there is none where the kernel has better evidence.
   const report = load.type === 'flush' || existsSync('/proc/self/schedstat') ? null : cpuReporter();
-  let originMs: number | undefined;
+  let originMs = 0;
   const turn = (): void => {
-    originMs ??= performance.now();
     act();
     report?.();
     if (load.type !== 'burn' || load.restMs === 0) return void setImmediate(turn);
-    // Late timers must not add up, or the processes of one load would drift apart, and leave a CPU free.
-    const [periodMs, elapsedMs] = [load.forMs + load.restMs, performance.now() - originMs];
+    // The processes of one load share a schedule. If one started late or drifted, it would leave its CPU free.
+    const [periodMs, elapsedMs] = [load.forMs + load.restMs, sharedNowMs() - originMs];
     const dueMs = (Math.round((elapsedMs - load.forMs) / periodMs) + 1) * periodMs;
     setTimeout(turn, Math.max(minRestShare * load.restMs, dueMs - elapsedMs));
   };
-  process.stdin.once('data', turn).on('end', end).on('close', end).on('error', end);
+  const begin = (input: Buffer): void => {
+    originMs = Number(input.toString());
+    turn();
+  };
+  process.stdin.once('data', begin).on('end', end).on('close', end).on('error', end);
   process.stdout.on('error', end).write('ready\n');
 }
 

@@ -46,7 +46,7 @@ function describeUnsent(cases: readonly CellResult[]): string {
   const unsent = Math.min(...cases.map(({ unsentCommands = Infinity }) => unsentCommands));
   if (unsent === 0 || unsent === Infinity) return '';
   const all = counted(cases[0]?.cell.clientCommands?.length ?? 0, 'command');
-  return ` The last ${unsent.toLocaleString('en')} of ${all} ${unsent === 1 ? 'was' : 'were'} never sent. Shorten the list, or lower \`clientIntervalMs\`.`;
+  return ` The last ${unsent.toLocaleString('en')} of ${all} ${unsent === 1 ? 'was' : 'were'} never sent. Run for longer, or lower \`clientIntervalMs\`.`;
 }
 
 /** A stress test counts the writes that its table shows. The clients of a benchmark have no count of their own. */

@@ -230,6 +230,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   // The lost leaders themselves are the finding `unstable`.
   droppedTrials: {
     what: 'dropped trials',
+    isAboutMeasurement: true,
     find: ({ droppedTrials = 0, elections, summary }) =>
       droppedTrials > 0 &&
       `the leader changed before the fault in ${droppedTrials} of ${counted(droppedTrials + elections.filter(isFaultInduced).length, 'trial')}` +
@@ -266,6 +267,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   suspended: {
     what: 'was suspended',
+    isAboutMeasurement: true,
     find: ({ suspensionsMs = [], includesSuspensions }) => {
       if (includesSuspensions === true)
         return 'pauses by Ctrl-Z or SIGSTOP came too often to measure between them, so the figures include them';
@@ -298,6 +300,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   idleRun: {
     what: 'had a run without effective contention',
+    isAboutMeasurement: true,
     find: ({ cell, runs }) => completedRuns(runs).some((run) => !testsContention(cell.contention, run)),
     fails: [],
     stress: 'ineffective',
@@ -319,6 +322,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   leftLeader: {
     what: 'had a load that left the leader',
+    isAboutMeasurement: true,
     find: ({ runs }) => loadsByRun(runs).flat().some(hasLeftLeader),
     fails: ['timeout'],
   },
@@ -331,6 +335,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   // A result from before 0.6.0 cannot show any of the four findings above.
   unrecordedLoad: {
     what: 'has no record of which nodes its load hit',
+    isAboutMeasurement: true,
     find: ({ cell, runs }) =>
       cell.system === undefined &&
       cell.contention !== 'none' &&
@@ -392,6 +397,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   unusedQuota: {
     what: 'had a run that did not use up its CPU quota',
+    isAboutMeasurement: true,
     find: ({ cell, runs }) =>
       cell.contention !== 'none' && runs.some((run) => !run.exerted && testsContention(cell.contention, run)),
     fails: [],
@@ -405,6 +411,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   lateClient: {
     what: 'had a client that fell behind',
+    isAboutMeasurement: true,
     find: describeLateClient,
     fails: [],
     mayExplainFailure: true,
@@ -412,6 +419,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   pausedRun: {
     what: 'was disturbed',
+    isAboutMeasurement: true,
     find: describePauses,
     fails: [],
     severity: ({ throughput }) => Math.max(...throughput.map(({ longestStallMs = 0 }) => longestStallMs)),
@@ -419,6 +427,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   drifted: {
     what: 'drifted in the time for pre-vote and vote',
+    isAboutMeasurement: true,
     find: (measured) => driftOf(measured)?.text ?? null,
     fails: [],
     severity: (measured) => driftOf(measured)?.ratio ?? 0,

@@ -107,11 +107,6 @@ export function verdictOf(
   }
   if (!hasPassed(comparison))
     return judgement('The comparison does not pass, because these results cannot be fully compared.', 'bad');
-  if (comparison.tables.some(haveDifferentDoses))
-    return say(
-      'The doses of a load differ, so these results cannot tell whether the second is worse under it.',
-      'answer',
-    );
   const excused = all.filter((figure) => isExcusedByTiming(figure, maxRegression));
   if (excused.length > 0)
     return say(
@@ -137,6 +132,11 @@ export function verdictOf(
     return judgement(
       'More faults in the second result were never recovered from, but too few to show a regression.',
       'warning',
+    );
+  if (comparison.tables.some(haveDifferentDoses))
+    return say(
+      'The doses of a load differ, so these results cannot tell whether the second is worse under it.',
+      'answer',
     );
   if (better.length > 0 && isSecondUnstable)
     return judgement(describeChange(better, 1, ', but it has false elections'), 'warning');

@@ -76,6 +76,7 @@ test('against the older schedule of a load, a case is neither worse nor better',
     following,
     'burners:1@current-leader',
     'disk:5/50@all',
+    'realtime:5/50',
     'hog:5/50@n1',
     'stop:5/~50@n1:n2',
   ])
@@ -92,6 +93,24 @@ test('against the older schedule of a load, a case is neither worse nor better',
       t.is(outcomeOf(withRuns(before, { exerted: false }), now), 'held note');
       t.is(outcomeOf(before, withRuns(now, { exerted: false })), 'held weak note');
     }
+});
+
+test('regression: another dose excuses no fault without a new leader', (t) => {
+  const now = scheduled(following, 200);
+  const lost = { outcome: 'nobody', electedMs: null, winner: null } as const;
+  const elections = now.elections.map((each, at) => (at % 2 === 0 ? each : Object.assign({}, each, lost)));
+  t.is(outcomeOf(present(following, 200), { ...now, elections }), 'regressed note');
+});
+
+test('without restarts, a block on one node has another dose only beside another periodic load', (t) => {
+  for (const [load, expected] of [
+    ['hog:5/50@n1+burners:1', 'regressed'],
+    ['hog:5/50@n1+hog:5/50@n2', 'held note'],
+  ] as const) {
+    const [before, now] = [present(load, 200), scheduled(load, 900)];
+    const cell = { ...now.cell, fault: 'hang' } as const;
+    t.is(outcomeOf({ ...before, cell }, { ...now, cell }), expected);
+  }
 });
 
 test('the older schedule excuses nothing under other loads, or between results of one schedule', (t) => {

@@ -46,7 +46,8 @@ const steady: Record<string, [meters.LevelMeter, 'level' | 'rate', number, numbe
   'processes:2': [meters.busyProcesses, 'level', 1.9, 2],
   'spawns:2': [meters.liveProcesses, 'level', 2, 2],
   'flushes:2': [meters.liveProcesses, 'level', 2, 2],
-  'pool:6': [meters.queuedHashes, 'level', 5.7, 6.3],
+  // A seventh hash, of one iteration, measures how long a job waits.
+  'pool:6': [meters.queuedHashes, 'level', 6, 7],
   'starve:1@leader': [meters.starvedNodes, 'level', 0.9, 1],
   'starve:1@all': [meters.starvedNodes, 'level', 2.8, 3],
   'memory:10@current-leader': [meters.loadedNodes, 'level', 1, 1.1],
@@ -66,7 +67,10 @@ for (const text of texts) if ((await whyUnavailable(text)) === null) available.a
 const withLoad = (text: string) => testRequiring('/proc', { trait: text, isPresent: available.has(text) });
 
 test('every kind of load is counted', (t) => {
-  t.deepEqual(new Set(texts.map((text) => text.split(':')[0])), new Set(Object.keys(contentions)));
+  t.deepEqual(
+    [...new Set(texts.map((text) => text.split(':')[0]))].toSorted(),
+    Object.keys(contentions).toSorted(),
+  );
 });
 
 for (const [text, [meter, perPeriod]] of Object.entries(periodic))
@@ -87,7 +91,7 @@ for (const [text, [meter, perPeriod]] of Object.entries(periodic))
       const slack = text.includes('~') ? 3 : 1.2;
       const missed = situation === 'restarts' && text.includes('@') ? Math.min(2, perPeriod) : 0;
       t.true(pauses.length <= expected + slack && pauses.length >= expected - slack - missed, about);
-      t.true(Math.abs(lengthMs - forMs) < forMs / 4, about);
+      t.true(Math.abs(lengthMs - forMs) < (text.startsWith('quota') ? 25 : 12), about);
       t.true(overlapMs(pauses) < forMs / 4, about);
     }
   });
