@@ -71,6 +71,13 @@ test("regression: the baseline's trouble hides no other kind, and a dropped tria
   );
 });
 
+test('regression: results whose summaries were left out still compare', (t) => {
+  for (const sound of Object.values(kinds)) {
+    const trimmed = { ...sound, summary: {} as CellResult['summary'] };
+    t.is(textOf(trimmed, trimmed), textOf(sound, sound));
+  }
+});
+
 test('a finding that fails a comparison appears once, and hides no other', (t) => {
   const trouble = [troubleOf('outcomesDiffer', 'divergence'), troubleOf('nodeStuck', 'failure')];
   t.deepEqual(textOf(bench, { ...bench, trouble }).match(/Planted \w+/gu), [

@@ -29,6 +29,7 @@ const reports: readonly [string, CellResult[], RegExp][] = [
   ['a benchmark under load', [unstable(kinds.loadedBench)], /1 false election in 40 s/u],
   ['a simulation', [{ ...kinds.simulation, stability: { durationMs: 60_000, falseElections: 2 } }], /2 false elections in 60 s/u],
   ['a sweep', [unstable(kinds.bench, 'a'), unstable(kinds.bench, 'b')], /2 false elections in 12 s/u],
+  ['a sweep with a stable case', [kinds.bench, unstable(kinds.bench, 'b')], /1 false election in 6\.1 s/u],
   ['throughput', [{ ...kinds.throughput, throughput: [{ run: 1, writes: twoSeconds, reads: twoSeconds, newTerms: 1 }] }], /1 new term began in 4 s/u],
   ['a benchmark of a system', [{ ...kinds.systemBench, lostLeaders: 2 }], /2 lost leaders in 6\.1 s/u],
   ['a stress test of a system', [withSystemRuns(kinds.systemStress, { interruptions: { count: 1, exact: true } })], /2 interruptions in 40 s/u],

@@ -2,7 +2,7 @@
 import type { CellResult } from '../result/result.js';
 import { caseRules } from '../verdict/finding-table.js';
 import type { CaseFindingType } from '../verdict/finding-types.js';
-import { caseFindings, hasFinding } from '../verdict/findings.js';
+import { nodeAndWriteFindings, hasFinding } from '../verdict/findings.js';
 import { caseNoun, withReason } from '../verdict/words.js';
 
 /** A finding of a case that no turn of its baseline has. It does not decide whether the comparison passes. */
@@ -26,20 +26,17 @@ export function newFindings(first: readonly CellResult[], second: readonly CellR
     ...turn,
     trouble: turn.trouble?.filter((each) => each.class !== 'trouble' || !known.has(each.type)),
   });
-  const all = second
-    .map(withoutKnown)
-    .flatMap((turn) =>
-      caseFindings(turn).map((rule) => ({
-        ...rule,
-        turn,
-        weight: caseRules[rule.type].severity?.(turn) ?? 0,
-      })),
-    );
+  const all = second.map(withoutKnown).flatMap((turn) =>
+    nodeAndWriteFindings(turn).map((rule) => ({
+      ...rule,
+      turn,
+      weight: caseRules[rule.type].severity?.(turn) ?? 0,
+    })),
+  );
   const problem = all.find(({ fails }) => fails.includes('comparison'));
   const worstFirst = all.toSorted((a, b) => b.weight - a.weight);
   return all
     .filter(({ type, isShownByFigures, isNote }) => type !== problem?.type && !isShownByFigures && !isNote)
-    .filter(({ isAboutMeasurement }) => !isAboutMeasurement)
     .filter(({ impliedBy }) => !all.some(({ type }) => impliedBy?.includes(type)))
     .filter(({ type, turn }) => turn === worstFirst.find((each) => each.type === type)?.turn)
     .filter(({ type }) => !first.some((turn) => hasFinding(withoutKnown(turn), type)))

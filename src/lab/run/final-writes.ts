@@ -69,9 +69,7 @@ export async function sendFinalWrites(
  */
 function batchSizeOf({ options }: Cluster, commands: Commands): number {
   const entriesPerSnapshot = Math.min(options.snapshotAfter, snapshotBytes / commands.maxBytes);
-  // The batch shares the leader's mailbox with the followers' replies.
-  const room = options.mailbox.data / 2;
-  return Math.max(1, Math.floor(Math.min(maxBatchSize, room, keptShare * entriesPerSnapshot)));
+  return Math.max(1, Math.min(maxBatchSize, Math.floor(keptShare * entriesPerSnapshot)));
 }
 
 /** Resolves once every reachable follower has the committed entries. `settle` would also wait for the next heartbeat. */

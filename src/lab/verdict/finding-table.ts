@@ -391,6 +391,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   unworkableTiming: {
     what: 'may get no stable leader',
+    isAboutMeasurement: true,
     find: describeUnworkableTiming,
     severity: ({ summary }) => summary.unelected + summary.falseElections + (summary.marks.leaderLost ?? 0),
     fails: [],

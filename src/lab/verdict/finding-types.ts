@@ -95,7 +95,7 @@ export interface FindingRule<Subject> {
   readonly stress?: Exclude<StressOutcome, 'held'>;
   /** Set if a heavy load causes the finding in sound nodes too, so that it marks a threshold and no defect. */
   readonly isOverload?: true;
-  /** Set if the finding is about a case's load or instruments, and not its nodes or writes. Equal runs differ in those. */
+  /** Set if the finding is about a case's settings, load or instruments, and not about its nodes or writes. */
   readonly isAboutMeasurement?: true;
   /** Set if a script gets a process warning. A sound or aborted experiment must never have such a finding. */
   readonly warns?: true;

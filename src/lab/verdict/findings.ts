@@ -57,6 +57,11 @@ export function warnedFindings(measured: CellResult): MatchedRule[] {
   return matchRules(caseRules, measured, ({ warns }) => warns === true);
 }
 
+/** Returns the findings of a case, without those about the measurement itself. */
+export function nodeAndWriteFindings(measured: CellResult): MatchedRule[] {
+  return matchRules(caseRules, measured, ({ isAboutMeasurement }) => isAboutMeasurement !== true);
+}
+
 /** Returns the findings of these types that a result has as a whole. */
 export function resultFindingsOfType(result: Result, types: readonly ResultFindingType[]): Finding[] {
   const isWanted: RuleFilter = (rule) => types.some((type) => resultRules[type] === rule);

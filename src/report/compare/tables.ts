@@ -117,11 +117,12 @@ function labelOf({ figure, statistic }: ComparedFigure, { sampled }: ComparedCel
 }
 
 function valuesOf(figure: ComparedFigure): string[] {
+  const isExcused = !figure.decides && specOf(figure.figure).decides !== null;
   const verdict = isOnlyDoubled(figure) ? 'doubled' : figure.shown === 'none' ? '' : figure.shown;
   return [
     digits(figure.a),
     digits(figure.b),
     formatDifference(figure),
-    verdict && !figure.decides ? `(${verdict})` : verdict,
+    verdict && !figure.decides ? `(${verdict})` : verdict || (isExcused ? 'not judged' : ''),
   ];
 }

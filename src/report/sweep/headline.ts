@@ -44,12 +44,14 @@ export function sweepHeadline(sweep: ComparedSweep): Block[] {
 
 /** Returns the clauses on false elections and on excluded cases. The table says which cases had false elections. */
 export function describeDefects({ cells }: ComparedSweep): string {
-  const elections = cells.reduce((sum, each) => sum + countFalseElections(each), 0);
+  // The time of the stable cases would dilute the rate.
+  const unstable = cells.filter((each) => countFalseElections(each) > 0);
+  const elections = unstable.reduce((sum, each) => sum + countFalseElections(each), 0);
   // Polling can miss a system's change of leader.
   const bound = cells.some(({ cell }) => cell.system) ? 'at least ' : '';
   const excluded = cells.filter(isExcluded).length;
   return (
-    (elections === 0 ? '' : `; ${bound}${counted(elections, lossNoun(cells))}${inObservedTime(cells)}`) +
+    (elections === 0 ? '' : `; ${bound}${counted(elections, lossNoun(cells))}${inObservedTime(unstable)}`) +
     (excluded === 0
       ? ''
       : `; ${counted(excluded, 'unsound case')} ${excluded === 1 ? 'is' : 'are'} not compared`)

@@ -7,6 +7,7 @@ import { verdictOf } from '../../../src/report/compare/compare.js';
 import { cellOf, electionOf, needlessOf, runOf } from '../../report/fixture.js';
 import { resultWith, withRuns } from '../verdict/kinds.js';
 import { watchWarnings } from '../warnings.js';
+import { overviewTable } from '../../../src/report/compare/tables.js';
 
 const [fixed, following] = ['stop:1400/2000@n3', 'stop:400/1000@current-leader'];
 
@@ -93,6 +94,15 @@ test('against the older schedule of a load, a case is neither worse nor better',
       t.is(outcomeOf(withRuns(before, { exerted: false }), now), 'held note');
       t.is(outcomeOf(before, withRuns(now, { exerted: false })), 'held weak note');
     }
+});
+
+test('a figure under another dose does not look like one without a difference', (t) => {
+  const { cells } = compareCases(
+    [resultWith(present(following, 200))],
+    [resultWith(scheduled(following, 50))],
+    0,
+  );
+  t.regex(JSON.stringify(overviewTable(cells)), /"not judged"/u);
 });
 
 test('regression: another dose excuses no fault without a new leader', (t) => {

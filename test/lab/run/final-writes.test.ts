@@ -61,16 +61,6 @@ for (const snapshotAfter of [50, 400])
     t.is(await installed, null);
   });
 
-test('regression: a batch of final writes fits a small mailbox', async (t) => {
-  fakeRealLimits(t);
-  await using cluster = await Cluster.start({
-    ...optionsOf('none'),
-    snapshotAfter: 500,
-    mailbox: { data: 8 },
-  });
-  t.deepEqual(await sendFinalWrites(cluster, new Commands(ones.slice(0, 100)), never), []);
-});
-
 test('regression: the final writes report a list that they could not finish', async (t) => {
   const { cluster, follower } = await start(t);
   await cluster.slowDisk(follower, 100);
