@@ -77,6 +77,8 @@ for (const [text, [meter, perPeriod]] of Object.entries(periodic))
   withLoad(text).serial(`${text} delivers its pauses`, async (t) => {
     const windows: { situation: string; fromMs: number; untilMs: number }[] = [];
     const all: Pause[] = await inEachSituation(t, text, meter, async (situation) => {
+      // Starting a load delays this thread too, which a meter can take for a pause.
+      if (windows.length === 0) await setTimeout(everyMs / 2);
       const fromMs = sharedNowMs();
       await setTimeout(periods * everyMs);
       windows.push({ situation, fromMs, untilMs: sharedNowMs() });
