@@ -26,7 +26,7 @@ const trialsPerPeriod = 3;
  */
 export class FaultMoments {
   /**
-   * Whether a fault hits whoever leads at its moment. A load on the current leader may depose it once per period, so
+   * Whether a fault hits the leader at its moment. A load on the current leader may depose it once per period, so
    * the trials that keep their leader would reach only the end of the period.
    */
   readonly followsLeader: boolean;

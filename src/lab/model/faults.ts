@@ -39,7 +39,7 @@ interface FaultDefinition {
    * - `ended`: its thread has exited, and its peers may get an exit notice.
    * - `silent`: its messages no longer arrive.
    * - `heard`: its heartbeats continue for a while, which the analytical model does not cover.
-   * - `givesWay`: it gives up leadership voluntarily.
+   * - `givesWay`: it steps down voluntarily.
    * - `none`: there was no leader.
    */
   readonly leader: 'ended' | 'silent' | 'heard' | 'givesWay' | 'none';
