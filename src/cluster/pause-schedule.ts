@@ -1,6 +1,6 @@
 /**
  * The schedule of a periodic load. It is fixed when the load begins, so no election, restart or late timer changes how
- * often the load strikes. A pause is one active phase of the load, such as a block, a disk stall or a suspension.
+ * often the load is active. A pause is one active phase of the load, such as a block, a disk stall or a suspension.
  */
 import { drawGapMs } from '../base/options/delay.js';
 import type { EventLoop } from '../base/time/event-loop.js';

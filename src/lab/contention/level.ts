@@ -111,16 +111,13 @@ export function pauseTargetText(nodes: NodeChoice | null): string {
   return targetText(nodes === null || nodes === 'all' ? 'current-leader' : nodes);
 }
 
-/** Resolves a target to node ids. `follower` is the first node that is not the leader. */
-export function chosenNodes(
-  choice: Exclude<NodeChoice, 'current-leader'>,
-  leader: NodeId,
-  ids: readonly NodeId[],
-): readonly NodeId[] {
+/** Returns the nodes of a target while `leader` leads. `follower` is the first node that is not the leader. */
+export function chosenNodes(choice: NodeChoice, leader: NodeId, ids: readonly NodeId[]): readonly NodeId[] {
   switch (choice) {
     case 'all':
       return ids;
     case 'leader':
+    case 'current-leader':
       return [leader];
     case 'follower':
       return ids.filter((id) => id !== leader).slice(0, 1);

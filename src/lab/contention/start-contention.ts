@@ -34,7 +34,7 @@ export async function startContention(
       if (!('begin' in generator)) continue;
       const choice = generator.nodes ?? 'all';
       const followsLeader = choice === 'current-leader';
-      const nodes = chosenNodes(followsLeader ? 'leader' : choice, leader, cluster.nodeIds);
+      const nodes = chosenNodes(choice, leader, cluster.nodeIds);
       running.push(
         await generator.begin({
           cluster,

@@ -68,7 +68,7 @@ function differenceColumn({ comparisons, figure }: ComparedSweep): Column {
     if (effect === null && pair.whole.verdict !== 'tie') return 'too few samples';
     if (effect === null) return pair.isMedianTieOnly ? 'p50 tie' : 'tie';
     const text = formatDifference(effect.shown, figure.digits);
-    if (effect.shown === pair.whole) return text;
+    if (!isOfCampaign(effect)) return text;
     if (!isOutweighed(effect)) return `campaign ${text}`;
     return `campaign ${signed(effect.shown.difference)}, but p50 ${signed(pair.whole.difference)}`;
   };

@@ -170,10 +170,7 @@ export class NodeContainers implements AsyncDisposable {
       if (limited.has(id)) await this.#containerOf(id).makeCgroup();
       this.#containerOf(id).beginRun();
     }
-    for (const part of this.#parts) {
-      const { nodes } = part.generator;
-      await this.#beginIn(part, chosenNodes(nodes === 'current-leader' ? 'leader' : nodes, leader, ids));
-    }
+    for (const part of this.#parts) await this.#beginIn(part, chosenNodes(part.generator.nodes, leader, ids));
     this.#beganMs = performance.now();
   }
 
