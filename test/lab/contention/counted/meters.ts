@@ -1,8 +1,9 @@
 /** Measures real loads without their own evidence: from `/proc`, from events, and from the clock of a bystander. */
 import { createHook } from 'node:async_hooks';
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { createInterface } from 'node:readline';
 import { timesOfThread, treeOf } from '../../../../src/base/process/process-tree.js';
 import { sharedNowMs } from '../../../../src/base/time/clock.js';
@@ -26,22 +27,43 @@ export type LevelMeter = (scene: Scene) => () => number | Promise<number>;
 /** A gap in a clock that is shorter than this comes from the machine. */
 const minGapMs = 60;
 
-/** The times for which descendants of this process are stopped. */
-export function stoppedProcesses({ teardown }: Pick<Scene, 'teardown'>): Pause[] {
-  const [pauses, open] = [[] as Pause[], new Map<number, Pause>()];
+/** Samples the descendants of this process. A pause lasts for as long as `findPaused` keeps returning its name. */
+function samplePauses(teardown: Scene['teardown'], findPaused: (pids: number[]) => string[]): Pause[] {
+  const [pauses, open] = [[] as Pause[], new Map<string, Pause>()];
   let [pids, ticks] = [[] as number[], 0];
   const timer = setInterval(() => {
     if (ticks++ % 10 === 0) pids = treeOf(process.pid);
-    for (const pid of pids) {
-      const [pause, nowMs] = [open.get(pid), sharedNowMs()];
-      if (stateOf(pid) !== 'T') open.delete(pid);
-      else if (pause !== undefined) pause.untilMs = nowMs;
-      else pauses.push(open.set(pid, { node: `${pid}`, fromMs: nowMs, untilMs: nowMs }).get(pid) as Pause);
+    const [paused, nowMs] = [findPaused(pids), sharedNowMs()];
+    for (const node of open.keys()) if (!paused.includes(node)) open.delete(node);
+    for (const node of paused) {
+      const pause = open.get(node) ?? { node, fromMs: nowMs, untilMs: nowMs };
+      if (!open.has(node)) pauses.push(pause);
+      open.set(node, pause);
+      pause.untilMs = nowMs;
     }
   }, 4);
   teardown(() => clearInterval(timer));
   return pauses;
 }
+
+/** The times for which descendants of this process are stopped. */
+export function stoppedProcesses({ teardown }: Pick<Scene, 'teardown'>): Pause[] {
+  return samplePauses(teardown, (pids) => pids.filter((pid) => stateOf(pid) === 'T').map(String));
+}
+
+/**
+ * The times for which every CPU has a runnable real-time process, seen from a higher priority. The gaps of an ordinary
+ * thread would not show them, because Linux lets such a thread run now and then.
+ */
+export const occupiedCpus: PauseMeter = ({ teardown }) => {
+  execFileSync('chrt', ['--reset-on-fork', '--fifo', '--pid', '2', `${process.pid}`]);
+  teardown(() => execFileSync('chrt', ['--other', '--pid', '0', `${process.pid}`]));
+  const [state, cpu, realtimePriority] = [0, 36, 37];
+  return samplePauses(teardown, (pids) => {
+    const busy = pids.map(statOf).filter((stat) => stat[state] === 'R' && stat[realtimePriority] === '1');
+    return new Set(busy.map((stat) => stat[cpu])).size === availableParallelism() ? [''] : [];
+  });
+};
 
 /** The gaps in the clock of a busy process, which gets the loads on a whole process in place of this one. */
 export const bystanderGaps: PauseMeter = async ({ loads, teardown }) => {

@@ -34,7 +34,7 @@ const periodic: Record<string, [meters.PauseMeter, number]> = {
   'freeze:100/400': [meters.bystanderGaps, 1],
   'quota:75/400': [meters.bystanderGaps, 1],
   'quota:75/400@pod': [meters.bystanderGaps, 1],
-  'realtime:100/400': [meters.ownGaps, 1],
+  'realtime:100/400': [meters.occupiedCpus, 1],
   'main:100/400': [meters.ownGaps, 1],
 };
 
@@ -77,8 +77,6 @@ for (const [text, [meter, perPeriod]] of Object.entries(periodic))
   withLoad(text).serial(`${text} delivers its pauses`, async (t) => {
     const windows: { situation: string; fromMs: number; untilMs: number }[] = [];
     const all: Pause[] = await inEachSituation(t, text, meter, async (situation) => {
-      // Starting a load delays this thread too, which a meter can take for a pause.
-      if (windows.length === 0) await setTimeout(everyMs / 2);
       const fromMs = sharedNowMs();
       await setTimeout(periods * everyMs);
       windows.push({ situation, fromMs, untilMs: sharedNowMs() });
