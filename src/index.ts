@@ -45,6 +45,7 @@ export type { ClusterNode, ClusterStatus } from './cluster/supervisor-api.js';
 export type { SupervisedNode } from './runtime/supervision/supervised.js';
 export type { Answered, Applied, Committed, LogEntry } from './runtime/client/call-results.js';
 export type { Delay } from './base/options/delay.js';
+export type { Design } from './base/options/designs.js';
 export { ElectorateError, type ErrorCode, type ErrorDetails } from './base/errors.js';
 export type {
   ClusterOptions,

@@ -102,7 +102,7 @@ function refuseNumber(flag: string, text: string): never {
     refuseOption(
       flag,
       text,
-      `to be one number (for this range, write ${flags}; the Raft paper's rules are --profile vanilla)`,
+      `to be one number (for this range, write ${flags}; the Raft paper's rules are --design vanilla)`,
     );
   }
   if (range !== null)

@@ -6,7 +6,7 @@ import { parseFlagValue } from './flag-values.js';
 /** The flag's entry in a command's options. The command must list the flag as `cumulative`. */
 export const ruleOption: OptionSpec = {
   type: 'text',
-  defaultText: "the profile's",
+  defaultText: "the design's",
   flag: '--rule <name=on|off>',
   about: 'set a protocol rule, or compare both values, e.g. slowLeaderHandover=off,on; may be repeated',
 };

@@ -85,7 +85,7 @@ export const up: CommandSpec = {
     '--store',
     '--data-dir',
   ],
-  defaultTexts: { '--exit-notice': 'on; off with --page, a simulation or the vanilla profile' },
+  defaultTexts: { '--exit-notice': 'on; off with --page, a simulation or any design but standard' },
   run: async ([{ page, record: file, force, speed: factor, ...options }]) => {
     const recorded = typeof file === 'string' ? outputPath(file) : null;
     if (recorded !== null) checkOutput('record', recorded, force === true);

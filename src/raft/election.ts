@@ -25,7 +25,12 @@ import {
   reportLoss,
   winPreVote,
 } from './roles.js';
-import { resetElectionTimer, deferAfterOwnStall } from './extensions/failure-detection.js';
+import {
+  resetElectionTimer,
+  deferAfterOwnStall,
+  isTimerRepeating,
+  repeatWhileHeard,
+} from './extensions/failure-detection.js';
 import type { OpenRound, RaftState } from './state.js';
 import { resumeFromSnapshot } from './replication/snapshots.js';
 import { firstTimeout } from './extensions/slots.js';
@@ -87,10 +92,9 @@ export function handleElectionTimeout(turn: Turn, waitingContact: Time | null): 
     recordHeartbeatGap(turn, state.leaderId, waitingContact);
     state.contact = state.contact === null ? waitingContact : laterOf(state.contact, waitingContact);
     extendFollowerLease(state, state.contact);
-    resetElectionTimer(turn, state.contact);
-    return;
+    if (!isTimerRepeating(state)) return resetElectionTimer(turn, state.contact);
   }
-  if (deferAfterOwnStall(turn)) return;
+  if (isTimerRepeating(state) ? repeatWhileHeard(turn) : deferAfterOwnStall(turn)) return;
   // A node must not campaign while its own lease is live. The timer can fire early because some timers use
   // the running clock, while the lease uses the shared clock.
   const leaseMs = followerLeaseLeftMs(state, time);
@@ -105,7 +109,7 @@ export function handleElectionTimeout(turn: Turn, waitingContact: Time | null): 
       leaderId: state.leaderId,
       silentMs: time.runningMs - (state.contact?.runningMs ?? time.runningMs),
       sharedSilentMs: time.nowMs - (state.contact?.nowMs ?? time.nowMs),
-      timeoutMs: state.timers.election.delayMs,
+      timeoutMs: isTimerRepeating(state) ? state.timeoutMs : state.timers.election.delayMs,
     });
     state.leaderId = null;
   }
@@ -135,10 +139,13 @@ export function handleCampaign(turn: Turn, requestId: number): void {
   campaign(turn, true);
 }
 
-/** Handles the pre-vote timer: the round ends without a quorum, and the node backs off before it retries. */
+/** Handles the pre-vote timer: the round ends without a quorum, and the node retries, at once or after a backoff. */
 export function handlePreVoteTimeout(turn: Turn): void {
   const lost = closeRound(turn);
-  reportLoss(turn, lost, 'timedOut', armRetryWait(turn));
+  if (turn.state.options.rules.preVoteRetry) {
+    reportLoss(turn, lost, 'timedOut', 0);
+    openPreVote(turn);
+  } else reportLoss(turn, lost, 'timedOut', armRetryWait(turn));
 }
 
 /**
@@ -148,7 +155,7 @@ export function handlePreVoteTimeout(turn: Turn): void {
 export function handleVoteTimeout(turn: Turn): void {
   const { round, options } = turn.state;
   if (round === null) {
-    becomeCandidate(turn);
+    campaignAgain(turn);
   } else if (!round.waitBegun) {
     loseVote(turn, round, 'timedOut');
   } else if (options.rules.stepDownOnVoteTimeout) {
@@ -157,8 +164,16 @@ export function handleVoteTimeout(turn: Turn): void {
     openPreVote(turn);
   } else {
     reportLoss(turn, round, 'onlySilentLeft', 0);
-    becomeCandidate(turn);
+    campaignAgain(turn);
   }
+}
+
+/** Starts the next round of a node that has stayed a candidate. */
+function campaignAgain(turn: Turn): void {
+  const { preVote, preVoteRetry } = turn.state.options.rules;
+  if (!preVote || !preVoteRetry) return becomeCandidate(turn);
+  becomeFollower(turn, 'voteTimedOut', 'callerArms');
+  if (isVotingMember(turn.state)) openPreVote(turn);
 }
 
 export function handlePreVoteReply(turn: Turn, message: PreVoteReply): void {
@@ -364,9 +379,9 @@ function loseVote(
     return;
   }
   // In the Raft paper, one timer covers both the round and the backoff. When it fires, the candidate
-  // campaigns again in the next term.
+  // campaigns again.
   reportLoss(turn, round, reason, null);
-  if (reason === 'timedOut') becomeCandidate(turn);
+  if (reason === 'timedOut') campaignAgain(turn);
 }
 
 function isNewer(contact: Time, than: Time | null): boolean {

@@ -116,7 +116,7 @@ export type CoreEvent =
       readonly silentMs: number;
       /** Time since the leader's last heartbeat, in ms, including time in which this node was stalled. */
       readonly sharedSilentMs: number;
-      /** The election timeout that expired, in ms, including its random or rank-based part. */
+      /** The election timeout that expired, in ms, including its random or rank-based part, which a repeating timer lacks. */
       readonly timeoutMs: number;
     }
   /** The supervisor reported that the leader's thread or process ended, so the follower dropped its lease. */

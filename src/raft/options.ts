@@ -6,8 +6,8 @@
 
 /**
  * Switches for the individual features of the election protocol, so that the effect of each can be measured.
- * The `standard` profile enables all but `slowLeaderHandover`. The `vanilla` profile enables only
- * `fineTimers`, `drainBeforeSuspect` and `controlLane`.
+ * The `standard` design enables all but `slowLeaderHandover` and the last four, which model other implementations. The
+ * `vanilla` design enables only `fineTimers`, `drainBeforeSuspect` and `controlLane`.
  */
 export interface Rules {
   /**
@@ -57,7 +57,7 @@ export interface Rules {
   readonly voterSendsEntries?: boolean;
   /**
    * A leader transfers leadership if a fit successor would serve clients much faster, whether its CPU, disk, links or
-   * state machine is the cause. Every node needs the rule. It is off in both profiles.
+   * state machine is the cause. Every node needs the rule. It is off in every design.
    */
   readonly slowLeaderHandover?: boolean;
   /**
@@ -97,7 +97,40 @@ export interface Rules {
    * handled in arrival order.
    */
   readonly controlLane: boolean;
+  /**
+   * A heartbeat does not restart the election timer. The timer repeats, and the follower campaigns at the first expiry
+   * that finds no heartbeat within the election timeout. It is on in the designs `sofajraft` and `hashicorp`.
+   */
+  readonly repeatingTimer?: boolean;
+  /**
+   * A follower lease lasts until the voter's own election timer ends it, so a whole quorum must time out before an
+   * election. It acts only with `lease`, and is on in the designs `lease-only` and `hashicorp`.
+   */
+  readonly leaseUntilTimeout?: boolean;
+  /**
+   * A node whose pre-vote times out starts the next one at once. So does a candidate that would otherwise campaign in
+   * the next term; see `stepDownOnVoteTimeout`. It acts only with `preVote`, and is on in every design but `standard`
+   * and `vanilla`.
+   */
+  readonly preVoteRetry?: boolean;
+  /**
+   * The quorum check only compares the age of a quorum's replies with `quorumPatience`, at the times that
+   * `quorumCheckMs` gives. The leader serves clients and refuses candidates until it steps down, checks no progress, and
+   * never counts as unfit. It acts only with `quorumCheck`, and is on in the designs `sofajraft`, `etcd` and `hashicorp`.
+   */
+  readonly plainQuorumCheck?: boolean;
 }
+
+/** The rules that only model other implementations, with their values in `standard` and `vanilla`. */
+export const withoutModelRules = {
+  repeatingTimer: false,
+  leaseUntilTimeout: false,
+  preVoteRetry: false,
+  plainQuorumCheck: false,
+} as const;
+
+/** The name of a rule that only models other implementations. */
+export type ModelRule = keyof typeof withoutModelRules;
 
 /**
  * The bounds and decay of an adaptive election timeout, which grows when heartbeats are delayed and shrinks
@@ -136,8 +169,10 @@ export interface CoreOptions {
   readonly retryJitterMs: number;
   /** How much later each ranked successor times out than the one before it. */
   readonly successorSlotMs: number;
-  /** The number of election timeouts without quorum replies after which a leader steps down. At least 1. */
+  /** The number of election timeouts without quorum replies after which a leader steps down. */
   readonly quorumPatience: number;
+  /** The interval of the rule `plainQuorumCheck`. If 0 or absent, the leader checks when its patience runs out. */
+  readonly quorumCheckMs?: number;
   /**
    * A follower that was stalled times out only after it has run for this long since the last heartbeat, or
    * for its whole election timeout if that is shorter.
@@ -171,7 +206,12 @@ export function usesRoundTrips({ rules }: CoreOptions): boolean {
   return rules.rankedSuccessors || rules.resendVoteRequests === true;
 }
 
-/** Every rule but `slowLeaderHandover`; the default. */
+/** Whether the quorum check also makes a leader confirm its leases, check its progress and judge its own fitness. */
+export function hasFullQuorumCheck({ rules }: CoreOptions): boolean {
+  return rules.quorumCheck && rules.plainQuorumCheck !== true;
+}
+
+/** The default rules. */
 export const standardRules: Required<Rules> = Object.freeze({
   preVote: true,
   lease: true,
@@ -191,6 +231,7 @@ export const standardRules: Required<Rules> = Object.freeze({
   fineTimers: true,
   drainBeforeSuspect: true,
   controlLane: true,
+  ...withoutModelRules,
 });
 
 /** The election algorithm of the Raft paper (§5.2) without extensions, as measured in its Figure 16. */
@@ -214,4 +255,5 @@ export const vanillaRules: Required<Rules> = Object.freeze({
   fineTimers: true,
   drainBeforeSuspect: true,
   controlLane: true,
+  ...withoutModelRules,
 });

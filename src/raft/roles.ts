@@ -28,6 +28,8 @@ import {
 } from './turn.js';
 import { judgeLeadership } from './extensions/fitness.js';
 import { reportFitness, reportLateStepDown } from './extensions/unfit-events.js';
+import { armPlainQuorumCheck } from './extensions/plain-quorum-check.js';
+import { hasFullQuorumCheck } from './options.js';
 
 /**
  * Starts a pre-vote, which asks the voters whether this node could win an election. It does not increment the
@@ -164,7 +166,8 @@ export function becomeLeader(turn: Turn): void {
   rankSuccessors(state, time);
   if (adaptTimeout(turn)) state.leadership.graceMs = state.timeoutMs;
   armTimer(turn, 'heartbeat', state.options.heartbeatMs);
-  if (state.options.rules.quorumCheck) armTimer(turn, 'quorumCheck', state.leadership.graceMs);
+  if (hasFullQuorumCheck(state.options)) armTimer(turn, 'quorumCheck', state.leadership.graceMs);
+  else if (state.options.rules.quorumCheck) armPlainQuorumCheck(turn);
   recordAcknowledgement(turn, state.id);
   // Send to all peers now, without waiting for the first heartbeat interval, in which a follower could time out
   // and campaign. The term is already durable.

@@ -23,8 +23,7 @@
  * | Leaders: success, or retry further back | `handleAppendEntriesReply` | `leader.ts` |
  * | Leaders: advance the commit index | `advanceCommit` | `replicator.ts` |
  *
- * "Related election designs" in docs/internals/protocol.md compares the core with SOFAJRaft, whose names map
- * as follows:
+ * The design `sofajraft` (docs/designs.md) models SOFAJRaft, whose names map as follows:
  *
  * | SOFAJRaft | Code | File |
  * | --- | --- | --- |

@@ -8,6 +8,7 @@ import {
   isBlockedByFollowerLease,
   isLeaderActive,
   followerLeaseLeftMs,
+  isLeaseHeldByTimer,
 } from './extensions/follower-lease.js';
 import { configurationInForce, isOlder, lastPositionOf } from './log.js';
 import { isVoter, matchesStore } from './configuration.js';
@@ -146,7 +147,9 @@ function sendVoteReply(
     sharedSilentMs: state.contact === null ? null : time.nowMs - state.contact.nowMs,
   } as const;
   if (reason === null) return observe(turn, event);
-  const leaseMs = reason === 'leaseLive' ? followerLeaseLeftMs(state, time) : null;
+  // A lease that waits for the timer has no known end.
+  const leaseMs =
+    reason === 'leaseLive' && !isLeaseHeldByTimer(state) ? followerLeaseLeftMs(state, time) : null;
   const lease = { followerLeaseLeftMs: leaseMs, leaseRemainingMs: leaseMs };
   observe(turn, { ...event, type: 'voteRefused', reason, ...lease });
 }

@@ -24,6 +24,7 @@ import { resolveMembers } from '../base/options/members.js';
 import type { NodeId } from '../raft/brands.js';
 import { checkGroupName } from './group-name.js';
 import { warnOfLoopback } from './loopback.js';
+import { withoutModelRules, type ModelRule } from '../raft/options.js';
 
 const table = {
   /** The id of this replica. Required. It must be a key of `members`. */
@@ -190,7 +191,7 @@ export type TlsSource = () => TlsOptions | Promise<TlsOptions>;
 /**
  * The options of {@link Replica.start}. Times are in ms. `electionTimeoutMs` defaults to 500 for a replica,
  * because services share their machines and stall occasionally. The rules `lease`, `quorumCheck` and `restartWait`
- * must stay on.
+ * must stay on, and those that model other designs must stay off.
  */
 export interface ReplicaOptions extends OptionsOf<typeof table>, Omit<ClusterOptions, RefusedByReplica> {
   /** The id of this replica. It must be a key of `members`. */
@@ -266,6 +267,13 @@ export function resolveReplicaOptions(options: ReplicaOptions): ResolvedReplicaO
   });
   for (const rule of ['lease', 'quorumCheck', 'restartWait'] as const)
     if (!node.rules[rule]) refuseOption(`rules.${rule}`, false, 'to be true: the leader lease depends on it');
+  for (const rule of Object.keys(withoutModelRules) as ModelRule[])
+    if (node.rules[rule])
+      refuseOption(
+        `rules.${rule}`,
+        true,
+        'to be left out: it models another design, and only a `Cluster` has it',
+      );
   warnOfIdleOptions([{ given: options, rules: node.rules }]);
   const credentials = tls === null ? null : readCredentials(tls, { id, group, members });
   return {

@@ -12,7 +12,8 @@ import { checkRules, checkTimes, coreOptions, coreTable, timeoutsFrom } from './
 import { engineTable } from './engine.js';
 import { checkMembers, checkPriorities, membersFrom, memberTable } from './members.js';
 import type { NodeId } from '../../raft/brands.js';
-import { standardRules, vanillaRules, type CoreOptions, type Rules } from '../../raft/options.js';
+import type { CoreOptions, Rules } from '../../raft/options.js';
+import { designNames, designOf, designs, type Design } from './designs.js';
 
 /**
  * Where an option applies, besides a cluster of threads on this machine. A place with `false` refuses any value but
@@ -74,7 +75,11 @@ export type RestartLimits = Required<NonNullable<ResolvedOptions<typeof clusterT
 
 /** {@link ClusterOptions} after validation, with all defaults filled in. The object is frozen. */
 export interface ResolvedClusterOptions
-  extends CoreOptions, Omit<ResolvedOptions<typeof clusterTable>, 'seed' | 'restart' | 'stateMachine'> {
+  extends
+    CoreOptions,
+    Omit<ResolvedOptions<typeof clusterTable>, 'design' | 'seed' | 'restart' | 'stateMachine'> {
+  /** The election design. Results of 1.0.0 and earlier have only `profile`. */
+  readonly design?: Design;
   /** What runs the cluster. The options of a benchmark case or a replica do not have it. */
   readonly engine?: 'threads' | 'simulation';
   /** Present if the state machine is audited. */
@@ -99,6 +104,7 @@ export interface ResolvedClusterOptions
  * @throws {ElectorateError} `invalidOption`, with `details` `{ option, rule, value }`.
  */
 export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClusterOptions {
+  checkProfile(options);
   const all = resolveOptions({ ...table, ...engineTable }, options);
   const { nodes, learners: learning, engine, audit, ...given } = all;
   if (engine === 'simulation') checkPlace('simulation', all);
@@ -111,14 +117,19 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
   checkMembers('nodes', voters, learners);
   const placement = given.hosts === null ? given.placement : 'processes';
   const { electionTimeoutMs = defaultTimeoutMs(placement, given.maxValueBytes) } = options;
+  const design = designOf(given);
+  const profile: Profile = design === 'standard' ? 'standard' : 'vanilla';
+  if (options.profile !== undefined && options.profile !== profile)
+    refuseOption('profile', options.profile, `to be left out when \`design\` is '${design}'`);
   const core = coreOptions({
     ...options,
+    design,
     ...timeoutsFrom({ ...options, electionTimeoutMs }, given.adaptiveTimeout),
-    rules: { ...(given.profile === 'standard' ? standardRules : vanillaRules), ...given.rules },
+    rules: { ...designs[design].rules, ...given.rules },
   });
   checkPriorities(given.priorities, voters);
   checkTimes(core);
-  checkRules(core, given.unsafeCombination);
+  checkRules(core, design, given.unsafeCombination);
   const { store, dataDir, keep } = given;
   if (store === 'memory' && dataDir !== null)
     refuseOption('dataDir', dataDir, "to be left out when `store` is 'memory'");
@@ -143,6 +154,8 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
   return deepFreeze({
     ...given,
     ...core,
+    design,
+    profile,
     placement,
     priorities: { ...core.priorities },
     voters,
@@ -154,6 +167,13 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
     ...(audit ? { audit } : {}),
     ...(options.snapshotAfter === undefined ? {} : { isSnapshotAfterGiven: true as const }),
   });
+}
+
+/** Points to `design` if a design that is no profile is given as one. */
+function checkProfile(options: ClusterOptions | null): void {
+  const design = designNames.find((name) => name === options?.profile && designs[name].models !== undefined);
+  if (design !== undefined)
+    refuseOption('profile', design, `to be 'standard' or 'vanilla' (for ${design}, use \`design\`)`);
 }
 
 /** Returns the names of the cluster options whose entry has this value for this place. */

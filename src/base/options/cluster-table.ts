@@ -3,11 +3,28 @@
  * `ClusterOptionSpec` in `cluster-options.ts` explains the fields of an entry.
  */
 import { memoryStoreMb } from '../limits.js';
+import { designNames } from './designs.js';
 
 export const clusterTable = {
   /**
-   * The set of protocol features. `'standard'` enables all of `rules` but `slowLeaderHandover`. `'vanilla'` is
-   * Raft as described in the paper.
+   * The election design, which sets the defaults of `rules` and of the times. `'standard'` has electorate's
+   * extensions, and `'vanilla'` is Raft as described in the paper. `'lease-only'` adds only pre-vote and follower leases
+   * to that. `'sofajraft'`, `'etcd'` and `'hashicorp'` model the election rules of those libraries.
+   *
+   * @default 'standard'
+   */
+  design: {
+    type: 'choice',
+    of: designNames as typeof designNames,
+    defaultText: 'standard',
+    flag: '--design <name>',
+    about:
+      "election rules: standard (not the paper's Raft: adds pre-vote, leases and ranked successors), vanilla (the Raft paper), or a model: lease-only, sofajraft, etcd, hashicorp",
+    applies: { replica: false, hosts: true, simulation: true, simulatedCase: true },
+    comparison: 'unlisted',
+  },
+  /**
+   * Selects one of the designs `'standard'` and `'vanilla'`. With any other `design`, it resolves to `'vanilla'`.
    *
    * @default 'standard'
    */
@@ -16,8 +33,7 @@ export const clusterTable = {
     of: ['standard', 'vanilla'],
     default: 'standard',
     flag: '--profile <name>',
-    about:
-      'protocol features: standard (pre-vote, follower leases and more) or vanilla (the Raft paper only)',
+    about: 'another name for the designs standard and vanilla',
     applies: { replica: false, hosts: true, simulation: true, simulatedCase: true },
     comparison: 'unlisted',
   },
@@ -30,6 +46,7 @@ export const clusterTable = {
   unsafeCombination: {
     type: 'switch',
     default: false,
+    flag: '--unsafe-combination',
     about: 'allow combinations of rules that can leave a cluster without a leader',
     applies: { replica: false, hosts: true, simulation: true, simulatedCase: true },
     comparison: 'unlisted',

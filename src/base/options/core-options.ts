@@ -1,12 +1,6 @@
 /** The timeouts and rules of the Raft core: their table, their defaults, and the checks between them. */
 import { maxDurationMs, minHeartbeatMs } from '../limits.js';
-import {
-  longestTimeout,
-  standardRules,
-  type AdaptiveTimeout,
-  type CoreOptions,
-  type Rules,
-} from '../../raft/options.js';
+import { longestTimeout, type AdaptiveTimeout, type CoreOptions, type Rules } from '../../raft/options.js';
 import {
   checkOption,
   resolveOptions,
@@ -14,6 +8,7 @@ import {
   type OptionSpec,
   type ResolvedOptions,
 } from './option-table.js';
+import { designs, timesOf, type Design } from './designs.js';
 
 /** The mapped type gives each option the doc comment of its rule, in editors and in the reference. */
 type RuleTable = { readonly [K in keyof Rules]-?: OptionSpec & { readonly type: 'switch' } };
@@ -48,10 +43,14 @@ const ruleTable: RuleTable = {
     type: 'switch',
     about: 'votes and heartbeats overtake entries and proposals in the mailbox',
   },
+  repeatingTimer: { type: 'switch', about: 'a repeating timer checks the time of the last heartbeat' },
+  leaseUntilTimeout: { type: 'switch', about: 'a voter refuses candidates until its own timer has fired' },
+  preVoteRetry: { type: 'switch', about: 'start a pre-vote as soon as a round times out' },
+  plainQuorumCheck: { type: 'switch', about: "the quorum check only looks at the age of a quorum's replies" },
 };
 
 /**
- * The options of the Raft core (`src/raft`). Their defaults are defined only here and in {@link coreOptions}.
+ * The options of the Raft core (`src/raft`). Their defaults are defined only here, in {@link coreOptions} and in `designs.ts`.
  */
 export const coreTable = {
   /**
@@ -131,12 +130,13 @@ export const coreTable = {
    * Maximum random time added to the election timeout, in ms. It applies to nodes that the leader has not
    * ranked as successors.
    *
-   * @default 150
+   * @default 150, unless the design sets it
    */
   electionJitterMs: {
     type: 'number',
     min: 0,
     default: 150,
+    defaultText: '150, unless the design sets it',
     flag: '--election-jitter <ms>',
     about:
       'maximum random time added to the election timeout of an unranked node; as a flag, also a share of that timeout, e.g. 100%',
@@ -146,12 +146,12 @@ export const coreTable = {
   /**
    * Interval between the leader's heartbeats, in ms. Must be less than the election timeout.
    *
-   * @default a fifth of the election timeout; at most 30 if the timeout is adaptive
+   * @default a fifth of the election timeout, unless the design sets it; at most 30 if the timeout is adaptive
    */
   heartbeatMs: {
     type: 'number',
     min: 1,
-    defaultText: 'a fifth of the election timeout; at most 30 if adaptive',
+    defaultText: 'a fifth of the election timeout, unless the design sets it; at most 30 if adaptive',
     flag: '--heartbeat <ms>',
     about: 'heartbeat interval; must be less than the election timeout',
     applies: 'everywhere',
@@ -190,17 +190,18 @@ export const coreTable = {
   },
   /**
    * Number of election timeouts that a leader waits without replies from a quorum before it steps down. At
-   * least 1. After one timeout the follower leases have expired and it yields to any candidate, so a higher value
+   * least 1, except with the rule `plainQuorumCheck`.
+   * After one timeout the follower leases have expired and it yields to any candidate, so a higher value
    * delays failover only if no other node can campaign. It prevents false elections when a busy CPU or disk delays
    * replies beyond a short timeout. A leader waits longer if its quorum needs a slow disk, or if it was elected again
    * after it failed as leader.
    *
-   * @default 1; 3 if the election timeout is adaptive or below 75 ms
+   * @default 1, unless the design sets it; 3 if the election timeout is adaptive or below 75 ms
    */
   quorumPatience: {
     type: 'number',
     default: 1,
-    defaultText: '1; 3 if the timeout is adaptive or below 75 ms',
+    defaultText: '1, unless the design sets it; 3 if the timeout is adaptive or below 75 ms',
     flag: '--quorum-patience <times>',
     about: 'number of election timeouts that a leader waits for a quorum before it steps down',
     applies: 'everywhere',
@@ -208,18 +209,34 @@ export const coreTable = {
     setupText: 'quorum patience %s',
   },
   /**
+   * Interval at which a leader with the rule `plainQuorumCheck` checks its quorum, in ms. With 0, it checks
+   * at the moment when `quorumPatience` runs out.
+   *
+   * @default 0, unless the design sets it
+   */
+  quorumCheckMs: {
+    type: 'number',
+    min: 0,
+    default: 0,
+    defaultText: '0, unless the design sets it',
+    about: 'interval of a plain quorum check',
+    applies: { replica: false, hosts: true, simulation: true, simulatedCase: true },
+    usedBy: ['plainQuorumCheck'],
+    setupText: 'quorum check every %s ms',
+  },
+  /**
    * Minimum time, in ms, that a node's thread must actually have run without a heartbeat before the node
    * suspects the leader or grants a pre-vote. It protects the leader after a stall, such as CPU throttling or a suspended process.
    * It is capped at the election timeout, and 0 turns it off. A higher value tolerates longer starvation; a
    * lower one detects a dead leader sooner.
    *
-   * @default 75; `adaptiveTimeout.maxMs` if the timeout is adaptive
+   * @default 75, unless the design sets it; `adaptiveTimeout.maxMs` if the timeout is adaptive
    */
   stallGraceMs: {
     type: 'number',
     min: 0,
     default: 75,
-    defaultText: '75; the upper bound if the timeout is adaptive',
+    defaultText: '75, unless the design sets it; the upper bound if the timeout is adaptive',
     flag: '--stall-grace <ms>',
     about: 'time that a node must have run, not stalled, before it suspects the leader',
     applies: 'everywhere',
@@ -272,11 +289,11 @@ export const coreTable = {
     about: 'leadership priority by voter id, e.g. n1=2,n2=1; the highest leads',
     applies: 'everywhere',
   },
-  /** Turns single protocol features on or off. Each defaults to its value in `profile`. */
+  /** Turns single protocol features on or off. Each defaults to its value in `design`. */
   rules: {
     type: 'group',
-    defaultText: "the profile's",
-    about: 'protocol features that differ from the profile',
+    defaultText: "the design's",
+    about: 'protocol features that differ from the design',
     of: ruleTable as RuleTable,
     applies: 'everywhere',
   },
@@ -287,16 +304,20 @@ export const coreTable = {
  * the caller may pass the options of a whole cluster.
  */
 export function coreOptions(
-  given: { readonly [K in keyof CoreOptions]?: CoreOptions[K] | undefined } = {},
+  given: { readonly [K in keyof CoreOptions]?: CoreOptions[K] | undefined } & {
+    readonly design?: Design | undefined;
+  } = {},
 ): CoreOptions {
+  const { design = 'standard', rules = designs[design].rules } = given;
   const { electionTimeoutMs = coreTable.electionTimeoutMs.default, adaptiveTimeout = null } = given;
   const defaults: CoreOptions = {
     ...resolveOptions(coreTable, {}),
     electionTimeoutMs,
     heartbeatMs: heartbeatFor(electionTimeoutMs),
     quorumPatience: electionTimeoutMs < coreTable.stallGraceMs.default ? 3 : 1,
-    rules: standardRules,
+    rules,
     ...(adaptiveTimeout === null ? {} : adaptiveDefaults(adaptiveTimeout)),
+    ...timesOf(design, electionTimeoutMs, rules),
     adaptiveTimeout,
   };
   const named = new Map<string, unknown>(Object.entries(given));
@@ -330,19 +351,32 @@ export function checkTimes(core: CoreOptions): void {
     `to be less than \`${timeout}\` (${electionTimeoutMs})`,
   );
   const maxMultiple = Math.floor(maxDurationMs / longestTimeout(core));
+  const isPlain = core.rules.plainQuorumCheck === true;
   checkOption(
     'quorumPatience',
     quorumPatience,
-    quorumPatience >= 1 && quorumPatience <= maxMultiple,
-    `to be from 1 to ${maxMultiple}, so that the wait is at most ${maxDurationMs} ms`,
+    (isPlain ? quorumPatience > 0 : quorumPatience >= 1) && quorumPatience <= maxMultiple,
+    `to be ${isPlain ? 'above 0 and up' : 'from 1'} to ${maxMultiple}, so that the wait is at most ${maxDurationMs} ms`,
+  );
+  checkOption(
+    'heartbeatMs',
+    heartbeatMs,
+    heartbeatMs < quorumPatience * electionTimeoutMs,
+    `to be less than \`quorumPatience\` (${quorumPatience}) times \`${timeout}\` (${electionTimeoutMs}), or every leader would step down between two heartbeats`,
   );
 }
 
-export function checkRules({ rules, voteTimeoutMs }: CoreOptions, unsafeCombination: boolean): void {
+export function checkRules(
+  { rules, voteTimeoutMs }: CoreOptions,
+  design: Design,
+  unsafeCombination: boolean,
+): void {
+  const own = designs[design].rules;
+  const isAsDesigned = rules.lease === own.lease && rules.quorumCheck === own.quorumCheck;
   checkOption(
     'rules.lease',
     rules.lease,
-    unsafeCombination || rules.lease === rules.quorumCheck,
+    unsafeCombination || isAsDesigned || rules.lease === rules.quorumCheck,
     `to equal \`rules.quorumCheck\` (${rules.quorumCheck}) unless \`unsafeCombination\` is set`,
   );
   checkOption(

@@ -34,6 +34,7 @@ import {
 import type { WorldContext } from './observer.js';
 import type { Timeline } from './timeline.js';
 import { happens } from '../../raft/random.js';
+import { armTimer, type Turn } from '../../raft/turn.js';
 
 /**
  * The snapshot chunk size. It is tiny, so that even the small snapshots of simulated nodes take several
@@ -107,6 +108,12 @@ export class Driver {
       if (wanted !== null && dueNs(node, wanted) <= this.#timeline.nowNs)
         node.mailbox.offer(this.#expiry(node, slot, wanted));
     }
+  }
+
+  setElectionTimer(node: SimulatedNode, inMs: number): void {
+    const turn: Turn = { state: node.state, time: timeAt(node, this.#timeline.nowNs), cause: 0, effects: [] };
+    armTimer(turn, 'election', inMs);
+    this.#runEffects(node, turn.effects, 0);
   }
 
   expire({ node, timer, atNs }: WorldEvent): void {

@@ -14,6 +14,7 @@ import { internId } from './intern.js';
 import type { WorldObserver } from './observer.js';
 import { World } from './world.js';
 import type { InitialDisk, WorldOptions } from './world-options.js';
+import { detectionTimeout } from '../../raft/extensions/slots.js';
 
 interface LostLeaderOptions extends Pick<
   WorldOptions,
@@ -96,10 +97,27 @@ export class LostLeader {
       this.#sendHeartbeats(world);
       world.run(core.heartbeatMs);
     }
+    if (core.rules.repeatingTimer) this.#drawTimerPhases(world);
     this.#sendHeartbeats(world);
     world.run(drawBetween(world.random, 0, core.heartbeatMs));
     world.crash(this.id);
     return world;
+  }
+
+  /** Puts the repeating timer of each survivor at a random phase, as in a cluster that has run for long. */
+  #drawTimerPhases(world: World): void {
+    // A timer repeats only on a node that follows a leader.
+    this.#sendHeartbeats(world);
+    const states = this.survivors.map((id) => world.node(id).state);
+    world.run(this.#options.core.electionTimeoutMs, () => states.every(({ leaderId }) => leaderId !== null));
+    for (const state of states) {
+      const longestMs = detectionTimeout(state) + state.options.electionJitterMs;
+      // A moment falls into a long period more often than into a short one, which rejection sampling reproduces.
+      let leftMs: number;
+      do leftMs = drawBetween(world.random, 0, longestMs);
+      while (leftMs > detectionTimeout(state));
+      if (state.leaderId !== null) world.setElectionTimer(state.id, leftMs);
+    }
   }
 
   /** Sends a heartbeat to all survivors, ranked by longest log as a leader would rank them. */

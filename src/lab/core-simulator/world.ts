@@ -250,6 +250,11 @@ export class World {
     this.#network.transmit(node, message);
   }
 
+  /** Moves the deadline of a follower's election timer, to prepare a state without simulating its history. */
+  setElectionTimer(id: NodeId, inMs: number): void {
+    this.#driver.setElectionTimer(this.node(id), inMs);
+  }
+
   setLink(from: NodeId, to: NodeId, quality: Partial<LinkQuality>): void {
     const link = this.#network.link(this.node(from), this.node(to));
     setQuality(link, { ...link.quality, ...quality });

@@ -5,7 +5,7 @@
 import { randomInt } from 'node:crypto';
 import { refuseOption } from '../../base/options/option-table.js';
 import type { ClusterOptions } from '../../base/options/cluster-options.js';
-import type { Rules } from '../../raft/options.js';
+import type { Rules, ModelRule } from '../../raft/options.js';
 import { situations } from '../core-simulator/situations.js';
 import { resolveCell } from '../run/cell.js';
 import type { CellOptions } from '../run/cell-options.js';
@@ -16,8 +16,8 @@ import type { Cell } from '../model/cell.js';
 import type { JudgedSituation, Result } from '../result/result.js';
 import { situationJob } from './situation-job.js';
 
-/** Every rule needs a case, except `slowLeaderHandover`: no leader of an ablation is slow. */
-type Ablated = Exclude<keyof Rules, 'slowLeaderHandover'> | 'leaseAndQuorumCheck';
+/** Every rule needs a case, except those of other designs, and `slowLeaderHandover`: no leader of an ablation is slow. */
+type Ablated = Exclude<keyof Rules, 'slowLeaderHandover' | ModelRule> | 'leaseAndQuorumCheck';
 
 /**
  * The name and the rule changes of each case. Exit notices are off in all cases but their own, because they would skip

@@ -13,6 +13,7 @@ import { InjectedSettings } from '../faults/injected-settings.js';
 import { isLeading, targetOf } from '../faults/settle.js';
 import { pause, pausePrecisely, pauseUnless, within } from '../watch/waiting.js';
 import { injectors } from '../faults/injectors.js';
+import { drawPhaseWaitMs } from '../model/timer-phases.js';
 
 const everyMs = 1_000;
 /** The minimum duration of each fault. */
@@ -73,6 +74,13 @@ export async function injectLeaderFaults(
   };
   while (sharedNowMs() < endMs && !interrupted.aborted) {
     const beganMs = sharedNowMs();
+    const phaseWaitMs = drawPhaseWaitMs(cluster.options, random);
+    if (phaseWaitMs > 0) {
+      // A short run still gets its first fault.
+      await pauseUntil(beganMs + Math.min(phaseWaitMs, injected.length === 0 ? forMs / 2 : Infinity));
+      if (beganMs + phaseWaitMs >= endMs && injected.length > 0) break;
+      if (interrupted.aborted) break;
+    }
     const leader = await leaderAfter(0);
     if (leader === null) continue;
     if (!(await isWorking(leader))) continue;

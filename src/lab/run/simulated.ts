@@ -36,6 +36,7 @@ import { TroubleWatch } from './trouble-watch.js';
 import { runUntil, WorldLog, type ObservedElection } from './world-log.js';
 import { faults } from '../model/faults.js';
 import { injectors } from '../faults/injectors.js';
+import { drawPhaseWaitMs } from '../model/timer-phases.js';
 
 /** The time from a thread's exit until its peers are notified: a port's `close` event plus one message. */
 const exitNoticeDelayMs = 0.3;
@@ -208,7 +209,10 @@ function settledLeader(world: World, cell: Cell, random: RandomState): Simulated
       world.run(leader.state.timeoutMs, () => world.leader() !== leader);
       continue;
     }
-    world.run(heartbeats * cell.cluster.heartbeatMs + drawBetween(random, 0, cell.cluster.heartbeatMs));
+    const { heartbeatMs } = cell.cluster;
+    world.run(
+      heartbeats * heartbeatMs + drawBetween(random, 0, heartbeatMs) + drawPhaseWaitMs(cell.cluster, random),
+    );
     if (leader !== undefined && leader === world.leader() && isSettled(world)) return leader;
   }
   const advice = 'Check that the election timeout is well above the link and store delays.';

@@ -31,6 +31,7 @@ import { beyondSlack, toMicrosecond } from '../result/election.js';
 import type { Task } from './cell-log.js';
 import { defaultFault } from '../model/faults.js';
 import { injectors } from '../faults/injectors.js';
+import { drawPhaseWaitMs } from '../model/timer-phases.js';
 
 export type TrialTask = Pick<
   Task,
@@ -85,9 +86,14 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
   const moments = new FaultMoments(cell, task.seed);
   const waitMs = waitBeforeTrialsMs(cell, task.elections);
   if (waitMs > 0) await pause(waitMs, signal);
+  const restAndSettle = async (): Promise<Settled> => {
+    const restMs = drawPhaseWaitMs(cell.cluster, random);
+    if (restMs > 0) await pause(restMs, signal);
+    return await settleCase(cluster, cell, signal);
+  };
   const settleAfter = async (leader: Leader | null): Promise<Settled> => {
     const report = (): void => reportFalseElections(recording.recorder, task, measured, leader);
-    const settled = await settleCase(cluster, cell, signal).catch((error: unknown) => {
+    const settled = await restAndSettle().catch((error: unknown) => {
       // The false elections are the result of a cluster that never settles under its load.
       if (load !== undefined) report();
       throw error;

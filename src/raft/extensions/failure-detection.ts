@@ -5,13 +5,37 @@
 import { detectionTimeout } from './slots.js';
 import { clockGrainMs, type Time } from '../time.js';
 import { armTimerAt, type Turn } from '../turn.js';
+import type { RaftState } from '../state.js';
 
 /**
  * Resets the election timer after a heartbeat that arrived at `contact`. The deadline is on the shared clock.
+ * A repeating timer that is running keeps its deadline.
  */
 export function resetElectionTimer(turn: Turn, contact: Time): void {
+  const { options, timers } = turn.state;
+  if (!options.rules.repeatingTimer || !timers.election.armed) armFrom(turn, contact);
+}
+
+function armFrom(turn: Turn, from: Time): void {
   const delayMs = detectionTimeout(turn.state);
-  armTimerAt(turn, 'election', contact.nowMs + delayMs, delayMs, 'now');
+  armTimerAt(turn, 'election', from.nowMs + delayMs, delayMs, 'now');
+}
+
+/**
+ * Handles an expiry of the repeating timer. If the leader was heard within the election timeout, or this node's own
+ * stall may explain the silence, it starts another whole period and returns true.
+ */
+export function repeatWhileHeard(turn: Turn): boolean {
+  const { state, time } = turn;
+  const leftMs = (state.contact?.nowMs ?? -Infinity) + state.timeoutMs - time.nowMs;
+  const isHeard = leftMs > clockGrainMs || stallGraceLeftMs(turn, state.timeoutMs) > 0;
+  if (isHeard) armFrom(turn, time);
+  return isHeard;
+}
+
+/** Whether the election timer only checks on a leader, so that its expiry need not be a timeout. */
+export function isTimerRepeating({ options, leaderId }: RaftState): boolean {
+  return options.rules.repeatingTimer === true && leaderId !== null;
 }
 
 /**

@@ -8,7 +8,7 @@
  * as long as the last, and `fading.ts` undoes that with healthy time.
  */
 import type { StepDownReason, UnfitCause } from '../events.js';
-import { priorityOf } from '../options.js';
+import { priorityOf, hasFullQuorumCheck } from '../options.js';
 import type { Leadership, RaftState } from '../state.js';
 import type { Time } from '../time.js';
 
@@ -45,8 +45,8 @@ const slowVoteShare = 0.5;
 /** Decides whether the leadership that now ends has failed. A clean fault of a leader that committed is no failure. */
 export function judgeLeadership(state: RaftState, led: Leadership, reason: StepDownReason, time: Time): void {
   if (state.transfer?.reason === 'slow') return markUnfit(state, led, 'slowLeader', time);
-  // Without the quorum check, the protocol is plain Raft, in which no leader judges itself.
-  if (!state.options.rules.quorumCheck) return;
+  // In plain Raft and in other implementations, no leader judges itself.
+  if (!hasFullQuorumCheck(state.options)) return;
   // A leader lease also ends if only the replica's service was blocked.
   if (reason === 'mandateEnded') return;
   // A rival's late campaign can depose any new leader.

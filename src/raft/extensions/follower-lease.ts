@@ -11,6 +11,7 @@ import type { Envelope } from '../messages.js';
 import type { RaftState } from '../state.js';
 import { clockGrainMs, type Time } from '../time.js';
 import { extraQuorumWaitMs } from './unfit-waits.js';
+import { hasFullQuorumCheck } from '../options.js';
 
 /**
  * Returns the remaining time of this node's lease, or 0 if it has none. The lease expires exactly one
@@ -38,7 +39,17 @@ export function extendFollowerLease(state: RaftState, contact: Time): void {
  */
 export function isBlockedByFollowerLease(state: RaftState, request: Envelope, time: Time): boolean {
   const isItsLeader = isFromTermLeader(state, request) && request.incarnation === state.leaderIncarnation;
-  return !isItsLeader && followerLeaseLeftMs(state, time) > 0;
+  return !isItsLeader && (followerLeaseLeftMs(state, time) > 0 || isLeaseHeldByTimer(state));
+}
+
+/**
+ * Whether the rule `leaseUntilTimeout` keeps this node's lease alive. A learner has no timer, and would never forget
+ * its leader, although it may have missed its own promotion. Its lease therefore has the usual length.
+ */
+export function isLeaseHeldByTimer({ options, leaderId, timers, followerLeaseUntilMs }: RaftState): boolean {
+  if (!options.rules.leaseUntilTimeout || !options.rules.lease) return false;
+  const wasDropped = followerLeaseUntilMs === Number.NEGATIVE_INFINITY;
+  return leaderId !== null && timers.election.armed && !wasDropped;
 }
 
 /** Whether the sender is the leader of the current term, by name and by store. */
@@ -98,9 +109,10 @@ function quorumTimeMs(state: RaftState, time: Time, clock: keyof Time, of: 'cont
 
 /**
  * Whether the leader still holds leases from a quorum, or is within the extra wait of an unfit node. It
- * refuses candidates meanwhile. Uses the running clock.
+ * refuses candidates meanwhile. Uses the running clock. With a plain quorum check, only that check decides.
  */
 export function isLeaderActive(state: RaftState, time: Time): boolean {
+  if (state.options.rules.plainQuorumCheck && state.options.rules.quorumCheck) return true;
   return time.runningMs < quorumLeaseEndMs(state, time, 'runningMs') + extraQuorumWaitMs(state, time);
 }
 
@@ -119,6 +131,6 @@ export function usualQuorumCheckDueMs(state: RaftState, time: Time): number {
  * have been elected meanwhile.
  */
 export function isLeaderConfirmed(state: RaftState, time: Time): boolean {
-  if (!state.options.rules.quorumCheck) return true;
+  if (!hasFullQuorumCheck(state.options)) return true;
   return time.nowMs < quorumLeaseEndMs(state, time, 'nowMs');
 }

@@ -39,6 +39,7 @@ import { extraCommitWaitMs, extraQuorumWaitMs } from '../extensions/unfit-waits.
 import { fadeRecord, judgeQuorumReply } from '../extensions/fading.js';
 import { reportUnfitWait } from '../extensions/unfit-events.js';
 import { reviewLeadership } from '../extensions/review.js';
+import { armPlainQuorumCheck } from '../extensions/plain-quorum-check.js';
 
 /** Sends a heartbeat to all peers at once. */
 export function handleHeartbeatTimeout(turn: Turn): void {
@@ -123,6 +124,7 @@ export function handleQuorumCheck(turn: Turn): void {
   const deadlineMs = time.runningMs < usualMs ? usualMs : usualMs + extraQuorumWaitMs(state, time);
   // The timer was armed with exactly this value, so equality means that the deadline has passed.
   if (time.runningMs >= deadlineMs) becomeFollower(turn, 'quorumLost', 'electionTimer');
+  else if (state.options.rules.plainQuorumCheck) armPlainQuorumCheck(turn);
   else if (isStuck(turn)) stepDownWithoutProgress(turn);
   else armTimerAt(turn, 'quorumCheck', deadlineMs, deadlineMs - time.runningMs, 'running');
 }

@@ -24,6 +24,7 @@ import type { Interpreter } from './interpreter.js';
 import type { Expiry, Mail } from './mail.js';
 import type { Mailbox } from './mailbox.js';
 import { isPrecise } from './timers.js';
+import { isTimerRepeating } from '../../raft/extensions/failure-detection.js';
 
 interface MailboxLoopDeps {
   readonly mailbox: Mailbox;
@@ -128,7 +129,8 @@ export class MailboxLoop {
     applier.reportLag(state, time);
     const effects = this.#deps.step(state, input, time);
     gaps.observe(state);
-    const fired = mail.type === 'timer' ? timerFired(mail.expiry) : null;
+    // A repeating timer that has found its leader alive is no timeout.
+    const fired = mail.type === 'timer' && !isTimerRepeating(state) ? timerFired(mail.expiry) : null;
     const writing = interpreter.execute(effects, cause, time.nowMs, fired);
     if (writing !== null) return writing.then((failure) => this.#finishWrite(effects, failure));
     this.#deps.onTurnEnd();

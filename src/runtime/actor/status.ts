@@ -16,6 +16,7 @@ import type { RaftState } from '../../raft/state.js';
 import { mayTakeOver } from '../../raft/extensions/succession.js';
 import type { Time } from '../../raft/time.js';
 import type { NodeStatus } from './node-status.js';
+import { hasFullQuorumCheck } from '../../raft/options.js';
 
 type OfActor =
   | 'appliedIndex'
@@ -69,7 +70,7 @@ export function lastTurnOf(state: RaftState): LastTurn {
  */
 function confirmedUntilMs(state: RaftState, time: Time): number {
   const alone = isSoleVoter(configurationInForce(state.log).configuration, state.id, state.storeName);
-  if (alone || !state.options.rules.quorumCheck) return Number.POSITIVE_INFINITY;
+  if (alone || !hasFullQuorumCheck(state.options)) return Number.POSITIVE_INFINITY;
   return quorumLeaseEndMs(state, time, 'nowMs');
 }
 

@@ -11,6 +11,7 @@ import {
   longestTimeout,
   standardRules,
   vanillaRules,
+  withoutModelRules,
   type AdaptiveTimeout,
   type Rules,
 } from '../../../raft/options.js';
@@ -379,6 +380,7 @@ function drawRules(seed: number, random: RandomState, profile: HistorySettings['
     resendVoteRequests: drawInt(streamOf(seed, 'resent vote requests'), 2) === 0,
     voterSendsEntries: drawInt(streamOf(seed, 'entries from voters'), 2) === 0,
     slowLeaderHandover: drawInt(streamOf(seed, 'slow leader handover'), 2) === 0,
+    ...withoutModelRules,
   };
 }
 

@@ -13,6 +13,7 @@ import { clockGrainMs, type Time } from '../../../raft/time.js';
 import type { SimulatedNode } from '../node.js';
 import { nodeNamed } from '../stores.js';
 import { fail } from './violation.js';
+import { hasFullQuorumCheck } from '../../../raft/options.js';
 
 /** The checker's record of one node across all its restarts. */
 interface NodeRecord {
@@ -84,8 +85,8 @@ export class LeaseChecker {
    * restarts honor the full lease.
    */
   #checkRivals({ id, state, clockRate }: SimulatedNode, time: Time): void {
-    const { lease, quorumCheck, restartWait } = state.options.rules;
-    if (!lease || !quorumCheck || !restartWait || state.gaps !== null) return;
+    const { lease, restartWait } = state.options.rules;
+    if (!lease || !hasFullQuorumCheck(state.options) || !restartWait || state.gaps !== null) return;
     const rival = this.#nodes.find((node) => node.up && node.id !== id && node.state.role === 'leader');
     if (
       rival === undefined ||

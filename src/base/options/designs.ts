@@ -1,0 +1,76 @@
+/**
+ * The election designs: for each, the rules and times that become the defaults of a cluster. Every value comes from
+ * the source or the description that the design models, and none from a measurement. docs/reference/designs.md lists
+ * what they leave out.
+ */
+import { standardRules, vanillaRules, type CoreOptions, type Rules } from '../../raft/options.js';
+import { minHeartbeatMs } from '../limits.js';
+
+export const designNames = ['standard', 'vanilla', 'lease-only', 'sofajraft', 'etcd', 'hashicorp'] as const;
+
+/** The name of an election design, which is a set of protocol rules and default times. */
+export type Design = (typeof designNames)[number];
+
+interface DesignDefinition {
+  readonly rules: Required<Rules>;
+  /** What the design models, if that is another implementation. */
+  readonly models?: string;
+  /** Returns the default times that follow from the election timeout. */
+  readonly times?: (timeoutMs: number) => Partial<CoreOptions>;
+  /** Returns the defaults of the rule `plainQuorumCheck`. The full check cannot use them. */
+  readonly quorumCheck?: (timeoutMs: number) => Partial<CoreOptions>;
+}
+
+const sharedRules = { ...vanillaRules, preVote: true, lease: true, preVoteRetry: true };
+const libraryRules = { ...sharedRules, quorumCheck: true, plainQuorumCheck: true };
+
+export const designs: Readonly<Record<Design, DesignDefinition>> = {
+  standard: { rules: standardRules },
+  vanilla: { rules: vanillaRules },
+  'lease-only': {
+    models: 'Raft with pre-vote and leases',
+    rules: { ...sharedRules, leaseUntilTimeout: true, stepDownOnVoteTimeout: true },
+    times: (timeoutMs) => ({ electionJitterMs: timeoutMs }),
+  },
+  // See `handleElectionTimeout`, `handleVoteTimeout`, `heartbeatTimeout` and `checkDeadNodes0` in NodeImpl.java of 1.4.1.
+  sofajraft: {
+    models: 'SOFAJRaft',
+    rules: { ...libraryRules, repeatingTimer: true, askWhileWriting: true },
+    times: (timeoutMs) => ({ electionJitterMs: timeoutMs, heartbeatMs: Math.max(10, timeoutMs / 10) }),
+    quorumCheck: (timeoutMs) => ({ quorumPatience: 0.9, quorumCheckMs: timeoutMs / 2 }),
+  },
+  // See `tickElection`, `tickHeartbeat` and `Step` in raft.go of 3.7.0. The library counts ticks, and a paused process
+  // gets none. That is the running clock, with a stall grace as long as the longest timeout.
+  etcd: {
+    models: 'etcd/raft',
+    rules: { ...libraryRules, runningClock: true },
+    times: (timeoutMs) => ({ electionJitterMs: timeoutMs, stallGraceMs: 2 * timeoutMs }),
+    quorumCheck: (timeoutMs) => ({ quorumPatience: 1, quorumCheckMs: timeoutMs }),
+  },
+  // See `runFollower`, `runCandidate`, `requestPreVote` and `checkLeaderLease` in raft.go of 1.8.0. The library draws
+  // each heartbeat interval from T/10 to T/5, and the design uses the mean.
+  hashicorp: {
+    models: 'hashicorp/raft',
+    rules: { ...libraryRules, repeatingTimer: true, leaseUntilTimeout: true },
+    times: (timeoutMs) => ({
+      electionJitterMs: timeoutMs,
+      heartbeatMs: Math.max(minHeartbeatMs, (3 * timeoutMs) / 20),
+    }),
+    quorumCheck: () => ({ quorumPatience: 0.5 }),
+  },
+};
+
+/** Returns the design of a cluster's options. Those in results of 1.0.0 and earlier have only a profile. */
+export function designOf(cluster: {
+  readonly design?: Design | undefined;
+  readonly profile?: Design | undefined;
+}): Design {
+  return cluster.design ?? cluster.profile ?? 'standard';
+}
+
+/** Returns the default times of a design, for the rules that the user has left on. */
+export function timesOf(design: Design, timeoutMs: number, rules: Rules): Partial<CoreOptions> {
+  const { times, quorumCheck } = designs[design];
+  const isPlain = rules.quorumCheck && rules.plainQuorumCheck;
+  return { ...times?.(timeoutMs), ...(isPlain && quorumCheck?.(timeoutMs)) };
+}
