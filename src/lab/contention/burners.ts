@@ -115,8 +115,10 @@ async function prepareNeighbours(
   priority: Priority,
 ): Promise<IdleNeighbours> {
   const entry = fileURLToPath(new URL('../../../workers/neighbour.js', import.meta.url));
+  // V8's helper threads keep the normal priority. A burner that waited for one would leave its CPU to the nodes.
+  const flags = priority === 'realtime' ? ['--single-threaded'] : [];
   const children = Array.from({ length: count }, () =>
-    spawn(process.execPath, [entry, JSON.stringify(load)], {
+    spawn(process.execPath, [...flags, entry, JSON.stringify(load)], {
       env: ownProcessEnvironment(),
       stdio: ['pipe', 'pipe', 'inherit'],
     }),

@@ -51,10 +51,7 @@ export function stoppedProcesses({ teardown }: Pick<Scene, 'teardown'>): Pause[]
   return samplePauses(teardown, (pids) => pids.filter((pid) => stateOf(pid) === 'T').map(String));
 }
 
-/**
- * The times for which every CPU has a runnable real-time process, seen from a higher priority. The gaps of an ordinary
- * thread would not show them, because Linux lets such a thread run now and then.
- */
+/** The times for which every CPU has a runnable real-time process, seen from a higher priority. */
 export const occupiedCpus: PauseMeter = ({ teardown }) => {
   execFileSync('chrt', ['--reset-on-fork', '--fifo', '--pid', '2', `${process.pid}`]);
   teardown(() => execFileSync('chrt', ['--other', '--pid', '0', `${process.pid}`]));
