@@ -78,7 +78,8 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
   bench: {
     description:
       'Repeatedly fails the leader of a warmed-up cluster, and reports the election latency and its ' +
-      'phases. Options accept comma-separated lists: --nodes 3,5 benchmarks ' +
+      "phases. The default rules are not the paper's Raft, which is --design vanilla. " +
+      'Options accept comma-separated lists: --nodes 3,5 benchmarks ' +
       'both sizes, interleaved. With --writes, measures write and read throughput and latency instead; ' +
       'add --fault to include a leader failure.',
     examples: [
@@ -88,6 +89,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'bench --elections 300 --fail-above p99=200ms',
       'bench --fault hang --duration 2min --json elections.json',
       'bench --engine simulation --election-timeout 50,150,500',
+      'bench --engine simulation --design standard,vanilla,etcd',
       'bench --rule pre-vote=off,on --link-delay 10',
       'bench --system electorate,etcd --elections 20',
       'bench --writes --clients 1,64,1024',
@@ -113,7 +115,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       csv: csvOption,
     },
     first:
-      '--elections --fault --nodes --election-timeout --contention --engine --link-delay --link-loss --writes --system --fail-above --json --csv --report --svg'.split(
+      '--elections --fault --nodes --design --election-timeout --contention --engine --link-delay --link-loss --writes --system --fail-above --json --csv --report --svg'.split(
         ' ',
       ),
     defaultTexts: {
@@ -153,7 +155,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     },
     takesLists: true,
     first:
-      '--contention --duration --runs --fault --nodes --election-timeout --system --fail-above --json --csv --report'.split(
+      '--contention --duration --runs --fault --nodes --design --election-timeout --system --fail-above --json --csv --report'.split(
         ' ',
       ),
     measure: measureStress,

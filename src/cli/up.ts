@@ -27,6 +27,7 @@ import { startFeed, type EventFeed } from '../report/live/feed.js';
 import { TimeOrder } from '../report/live/time-order.js';
 import { clockOf } from '../report/live/watch-elections.js';
 import { startWriteLoad } from '../report/live/write-load.js';
+import { designs } from '../base/options/designs.js';
 
 const speedTable = {
   speed: {
@@ -79,6 +80,7 @@ export const up: CommandSpec = {
     '--engine',
     '--speed',
     '--nodes',
+    '--design',
     '--election-timeout',
     '--heartbeat',
     '--exit-notice',
@@ -103,9 +105,13 @@ export const up: CommandSpec = {
       refuseOption('speed', speed, 'to be omitted unless `engine` is `simulation`');
     const html = page === true || recorded !== null ? await livePage(methodsOf(started), speed) : null;
     await using cluster = await startWith(started, { speed }, { signal });
-    const { voters, electionTimeoutMs, heartbeatMs, keep, dataDir } = cluster.options;
+    const { voters, electionTimeoutMs, heartbeatMs, keep, dataDir, design } = cluster.options;
+    const models = design && designs[design].models;
     process.stdout.write(
       `${counted(voters.length, 'node')}, election timeout ${electionTimeoutMs} ms, heartbeat interval ${heartbeatMs} ms\n` +
+        (design === undefined
+          ? ''
+          : `Design: ${design}${models === undefined ? '' : `, a model of ${models}`}\n`) +
         (keep && dataDir !== null ? `Data folder (kept after exit): ${dataDir}\n` : ''),
     );
     if (html === null) return await watch(cluster, signal);

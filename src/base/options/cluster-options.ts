@@ -78,7 +78,7 @@ export interface ResolvedClusterOptions
   extends
     CoreOptions,
     Omit<ResolvedOptions<typeof clusterTable>, 'design' | 'seed' | 'restart' | 'stateMachine'> {
-  /** The election design. Results of 1.0.0 and earlier have only `profile`. */
+  /** Present if `design` was given. Otherwise `profile` names the design. */
   readonly design?: Design;
   /** What runs the cluster. The options of a benchmark case or a replica do not have it. */
   readonly engine?: 'threads' | 'simulation';
@@ -154,7 +154,6 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
   return deepFreeze({
     ...given,
     ...core,
-    design,
     profile,
     placement,
     priorities: { ...core.priorities },

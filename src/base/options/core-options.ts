@@ -217,7 +217,6 @@ export const coreTable = {
   quorumCheckMs: {
     type: 'number',
     min: 0,
-    default: 0,
     defaultText: '0, unless the design sets it',
     about: 'interval of a plain quorum check',
     applies: { replica: false, hosts: true, simulation: true, simulatedCase: true },
@@ -322,7 +321,8 @@ export function coreOptions(
   };
   const named = new Map<string, unknown>(Object.entries(given));
   const filled = Object.entries(defaults).map(([name, value]) => [name, named.get(name) ?? value]);
-  return Object.fromEntries(filled) as CoreOptions;
+  const { quorumCheckMs } = given;
+  return { ...Object.fromEntries(filled), ...(quorumCheckMs !== undefined && { quorumCheckMs }) };
 }
 
 /** Returns the election timeout of the core, which is the lower bound if the timeout is adaptive. */

@@ -60,7 +60,7 @@ export const designs: Readonly<Record<Design, DesignDefinition>> = {
   },
 };
 
-/** Returns the design of a cluster's options. Those in results of 1.0.0 and earlier have only a profile. */
+/** Returns the design of a cluster's options. Without the option `design`, the profile names it. */
 export function designOf(cluster: {
   readonly design?: Design | undefined;
   readonly profile?: Design | undefined;

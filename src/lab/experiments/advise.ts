@@ -37,7 +37,10 @@ const table = {
    *
    * @default 'standard'
    */
-  profile: clusterTable.profile as typeof clusterTable.profile,
+  profile: {
+    ...clusterTable.profile,
+    about: 'election rules: standard, or vanilla (the Raft paper only)',
+  } as Omit<typeof clusterTable.profile, 'about'> & { readonly about: string },
   /**
    * The network round-trip time between two nodes, in ms.
    *

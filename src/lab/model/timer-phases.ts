@@ -10,20 +10,13 @@ import { drawBetween, type RandomState } from '../../raft/random.js';
  * Without a repeating timer, it returns 0 and draws nothing.
  */
 export function drawPhaseWaitMs(options: CoreOptions, random: RandomState): number {
-  const [minMs, rangeMs] = phaseWaitOf(options);
-  return rangeMs === 0 ? 0 : drawBetween(random, minMs, rangeMs);
-}
-
-/** Returns the mean of {@link drawPhaseWaitMs}. */
-export function meanPhaseWaitMs(options: CoreOptions): number {
-  const [minMs, rangeMs] = phaseWaitOf(options);
-  return minMs + rangeMs / 2;
-}
-
-function phaseWaitOf(options: CoreOptions): [minMs: number, rangeMs: number] {
   const { rules, electionTimeoutMs, electionJitterMs, quorumCheckMs = 0 } = options;
   // Each timer first completes one period. The range is two mean periods.
   if (rules.repeatingTimer)
-    return [electionTimeoutMs + electionJitterMs, 2 * electionTimeoutMs + electionJitterMs];
-  return [0, rules.plainQuorumCheck ? quorumCheckMs : 0];
+    return drawBetween(
+      random,
+      electionTimeoutMs + electionJitterMs,
+      2 * electionTimeoutMs + electionJitterMs,
+    );
+  return rules.plainQuorumCheck && quorumCheckMs > 0 ? drawBetween(random, 0, quorumCheckMs) : 0;
 }

@@ -10,7 +10,7 @@ import { resolveReplicaOptions } from '../../../src/replica/options.js';
 async function idleIn(act: () => unknown): Promise<string[]> {
   const options: string[] = [];
   const listen = ({ message }: Error): void =>
-    void options.push(...(/(?<=^`)\w+(?=`.* has no effect without the rule)/u.exec(message) ?? []));
+    void options.push(...(/(?<=^`)[\w.]+(?=`.* has no effect without the rule)/u.exec(message) ?? []));
   process.on('warning', listen);
   await act();
   await setImmediate();
@@ -28,6 +28,13 @@ const all = { retryJitterMs: 5, successorSlotMs: 8, quorumPatience: 2, stallGrac
 for (const [cluster, expected] of [
   [all, []],
   [{ profile: 'vanilla' }, []],
+  [{ design: 'hashicorp', rules: { lease: false, quorumCheck: false } }, []],
+  [{ design: 'etcd', quorumCheckMs: 50, stallGraceMs: 10 }, []],
+  [{ quorumCheckMs: 50 }, ['quorumCheckMs']],
+  [
+    { design: 'vanilla', rules: { leaseUntilTimeout: true, preVoteRetry: true, plainQuorumCheck: true } },
+    ['rules.leaseUntilTimeout', 'rules.preVoteRetry', 'rules.plainQuorumCheck'],
+  ],
   [{ ...all, profile: 'vanilla' }, Object.keys(all)],
   [{ ...all, rules: { rankedSuccessors: false, resendVoteRequests: false } }, ['successorSlotMs']],
   [{ ...all, rules: { rankedSuccessors: false } }, []],

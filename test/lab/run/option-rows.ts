@@ -58,6 +58,8 @@ const ruleRows: Readonly<Record<string, Omit<Row, 'set'>>> = {
   controlLane: world,
   voterSendsEntries: world,
   slowLeaderHandover: world,
+  preVoteRetry: world,
+  plainQuorumCheck: world,
 };
 
 export const rows: Readonly<Record<string, Row>> = {
@@ -120,19 +122,21 @@ export const rows: Readonly<Record<string, Row>> = {
   retryJitterMs: inCluster({ retryJitterMs: 40 }, { shows: 'crash' }),
   successorSlotMs: inCluster({ successorSlotMs: 30 }, { shows: 'crash' }),
   quorumPatience: inCluster({ quorumPatience: 2 }, { shows: 'cut-in' }),
+  quorumCheckMs: inCluster(
+    { quorumCheckMs: 70 },
+    { needs: { cluster: { rules: { plainQuorumCheck: true } } }, shows: 'cut-in' },
+  ),
   stallGraceMs: inCluster({ stallGraceMs: 20 }, world),
   voteTimeoutMs: inCluster({ voteTimeoutMs: 120 }, { shows: 'crash' }),
   maxAppendEntries: inCluster({ maxAppendEntries: 64 }, world),
   priorities: inCluster({ priorities: { n5: 2, n4: 1 } }, { isWarnedOf: ({ fault }) => fault === 'start' }),
   ...Object.fromEntries(
-    Object.keys(standardRules).map((rule) => [
+    Object.entries(standardRules).map(([rule, isOn]) => [
       `rules.${rule}`,
-      inCluster(
-        { rules: { [rule]: rule === 'exitNotice' || rule === 'slowLeaderHandover' } },
-        ruleRows[rule] ?? { shows: 'crash' },
-      ),
+      inCluster({ rules: { [rule]: rule === 'exitNotice' || !isOn } }, ruleRows[rule] ?? { shows: 'crash' }),
     ]),
   ),
+  design: inCluster({ design: 'etcd' }, { shows: 'crash' }),
   profile: inCluster(
     { profile: 'vanilla' },
     { isRefused: ({ fault }) => fault === 'cut-in', shows: 'crash' },

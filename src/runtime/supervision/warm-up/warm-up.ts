@@ -38,10 +38,12 @@ export async function warmUp(
   pause?: Pause,
   realNowMs?: () => number,
 ): Promise<boolean> {
+  // With these times, a shorter patience would depose every leader between two heartbeats.
+  const quorumPatience = Math.max(1, node.options.quorumPatience);
   const settings = {
     mailbox: node.mailbox,
     snapshotAfter: node.snapshotAfter,
-    options: { ...node.options, ...times, adaptiveTimeout: null, priorities: {} },
+    options: { ...node.options, ...times, quorumPatience, adaptiveTimeout: null, priorities: {} },
     group: 'rehearsal',
     roster: voters,
     configuration: { voters, oldVoters: null, learners: [] },
