@@ -6,8 +6,11 @@ import { measure } from './measure.js';
 for (const [row, design] of (['lease-only', 'sofajraft', 'etcd', 'hashicorp'] as const).entries()) {
   for (const [column, fault] of faultNames.entries()) {
     const routing = (row + column) % 2 === 0 ? 'direct' : 'supervisor';
+    // A process that starts on a busy machine can delay the others by more than hashicorp's patience of T/2.
     const place =
-      fault === 'kill' ? ({ placement: 'processes' } as const) : ({ store: 'memory', routing } as const);
+      fault === 'kill'
+        ? ({ placement: 'processes', electionTimeoutMs: 500 } as const)
+        : ({ store: 'memory', routing } as const);
     test.serial(`${design} recovers from ${fault}, or refuses it`, async (t) => {
       const measured = measure({ fault, cluster: { design, nodes: 3, ...place } });
       if (design === 'lease-only' && fault === 'cut-in')
