@@ -1,8 +1,9 @@
 /** Finds the cases of a result that the release which wrote another result could not have had. No side effects. */
-import { standardRules, vanillaRules, type Rules } from '../../raft/options.js';
+import { standardRules, type Rules } from '../../raft/options.js';
 import type { Cell } from '../model/cell.js';
 import type { CellResult, Result } from '../result/result.js';
 import { haveSameOptions } from './same-options.js';
+import { designDefaults } from '../result/case-design.js';
 
 const ruleNames = Object.keys(standardRules) as (keyof Rules)[];
 
@@ -33,7 +34,7 @@ function casesOfNewerRules(result: Result, other: Result): CellResult[] {
   const recorded = new Set(other.cells.flatMap(({ cell }) => Object.keys(rulesOf(cell))));
   if (recorded.size === 0) return [];
   const newRules = ruleNames.filter((name) => !recorded.has(name));
-  const changesNewRule = (cell: Cell): boolean => newRules.some((name) => differsFromProfile(cell, name));
+  const changesNewRule = (cell: Cell): boolean => newRules.some((name) => differsFromDesign(cell, name));
   const controls = result.cells.filter(({ cell }) => !changesNewRule(cell));
   // Without a control, the new rule is the change under test, and the case needs a counterpart.
   return result.cells.filter(
@@ -42,10 +43,10 @@ function casesOfNewerRules(result: Result, other: Result): CellResult[] {
   );
 }
 
-function differsFromProfile(cell: Cell, name: keyof Rules): boolean {
+function differsFromDesign(cell: Cell, name: keyof Rules): boolean {
   const value = rulesOf(cell)[name];
   if (value === undefined) return false;
-  return value !== (cell.cluster.profile === 'vanilla' ? vanillaRules : standardRules)[name];
+  return value !== designDefaults(cell.cluster).rules[name];
 }
 
 /** A result file may lack any part of a case. */

@@ -3,6 +3,7 @@ import { isRecord } from '../../base/guards.js';
 import { clusterOptionTable } from '../../base/options/cluster-options.js';
 import type { Cell } from '../model/cell.js';
 import { describeCommands } from './client-commands.js';
+import { withDesign } from './case-design.js';
 
 type Varied = NonNullable<Cell['varied']>;
 
@@ -31,7 +32,7 @@ export function effectiveOptions({
   ...cell
 }: Cell): Map<string, Varied[string]> {
   // A result file may lack any part of a case.
-  const { voters, adaptiveTimeout, electionTimeoutMs, ...others } = { ...cluster };
+  const { voters, adaptiveTimeout, electionTimeoutMs, ...others } = { ...withDesign(cluster) };
   return flatten({
     ...cell,
     name: undefined,

@@ -22,6 +22,7 @@ import { busyShare, notableShare } from '../../lab/verdict/machine-findings.js';
 import { inGigabytes } from '../setup/machine.js';
 import { optionWords, percent } from '../words.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
+import { designDefaults, withDesign } from '../../lab/result/case-design.js';
 
 export interface SetupDifference {
   readonly name: string;
@@ -67,13 +68,35 @@ function differencesOfPair(a: Result, b: Result): SetupDifference[] {
       first === null || second === null
         ? []
         : [
-            ...differing(conditionsOf(first.cell), conditionsOf(second.cell)),
+            ...optionDifferences(first.cell, second.cell),
             ...differing(methodOf(a, first), methodOf(b, second)),
             ...(isReal ? speedDifferences(first, second) : []),
             ...incidents(label(first), second),
           ],
     ),
   ];
+}
+
+/** Two designs are one difference. A rule or a time is then listed only if a side departs from its design in it. */
+function optionDifferences(a: Cell, b: Cell): SetupDifference[] {
+  const [first, second] = [conditionsOf(a), conditionsOf(b)];
+  const ofDesign = differing({ design: designIn(a) }, { design: designIn(b) });
+  if (ofDesign.length === 0) return differing(first, second);
+  const [ofFirst, ofSecond] = [impliedByDesign(a), impliedByDesign(b)];
+  const chosen = Object.entries(first).filter(
+    ([name, value]) => value !== ofFirst[name] || second[name] !== ofSecond[name],
+  );
+  return [...ofDesign, ...differing(Object.fromEntries(chosen), second)];
+}
+
+function designIn({ system, cluster }: Cell): string | undefined {
+  return system === undefined ? withDesign(cluster)?.design : undefined;
+}
+
+function impliedByDesign({ cluster }: Cell): Facts {
+  const { rules, ...times } = designDefaults(cluster);
+  // A benchmark turns the exit notice off unless it is asked for.
+  return { ...times, ...rules, exitNotice: false, electionTimeoutMs: undefined, adaptiveTimeout: undefined };
 }
 
 function differing(a: Facts, b: Facts): SetupDifference[] {
@@ -128,7 +151,7 @@ function machineOf({ machine }: Result): Facts {
 const unlistedFields = new Set(['name', 'varied', 'elections', 'runs', 'isSnapshotAfterGiven']);
 
 function conditionsOf({ cluster, system, ...cell }: Cell): Facts {
-  const { voters, learners, rules, ...options } = { ...cluster };
+  const { voters, learners, rules, ...options } = { ...withDesign(cluster) };
   const seen = {
     system: system?.name ?? 'electorate, instrumented',
     'described as': system?.about.split(',')[0],

@@ -1,0 +1,38 @@
+/** Reads the design of a case, which an earlier or a later release may have written. No side effects. */
+import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
+import { coreOptions } from '../../base/options/core-options.js';
+import { designNames, designOf, designs, type Design } from '../../base/options/designs.js';
+import { withoutModelRules, type CoreOptions } from '../../raft/options.js';
+
+/** Adds the options that results of 1.0.0 and earlier lack, with the values that describe those releases. */
+export function withDesign(recorded: ResolvedClusterOptions): ResolvedClusterOptions {
+  // A result file may lack any part of a case.
+  if (recorded?.rules === undefined) return recorded;
+  const { quorumCheckMs = 0, rules } = recorded;
+  return {
+    ...recorded,
+    design: designOf(recorded),
+    quorumCheckMs,
+    rules: { ...withoutModelRules, ...rules },
+  };
+}
+
+/** Returns the rules and times that a case would have if only its design and its election timeout had been set. */
+export function designDefaults(cluster: ResolvedClusterOptions): CoreOptions {
+  const { electionTimeoutMs, adaptiveTimeout, rules } = cluster;
+  const design = knownDesignOf(cluster);
+  return {
+    ...coreOptions({ design, electionTimeoutMs, adaptiveTimeout, rules }),
+    rules: designs[design].rules,
+  };
+}
+
+/** Returns what the design of a case models, if anything. */
+export function modelledBy(cluster: ResolvedClusterOptions): string | undefined {
+  return designs[knownDesignOf(cluster)].models;
+}
+
+/** The profile stands in for the design of a later release. */
+function knownDesignOf({ design, profile }: ResolvedClusterOptions): Design {
+  return [design, profile].find((name) => name !== undefined && designNames.includes(name)) ?? 'standard';
+}
