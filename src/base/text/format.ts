@@ -68,8 +68,9 @@ const ordinals = new Intl.PluralRules('en', { type: 'ordinal' });
 /**
  * Describes why a vote was refused, to follow words such as "refused by n4:".
  * @param leaseMs The rest of the voter's lease, if known. A voter that was stalled also gives `leaseLive`, with none left.
+ * It is null for a lease that lasts until the voter's own timer fires.
  */
-export function refusalClause(reason: RefusalReason, leaseMs: number | null = null): string {
+export function refusalClause(reason: RefusalReason, leaseMs?: number | null): string {
   switch (reason) {
     case 'notInConfiguration':
       return "not a voter in the receiver's configuration";
@@ -78,7 +79,8 @@ export function refusalClause(reason: RefusalReason, leaseMs: number | null = nu
     case 'leaderActive':
       return 'the leader is still active';
     case 'leaseLive':
-      if (leaseMs === null) return 'follower lease or stalled voter';
+      if (leaseMs === undefined) return 'follower lease or stalled voter';
+      if (leaseMs === null) return 'the voter follows its leader until its own timer fires';
       return leaseMs > 0
         ? 'the follower lease has not expired'
         : 'the voter was stalled, and gives the leader more time';

@@ -10,14 +10,15 @@ import {
 } from '../result/election.js';
 import { losses } from '../model/losses.js';
 import { electionDelays, slowFirstEntry, unfitFindings } from './election-delays.js';
-import { lostCampaigns, victoryOf, type Clause } from './lost-campaigns.js';
+import { isRefusedUntilTimeout, lostCampaigns, victoryOf, type Clause } from './lost-campaigns.js';
 import { lostMessages } from './lost-messages.js';
 import { expectsIdleMachine, isDisturbed } from '../result/machine-stalls.js';
 import type { CellResult } from '../result/result.js';
-import { describeRefusals, mainCauses, splitVotesOf } from './main-cause.js';
+import { describeRefusals, mainCauses, splitVotesOf, stillFollowed } from './main-cause.js';
 import { stepsOf, type Step } from './steps.js';
 import { describeSilence, inMs, wallSilenceMs } from '../../base/text/format.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
+import { followsUntilTimeout } from '../result/tolerance.js';
 
 /** A readable explanation of one election. */
 interface Explanation {
@@ -72,7 +73,10 @@ export function explain(
   const diskMs = timeline === null ? (election.lateMs.disk ?? 0) : 0;
   const stallSource = diskMs > stallMs ? `: a disk write was ${inMs(diskMs)} late` : '';
   const outcome = outcomeOf(election);
-  const causes = mainCauses(election, { trigger, campaigns, delays, lost, summary });
+  const votersWaited =
+    timeline?.rounds.some(({ requests }) => requests.some(isRefusedUntilTimeout)) ??
+    (followsUntilTimeout(cell) && election.refusals.leaseLive !== undefined);
+  const causes = mainCauses(election, { trigger, campaigns, delays, lost, summary, votersWaited });
   // A node id keeps its letter case.
   const opening = outcome.replace(
     /^(?:no|the) (?!was |won )/u,
@@ -89,7 +93,9 @@ export function explain(
     findings: [
       ...[...trigger, ...(blame === null || fault !== null ? [] : [blame.evidence])].map(clause),
       ...unfitFindings(election),
+      ...(cell?.cluster?.rules?.repeatingTimer ? lateCheck(election) : []),
       ...lost.detect,
+      ...(votersWaited && isWon(election) ? [clause(`${stillFollowed} until their own timers fired`)] : []),
       ...lost.lostRounds,
       ...campaigns,
       ...delays.wait,
@@ -100,7 +106,7 @@ export function explain(
       ...(hasStalled ? [clause(`a machine stall affected this election${stallSource}`)] : []),
       ...(hasDetails
         ? [...endOf(election, timeline, outcome), ...slowFirstEntry(election, timeline, costs)]
-        : [outcome, ...figuresOf(election)].map(clause)),
+        : [outcome, ...figuresOf(election, votersWaited)].map(clause)),
     ],
     steps: timeline === null ? [] : stepsOf(election, timeline),
   };
@@ -160,6 +166,14 @@ function triggerOf({ fault, leader, marks }: Election, timeline: Timeline | null
     : [];
 }
 
+/** Says why the first silence was longer than the timeout, although no timer was late. */
+function lateCheck({ leader, timeline }: Election): Clause[] {
+  const first = timeline?.suspicions.find(({ atMs }) => atMs >= 0);
+  if (first === undefined || leader === null) return [];
+  const afterMs = wallSilenceMs(first) - first.timeoutMs;
+  return [clause(`${first.node}'s repeating timer made its next check ${inMs(afterMs)} after the timeout`)];
+}
+
 function endOf(election: WonElection, timeline: Timeline, result: string): Clause[] {
   const { winner, marks } = election;
   const { leader } = victoryOf(winner, timeline);
@@ -173,7 +187,7 @@ function endOf(election: WonElection, timeline: Timeline, result: string): Claus
 }
 
 /** Describes an election from its counts alone, if it has no timeline or no winner. */
-function figuresOf(election: Election): string[] {
+function figuresOf(election: Election, votersWaited: boolean): string[] {
   const { rounds, refusals } = election;
   const reasons = Object.entries(refusals) as [RefusalReason, number][];
   return [
@@ -182,7 +196,7 @@ function figuresOf(election: Election): string[] {
     ...(countOrNull(rounds) === null ? ['the cause is not visible from outside the processes'] : []),
     ...reasons.map(
       ([reason, times]) =>
-        `${times} ${times === 1 ? 'vote was' : 'votes were'} refused: ${describeRefusals(election, reason)}`,
+        `${times} ${times === 1 ? 'vote was' : 'votes were'} refused: ${describeRefusals(election, reason, votersWaited)}`,
     ),
   ];
 }

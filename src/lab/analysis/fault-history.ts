@@ -10,9 +10,11 @@ import {
   layersOf,
   type ResolvedLinkPolicy,
 } from '../../runtime/supervision/routing/link.js';
+import { toleratedShare } from '../result/tolerance.js';
 
 /** The options that decide whether a fault is severe enough to cause a timeout. */
-export type Timing = Pick<ResolvedClusterOptions, 'electionTimeoutMs' | 'heartbeatMs'>;
+export type Timing = Pick<ResolvedClusterOptions, 'electionTimeoutMs' | 'heartbeatMs'> &
+  Partial<Pick<ResolvedClusterOptions, 'rules' | 'quorumPatience'>>;
 
 /** The messages that a leader needs in order to remain leader. */
 const vitalKinds = ['heartbeat', 'heartbeatReply', 'entries', 'entriesReply'] as const;
@@ -38,12 +40,15 @@ const negligibleProbability = 1e-4;
 
 /** The recent faults that were severe enough to cost a leader its leadership. */
 export class FaultHistory {
-  readonly #timing: Timing;
+  readonly #heartbeatMs: number;
+  /** The shortest silence that can cost a leader its role. */
+  readonly #toleratedMs: number;
   readonly #periods = new Map<Part, FaultPeriod[]>();
   readonly #active = new ActiveFaults();
 
   constructor(timing: Timing) {
-    this.#timing = timing;
+    this.#heartbeatMs = timing.heartbeatMs;
+    this.#toleratedMs = toleratedShare(timing) * timing.electionTimeoutMs;
   }
 
   /**
@@ -76,7 +81,7 @@ export class FaultHistory {
       loss += (1 - loss) * layer.loss;
       delayMs += longestMs(layer.delay) + (layer.reordering.share > 0 ? layer.reordering.withinMs : 0);
     }
-    const heartbeats = this.#timing.electionTimeoutMs / this.#timing.heartbeatMs;
+    const heartbeats = this.#toleratedMs / this.#heartbeatMs;
     return possibleIf(loss ** heartbeats > negligibleProbability || this.#isLong(delayMs));
   }
 
@@ -87,9 +92,9 @@ export class FaultHistory {
     return event.type === 'diskStalled' ? 'possible' : 'certain';
   }
 
-  /** Whether a pause of this length can use up an election timeout, if it happens twice as in a round trip. */
+  /** Whether a pause of this length can cost a leader its role, if it happens twice as in a round trip. */
   #isLong(ms: number): boolean {
-    return 2 * ms + this.#timing.heartbeatMs >= this.#timing.electionTimeoutMs;
+    return 2 * ms + this.#heartbeatMs >= this.#toleratedMs;
   }
 
   #set(part: Part, effect: Effect | null, event: ClusterEvent): void {

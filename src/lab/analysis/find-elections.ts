@@ -13,6 +13,7 @@ import type { FaultName } from '../model/faults.js';
 import { isOfNode, type KeptEvent } from '../watch/recorder.js';
 import { timelineOf } from './timeline.js';
 import { lastUntil, type WatchedRun } from '../watch/watched-run.js';
+import { toleratedShare } from '../result/tolerance.js';
 
 /** A fault that was injected into a leader. */
 export interface InjectedLeaderFault {
@@ -242,9 +243,11 @@ function electionOf(
     outageMs: served === undefined || !analysis.hasWinner ? null : served.ackedMs - atMs,
     lateMs: {},
   };
+  // After an early quorum check, a run can end long before any node campaigns, although the leader is gone.
+  const hasResigned = open.quorumLostMs !== null && toleratedShare(run.cluster) < 1;
   const election = analysis.election(
     measured,
-    firstCandidate === null && fault === null ? 'saved' : 'nobody',
+    firstCandidate === null && fault === null && !hasResigned ? 'saved' : 'nobody',
   );
   if (fault === null) return { ...election, blame: blameOf(run, open) };
   const evidence = `${leader} was the target of an injected fault`;

@@ -8,6 +8,7 @@ import type { Leader } from '../../runtime/supervision/leader-view.js';
 import type { LossName } from '../model/faults.js';
 import { partsOf, type FaultHistory, type FaultPeriod, type Part, type Timing } from './fault-history.js';
 import type { EventOf } from '../../cluster/wait-for.js';
+import { toleratedShare } from '../result/tolerance.js';
 
 /** One change of leader. */
 interface Succession {
@@ -138,7 +139,8 @@ function faultAt(
   parts: readonly Part[],
   atMs: number,
 ): FaultPeriod | undefined {
-  const hadTime = ({ fromMs }: FaultPeriod): boolean => fromMs <= atMs - timing.electionTimeoutMs / 2;
+  const toleratedMs = toleratedShare(timing) * timing.electionTimeoutMs;
+  const hadTime = ({ fromMs }: FaultPeriod): boolean => fromMs <= atMs - toleratedMs / 2;
   const inForce = faults.during(parts, atMs);
   // A healed fault has its effect until the next heartbeat.
   const recent = faults.during(parts, atMs - timing.heartbeatMs, atMs).filter(hadTime);

@@ -168,14 +168,23 @@ function reasonOf({ node, term, last }: Campaign, winner: NodeId | null): Reason
   return { reason: `${node} outvoted`, text: outvoted(last.outcome, refused, other), isClause: false };
 }
 
+/** Whether the voter reported a lease without an end. A request whose voter reported nothing has no `handledMs`. */
+export function isRefusedUntilTimeout({ answer, leaseMs, handledMs }: Request): boolean {
+  return answer === 'leaseLive' && leaseMs === null && handledMs !== null;
+}
+
 /** Tells the voters whose lease was running from those that refused only because they had been stalled. */
 function waitingVoters(refusals: readonly Request[]): string {
   const stalled = refusals.filter(({ leaseMs }) => leaseMs === 0).map(({ to }) => to);
   const leases = refusals.filter(({ leaseMs }) => leaseMs !== null && leaseMs > 0);
-  const unknown = refusals.filter(({ leaseMs }) => leaseMs === null).map(({ to }) => to);
+  const following = refusals.filter(isRefusedUntilTimeout).map(({ to }) => to);
+  const unknown = refusals
+    .filter((each) => each.leaseMs === null && !isRefusedUntilTimeout(each))
+    .map(({ to }) => to);
   return [
     ...(stalled.length === 0 ? [] : [`${named(stalled)}, which had been stalled`]),
     ...(leases.length === 0 ? [] : [leaseHolders(leases)]),
+    ...(following.length === 0 ? [] : [`${named(following)}, which still followed the old leader`]),
     ...(unknown.length === 0 ? [] : [`${named(unknown)}: ${refusalClause('leaseLive')}`]),
   ].join(', and by ');
 }

@@ -5,6 +5,7 @@ import type { Cell } from '../model/cell.js';
 import type { Costs } from '../result/result.js';
 import { medianOrZero } from '../result/statistics.js';
 import { victoryOf, type Clause } from './lost-campaigns.js';
+import { electsAtFirstTimeout } from '../result/tolerance.js';
 
 /** The lost messages that delayed an election, by the part that they lengthened. */
 export type LostMessages = Readonly<Record<'detect' | 'lostRounds' | 'voting', readonly Clause[]>>;
@@ -36,7 +37,7 @@ export function lostMessages(
     lostRounds: [
       ...(isLossy && cell !== undefined
         ? [
-            ...missedHeartbeats(election, timeline, costs, cell),
+            ...(electsAtFirstTimeout(cell) ? missedHeartbeats(election, timeline, costs, cell) : []),
             ...unansweredRound(failed, campaign?.openedMs ?? 0, costs),
           ]
         : []),

@@ -16,7 +16,12 @@ interface Evidence {
   readonly lost: LostMessages;
   /** The summary of the election's case. A single election of a running cluster has none. */
   readonly summary: CellSummary | undefined;
+  /** Whether voters refused candidates until their own timers had fired. */
+  readonly votersWaited: boolean;
 }
+
+/** Describes the usual course of an election under the rule `leaseUntilTimeout`. */
+export const stillFollowed = 'the voters still followed the old leader';
 
 /** Unfitness is the main cause from this share of the latency. Its shortest wait, one timeout, adds to two or three. */
 const unfitShare = 0.2;
@@ -34,11 +39,11 @@ export function mainCauses(election: Election, evidence: Evidence): string[] {
   if (countOrNull(rounds) === null) return ['the cause is not visible from outside the processes'];
   const hasLateWinner = election.firstElectedMs !== null || (election.timeline?.leaders.length ?? 0) > 0;
   if (phases === null && hasLateWinner) return [...evidence.trigger];
-  if (outcome === 'nobody') return [whyNobodyWon(election)];
+  if (outcome === 'nobody') return [whyNobodyWon(election, evidence.votersWaited)];
   // The time of a false election says nothing about why it began.
   const isFalse = fault === null && (election.timeline?.takeovers.length ?? 0) === 0;
   if (isFalse && evidence.trigger.length > 0) return [...evidence.trigger];
-  return phases === null ? refusalsOf(election) : mainPart(election, phases, evidence);
+  return phases === null ? refusalsOf(election, evidence.votersWaited) : mainPart(election, phases, evidence);
 }
 
 /** Counts the split votes, or returns nothing if there were none. */
@@ -72,41 +77,47 @@ function diagnosisOf({ cause, evidence }: Blame): string[] {
   return [evidence, evidence.replace(/^.*: (?=during )/u, ''), delay, delay.replace(/, .*/u, '')];
 }
 
-function whyNobodyWon(election: Election): string {
+function whyNobodyWon(election: Election, votersWaited: boolean): string {
   const { rounds, fault } = election;
   if (rounds === 0 && fault !== null && losses[fault].leader === 'givesWay')
     return 'the transfer failed, because no successor caught up and received it in time';
   if (rounds === 0) return 'no node campaigned';
   const campaigns = rounds === 1 ? 'the only campaign' : `each of ${rounds} campaigns`;
   return (
-    [...splitVotesOf(election), ...refusalsOf(election)][0] ?? `${campaigns} got too few replies in time`
+    [...splitVotesOf(election), ...refusalsOf(election, votersWaited)][0] ??
+    `${campaigns} got too few replies in time`
   );
 }
 
 /** Names the most frequent reason for a refused vote, if there is one. */
-function refusalsOf(election: Election): string[] {
+function refusalsOf(election: Election, votersWaited: boolean): string[] {
   return (Object.entries(election.refusals) as [RefusalReason, number][])
     .toSorted(([, a], [, b]) => b - a)
     .slice(0, 1)
     .map(
       ([reason, times]) =>
-        `${times} ${times === 1 ? 'vote was' : 'votes were'} refused: ${describeRefusals(election, reason)}`,
+        `${times} ${times === 1 ? 'vote was' : 'votes were'} refused: ${describeRefusals(election, reason, votersWaited)}`,
     );
 }
 
 /** Words the refusals of an election that had this reason. Only a timeline tells a stalled voter from a running lease. */
-export function describeRefusals({ timeline }: Election, reason: RefusalReason): string {
+export function describeRefusals(
+  { timeline }: Election,
+  reason: RefusalReason,
+  votersWaited: boolean,
+): string {
+  if (votersWaited) return refusalClause(reason, null);
   const leasesMs =
     timeline?.rounds.flatMap(({ requests }) => requests.flatMap(({ leaseMs }) => leaseMs ?? [])) ?? [];
   const areAlike = new Set(leasesMs.map((ms) => ms > 0)).size === 1;
-  return refusalClause(reason, areAlike ? leasesMs[0] : null);
+  return refusalClause(reason, areAlike ? leasesMs[0] : undefined);
 }
 
 /** Names the unusual part of the election, or else the longest, and what happened in it. */
 function mainPart(
   election: Election,
   phases: Phases,
-  { trigger, campaigns, delays, lost, summary }: Evidence,
+  { trigger, campaigns, delays, lost, summary, votersWaited }: Evidence,
 ): string[] {
   const { detect, lostRounds } = phases;
   const voting = phases.preVote + phases.vote;
@@ -118,16 +129,22 @@ function mainPart(
   const ofRounds = largestOf(lost.lostRounds, lostRounds / 2);
   const isVoting = weights.voting >= weights.lostRounds;
   const isChance = excess !== null && ofDetection.length === 0 && (isVoting ? ofVoting : ofRounds).length > 0;
+  // After a split vote or a refusal for another reason, the voters' timers explain only a part of the failed rounds.
+  const onlyWaited =
+    votersWaited && lostRounds > 0 && election.termSteps === 1 && !election.refusals.staleLog;
   if (weights.detect * (isChance ? chanceWeight : 1) >= Math.max(weights.lostRounds, weights.voting))
-    return part(detectionName(election), detect, [...ofDetection, ...trigger]);
+    return onlyWaited && ofDetection.length === 0
+      ? [`${detectionName(election)} took ${inMs(detect)} of that, and then ${stillFollowed}`]
+      : part(detectionName(election), detect, [...ofDetection, ...trigger]);
   if (isVoting) return part('voting', voting, ofVoting);
   if (election.rounds <= 1 || delays.wait.length > 0)
     return part('the wait before the winning campaign', lostRounds, largestOf(delays.timer, lostRounds));
   const splits = splitVotesOf(election);
   return part('failed rounds', lostRounds, [
     ...ofRounds,
+    ...(onlyWaited ? [...largestOf(delays.timer, lostRounds), stillFollowed] : []),
     ...largestOf([...campaigns, ...delays.timer], lostRounds),
-    ...(splits.length > 0 ? splits : refusalsOf(election)),
+    ...(splits.length > 0 ? splits : refusalsOf(election, votersWaited)),
   ]);
 }
 

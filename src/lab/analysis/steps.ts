@@ -3,6 +3,7 @@ import type { NodeId } from '../../raft/brands.js';
 import type { Election, Timeline, TimelineRound } from '../result/election.js';
 import { losses } from '../model/losses.js';
 import { inMs, named, refusalClause, describeSilence } from '../../base/text/format.js';
+import { isRefusedUntilTimeout } from './lost-campaigns.js';
 
 /** One event of an election, as a readable line. */
 export interface Step {
@@ -74,7 +75,7 @@ function stepsOfRound({
     step({ node, atMs: openedMs }, `starts a ${what} for term ${term}${late}${stall}`),
     ...requests.map((request) => {
       const text = `asks ${request.to} for its ${what}: ${describeReply(request)}`;
-      const tone = request.answer === 'granted' ? 'good' : 'bad';
+      const tone = request.answer === 'granted' ? 'good' : isRefusedUntilTimeout(request) ? 'plain' : 'bad';
       return step({ node, atMs: request.sentMs ?? openedMs }, text, tone);
     }),
     ...(outcome === null || endedMs === null
@@ -88,7 +89,8 @@ function describeReply(request: TimelineRound['requests'][number]): string {
     request;
   if (answer === null) return 'no reply';
   const lease = leaseMs === null || leaseMs === 0 ? '' : ` (${inMs(leaseMs)} left)`;
-  const decision = answer === 'granted' ? answer : `refused, ${refusalClause(answer, leaseMs)}${lease}`;
+  const leftMs = isRefusedUntilTimeout(request) ? null : (leaseMs ?? undefined);
+  const decision = answer === 'granted' ? answer : `refused, ${refusalClause(answer, leftMs)}${lease}`;
   const stages = [
     stage('in transit', sentMs, arrivedMs),
     stage('queued', arrivedMs, handledMs),

@@ -18,6 +18,7 @@ import type { EventOf, KeptEvent } from '../watch/recorder.js';
 import { commonOf, lengthOf, without, type Span } from '../watch/spans.js';
 import { during, lastUntil, timeoutAt, type WatchedRun } from '../watch/watched-run.js';
 import { inMs, listed } from '../../base/text/format.js';
+import { toleratedShare } from '../result/tolerance.js';
 
 /** A possible cause, and how much of the heartbeat gap it explains. */
 interface CandidateCause {
@@ -84,7 +85,7 @@ export function blameFor(run: WatchedRun, { node, leaderId: leader, atMs, silent
  */
 export function blameForLostQuorum(run: WatchedRun, leader: NodeId, atMs: number): Blame {
   const { voters, rules } = run.cluster;
-  const heard = onSharedClock(run, leader, { fromMs: atMs - timeoutAt(run, atMs), untilMs: atMs });
+  const heard = onSharedClock(run, leader, { fromMs: atMs - toleratedMs(run, atMs), untilMs: atMs });
   const local = during(run, { fromMs: heard.fromMs, untilMs: atMs + lookAheadMs });
   const spans = without([heard], rules.runningClock ? lostSpansOf(local, leader) : []);
   const byFollower = voters
@@ -104,6 +105,11 @@ export function blameForLostQuorum(run: WatchedRun, leader: NodeId, atMs: number
   const needed = byFollower[Math.floor(voters.length / 2) - 1];
   const prefix = `${leader} stepped down because no quorum replied: `;
   return verdict(run, needed?.covers ?? [], { spans, prefix });
+}
+
+/** Returns the shortest silence that could cost the leader its role at this time. */
+function toleratedMs(run: WatchedRun, atMs: number): number {
+  return toleratedShare(run.cluster) * timeoutAt(run, atMs);
 }
 
 /**
@@ -316,7 +322,7 @@ function verdict(run: WatchedRun, candidates: readonly CandidateCause[], { spans
   const byHost =
     taken !== undefined &&
     (taken === null || !run.taken.has(taken)) &&
-    best.forMs > timeoutAt(run, beganMs) - heartbeatMs;
+    best.forMs > toleratedMs(run, beganMs) - heartbeatMs;
   return {
     cause: best.cause,
     thread: best.thread,

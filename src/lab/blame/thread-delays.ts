@@ -5,6 +5,7 @@
 import { isOfNode } from '../watch/recorder.js';
 import { commonOf, lengthOf, without, type Span } from '../watch/spans.js';
 import { eventsOf, type Slice, type WatchedRun } from '../watch/watched-run.js';
+import { toleratedShare } from '../result/tolerance.js';
 
 /** A reason why a thread did not do its work on time. */
 export type DelayCause =
@@ -200,7 +201,7 @@ export function stallsOf(run: WatchedRun, thread: string): LoopGap[] {
 
 /** Returns the writes that the disk alone held up for long enough to cause a timeout, whatever the CPUs did meanwhile. */
 export function diskStallsOf(run: WatchedRun, thread: string): Span[] {
-  const minMs = run.cluster.electionTimeoutMs - run.cluster.heartbeatMs;
+  const minMs = toleratedShare(run.cluster) * run.cluster.electionTimeoutMs - run.cluster.heartbeatMs;
   return eventsOf(run, 'written')
     .filter(({ node, durationMs }) => node === thread && durationMs >= minMs)
     .flatMap(({ atMs, durationMs, heldMs = 0 }) => {

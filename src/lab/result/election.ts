@@ -425,7 +425,7 @@ export interface TimelineRound {
     readonly decidedMs: number | null;
     /** `granted`, or the reason for the refusal. */
     readonly answer: 'granted' | RefusalReason | null;
-    /** The remaining time of the follower lease that caused the refusal, in ms. */
+    /** The remaining time of the follower lease that caused the refusal, in ms. Null under `leaseUntilTimeout`. */
     readonly leaseMs: number | null;
     /** When the reply arrived in the candidate's mailbox. */
     readonly answerArrivedMs: number | null;

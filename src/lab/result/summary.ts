@@ -28,6 +28,7 @@ import type { Cell } from '../model/cell.js';
 import type { Calls, CallsSummary, CellResult, CellSummary, Costs } from './result.js';
 import { medianOrZero, summarize, type Summary } from './statistics.js';
 import { faults } from '../model/faults.js';
+import { electsAtFirstTimeout } from './tolerance.js';
 
 /** Summarises a cell. Elections after the end of a run's contention are counted separately, as recovery. */
 export function summarizeCell({
@@ -125,11 +126,11 @@ function countMarks(elections: readonly Election[]): Partial<Record<Mark, number
 
 /**
  * Whether the analytical model applies. It assumes a leader that stops sending, no contention, equal links that
- * lose nothing, and no client writes, which would act as extra heartbeats.
+ * lose nothing, no client writes, which would act as extra heartbeats, and an election at the shortest timeout.
  */
 function hasIdeal(cell: Cell): boolean {
   const { fault, clients, contention } = cell;
-  if (!hasPlainLinks(cell)) return false;
+  if (!hasPlainLinks(cell) || !electsAtFirstTimeout(cell)) return false;
   if (fault === null || clients !== null || (contention ?? 'none') !== 'none') return false;
   return faults[fault].leader === 'ended' || faults[fault].leader === 'silent';
 }

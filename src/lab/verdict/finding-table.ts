@@ -61,6 +61,7 @@ import {
   troubleReasons,
 } from './trouble-findings.js';
 import { unansweredFailovers } from './unanswered.js';
+import { discountsOwnPauses } from '../result/tolerance.js';
 
 /** The order matters: a failed check names the first finding that fails it, and the first `stress` outcome counts. */
 export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>>> = {
@@ -305,9 +306,11 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: [],
     stress: 'ineffective',
   },
+  // The next two hide nothing from nodes that count their own pauses toward the timeout.
   sharedPause: {
     what: 'had a load that paused all nodes together',
-    find: ({ runs }) =>
+    find: ({ cell, runs }) =>
+      discountsOwnPauses(cell) &&
       loadsByRun(runs)
         .flat()
         .some(({ pauses, exerted }) => pauses === 'together' && exerted),
@@ -316,7 +319,9 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   commandQuota: {
     what: "was throttled by the command's CPU quota",
-    find: ({ runs }) => completedRuns(runs).some(({ commandQuota }) => (commandQuota?.throttled ?? 0) > 0),
+    find: ({ cell, runs }) =>
+      discountsOwnPauses(cell) &&
+      completedRuns(runs).some(({ commandQuota }) => (commandQuota?.throttled ?? 0) > 0),
     fails: ['timeout'],
     isShownByFigures: true,
   },

@@ -11,6 +11,7 @@ import { cellCurves } from '../shared.js';
 import { judge } from '../stress/cases.js';
 import { perNodeForms, slowLeaderNote } from '../stress/loads.js';
 import { counted, percent } from '../words.js';
+import { discountsOwnPauses } from '../../lab/result/tolerance.js';
 
 type Facts = Extract<Block, { type: 'facts' }>['facts'];
 
@@ -69,7 +70,9 @@ function idleLoadWarning(cells: Result['cells']): Block[] {
 function stressNotes({ cells }: Result): Block[] {
   const sampled = cells.filter(({ cell }) => cell.name === 'stalls').map(judge);
   if (sampled.length === 0) return [];
-  const shared = sampled.filter((each) => each.limitation === 'sharedPause');
+  // The cluster that samples the stalls need not have the rules that the advice is for.
+  const isDiscounted = cells.every(({ cell }) => discountsOwnPauses(cell));
+  const shared = sampled.filter((each) => isDiscounted && each.limitation === 'sharedPause');
   const text =
     shared.length === 0
       ? 'The advice lets a leader survive stalls that are too rare for a short run, so `stress` may name a shorter timeout.'
@@ -114,7 +117,7 @@ function configSnippet({ basis: { wishes }, ...advice }: Advice): string {
   const shared = { nodes: wishes.nodes, electionTimeoutMs, electionJitterMs, heartbeatMs };
   const options =
     wishes.profile === 'vanilla'
-      ? { profile: "'vanilla'", ...shared }
+      ? { design: "'vanilla'", ...shared }
       : { ...shared, retryJitterMs, successorSlotMs };
   const lines = Object.entries(options).map(([name, value]) => `  ${name}: ${value},`);
   return ['const cluster = await Cluster.start({', ...lines, '});'].join('\n');

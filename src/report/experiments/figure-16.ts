@@ -14,6 +14,7 @@ import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, unelectedAlert } from '../setup/conditions.js';
 import { byTime, curveOf, curvesChart } from '../shared.js';
 import { counted, digits } from '../words.js';
+import { designOf } from '../../base/options/designs.js';
 
 /**
  * The tolerances for matching the paper: the relative error of the mean, and the Kolmogorov–Smirnov distance.
@@ -33,7 +34,7 @@ interface Row {
 
 export function figure16Report(result: Result): Report {
   const rows = result.cells.map(rowOf);
-  const own = rows.filter(({ measured }) => measured.cell.cluster.profile === 'vanilla');
+  const own = rows.filter(({ measured }) => designOf(measured.cell.cluster) === 'vanilla');
   const others = rows.filter((row) => !own.includes(row));
   // Without jitter, candidates are expected to split the vote forever. The table shows that, so it needs no
   // warning.

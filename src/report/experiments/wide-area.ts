@@ -9,16 +9,17 @@ import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, lostHeartbeats, unelectedAlert } from '../setup/conditions.js';
 import { byTime, curveOf, curvesChart, minSamplesToCompare } from '../shared.js';
 import { digits } from '../words.js';
+import { designOf, type Design } from '../../base/options/designs.js';
 
 type Setting = (typeof wideAreaSettings)[number] & {
   readonly published: ReadonlyMap<number, number>;
   readonly cells: readonly CellResult[];
 };
 
-const ruleWords = { vanilla: 'plain Raft', standard: 'all rules' };
+const ruleWords: Partial<Record<Design, string>> = { vanilla: 'plain Raft', standard: 'all rules' };
 const head = ['Election latency, ms', 'source', 'p50', 'p90', 'p99', 'mean'];
 const glossary =
-  'Plain Raft and all rules are the vanilla and standard profiles, measured here. The percentiles of the dissertation are read from ' +
+  'Plain Raft and all rules are the vanilla and standard designs, measured here. The percentiles of the dissertation are read from ' +
   'its plots, and its means are the rounded values in its text.';
 const method =
   'The dissertation simulates five servers, 30 to 40 ms one way, with timeouts of 300 to 600 ms, and starts all timers at 0. ' +
@@ -54,7 +55,7 @@ export function wideAreaReport(result: Result): Report {
 function headline(settings: readonly Setting[]): string {
   const errors = settings.flatMap(({ cells, published }) =>
     cells
-      .filter(({ cell }) => cell.cluster.profile === 'vanilla')
+      .filter(({ cell }) => designOf(cell.cluster) === 'vanilla')
       .map(timesOf)
       .filter((times) => times.length >= minSamplesToCompare)
       .map(summarize)
@@ -81,7 +82,7 @@ function timesOf({ elections }: CellResult): number[] {
 function rowsOf({ name, published, meanMs, cells }: Setting): string[][] {
   return [
     [name, 'dissertation', ...[0.5, 0.9, 0.99].map((share) => digits(published.get(share))), digits(meanMs)],
-    ...cells.map((measured) => ['', ruleWords[measured.cell.cluster.profile], ...figures(timesOf(measured))]),
+    ...cells.map((measured) => ['', rulesOf(measured.cell), ...figures(timesOf(measured))]),
   ];
 }
 
@@ -98,7 +99,7 @@ function chartOf({ name, published, cells }: Setting): Block {
   const lines = cells.map(({ cell, elections }, series) =>
     curveOf(
       elections.map((election) => ({ ...election, electedMs: election.firstElectedMs })),
-      ruleWords[cell.cluster.profile],
+      rulesOf(cell),
       series,
     ),
   );
@@ -109,4 +110,8 @@ function chartOf({ name, published, cells }: Setting): Block {
     name,
     "Dotted: nine points of the dissertation's curve, joined by straight lines.",
   );
+}
+
+function rulesOf({ cluster }: CellResult['cell']): string {
+  return ruleWords[designOf(cluster)] ?? designOf(cluster);
 }

@@ -11,6 +11,7 @@ import { caseFindings, hasFinding, stressOutcomeOf, type MatchedRule } from '../
 import { lossNoun } from '../../lab/verdict/words.js';
 import { counted, outcomeWords } from '../words.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
+import { toleratedShare } from '../../lab/result/tolerance.js';
 
 /** One benchmark case with its completed runs. */
 export interface Contended {
@@ -176,20 +177,19 @@ function rankOf({ outcome, blame }: Election): number {
   return 1e9 * Object.keys(outcomeWords).indexOf(outcome) - (blame?.forMs ?? 0);
 }
 
-/** The share of the election timeout from which a heartbeat gap is a near miss, and the timeout has no margin. */
+/** The share of the tolerated silence from which a heartbeat gap is a near miss, and the timeout has no margin. */
 const nearMissShare = 0.8;
 
 /**
- * Finds the case whose longest heartbeat gap came closest to its election timeout.
+ * Finds the case whose longest heartbeat gap came closest to its election timeout, or to an earlier quorum check.
  * @returns The case and a clause that describes the gap, or null if no gap was a near miss.
  */
 export function closestCall(cases: readonly Contended[]): { of: Contended; text: string } | null {
   const [closest] = cases
-    .map((of) => ({ of, share: of.gapShare ?? 0 }))
-    .toSorted((a, b) => b.share - a.share);
-  if (closest === undefined || closest.share < nearMissShare) return null;
-  return {
-    of: closest.of,
-    text: `a heartbeat gap reached ${Math.round(100 * closest.share)} % of the timeout`,
-  };
+    .map((of) => ({ of, share: of.gapShare ?? 0, limit: toleratedShare(of.of.cell.cluster) }))
+    .toSorted((a, b) => b.share / b.limit - a.share / a.limit);
+  if (closest === undefined || closest.share / closest.limit < nearMissShare) return null;
+  const { of, share, limit } = closest;
+  const check = limit < 1 ? `, and a leader can step down at ${Math.round(100 * limit)} %` : '';
+  return { of, text: `a heartbeat gap reached ${Math.round(100 * share)} % of the timeout${check}` };
 }

@@ -10,13 +10,15 @@ import { caseAlert } from '../findings/alerts.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { areSystems, brieflyListed, contentionsOf, withoutControls, type Contended } from './cases.js';
 import { percent } from '../words.js';
+import { designOf } from '../../base/options/designs.js';
+import { discountsOwnPauses } from '../../lab/result/tolerance.js';
 
 /** A leader is slow if clients wait this long on average, and this many times as long as without contention. */
 const slow = { ms: 15, factor: 2 };
 /** The number of election timeouts after which `slowLeaderHandover` acts. */
 const handoverTimeouts = 10;
 
-/** Whether a load or the command's own quota paused all nodes at the same moments. */
+/** Whether a load or the command's own quota paused all nodes at the same moments, and their rules discount that. */
 export function hadSharedPause({ of }: Contended): boolean {
   return hasFinding(of, 'sharedPause') || hasFinding(of, 'commandQuota');
 }
@@ -38,18 +40,32 @@ export function sharedPauseNotes(cases: readonly Contended[]): Block[] {
   const hasSelector = paused.some(({ loads }) =>
     loads.flat().some(({ pauses, selector }) => pauses === 'together' && selector !== null),
   );
-  const byLoad = `Pausing all nodes together (${brieflyListed(contentionsOf(paused))}) does not test the election timeout. ${hasSelector ? 'The pauses of the nodes overlap, so' : 'To pause single nodes,'} use ${perNodeFlag(paused)}.`;
+  const scope = pauseScope(cases);
+  const byLoad = `Pausing all nodes together (${brieflyListed(contentionsOf(paused))}) does not test the election timeout${scope}. ${hasSelector ? 'The pauses of the nodes overlap, so' : 'To pause single nodes,'} use ${perNodeFlag(paused)}.`;
   const byQuota =
-    'The CPU quota around this command paused all nodes together, which does not test the election timeout. ' +
+    `The CPU quota around this command paused all nodes together, which does not test the election timeout${scope}. ` +
     'Raise the quota, and pause single nodes instead, as with `--contention stop:90/100@current-leader`.';
   const reason = areSystems(cases)
     ? 'A paused follower may not count the pause toward its timeout.'
-    : 'A paused follower does not count the pause toward its timeout. `advise` assumes that only the leader pauses, and recommends a timeout longer than the pause.';
+    : `A paused follower${scope} does not count the pause toward its timeout. \`advise\` assumes that only the leader pauses, and recommends a timeout longer than the pause.`;
   return [
     ...caseAlert(cases, ['sharedPause'], byLoad),
     ...caseAlert(withoutControls(cases), ['commandQuota'], byQuota),
     ...(cases.some(hadSharedPause) ? onPage(say(reason)) : []),
   ];
+}
+
+/** Names the cases whose followers discount their own pauses, unless all do. */
+function pauseScope(cases: readonly Contended[]): string {
+  const designsWhere = (discounts: boolean): string[] =>
+    cases.flatMap(({ of: { cell } }) =>
+      discountsOwnPauses(cell) === discounts ? designOf(cell.cluster) : [],
+    );
+  const [discounting, counting] = [designsWhere(true), designsWhere(false)];
+  if (counting.length === 0) return '';
+  return discounting.some((design) => counting.includes(design))
+    ? ' with the rule `runningClock` and a stall grace'
+    : ` of the design ${[...new Set(discounting)].join(' or ')}`;
 }
 
 /** Says that a load stayed on a former leader, and names the load that reaches every leader. */

@@ -177,6 +177,11 @@ test('a leader that steps down by itself and wins again is classified as returne
   t.like(only?.blame, { cause: 'eventLoop', thread: 'n2', sinceMs: 350 });
 });
 
+test('regression: a leader that steps down early is lost, even if the run ends before a campaign', (t) => {
+  const run = runOf([steppedDown(2900, n1, 1)], { options: { design: 'hashicorp' } });
+  t.is(find(run)[0]?.outcome, 'nobody');
+});
+
 test('there is a leader while a quorum follows one in its term', (t) => {
   t.is(withoutLeaderMs(runOf([])), 0);
   t.is(withoutLeaderMs(runOf([suspects(1500, n3)])), 0, 'two of three still follow');

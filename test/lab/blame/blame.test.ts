@@ -216,6 +216,16 @@ test('when a leader loses its quorum, the thread that delayed the replies is bla
   t.is(blameForLostQuorum(runOf(both), n1, 1420).cause, 'fault');
 });
 
+test('regression: a leader that steps down after half a timeout is diagnosed over that half', (t) => {
+  const run = runOf([stalled(1340, n1, 70, { gcMs: 70 }), stalled(1420, n1, 60)], {
+    options: { design: 'hashicorp' },
+  });
+  t.regex(
+    blameForLostQuorum(run, n1, 1420).evidence,
+    /during 75.0 ms without contact, the event loop of n1/u,
+  );
+});
+
 test('blocked followers are blamed, although their leader waits for a CPU at the same time', (t) => {
   const blocked = [n2, n3].map((id) => stalled(2000, id, 700, { burdenMs: 700 }));
   const run = runOf(blocked, { slices: slices(1200, 1500, { waitedMs: { n1: 15, n2: 15, n3: 15 } }) });
