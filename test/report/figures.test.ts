@@ -23,15 +23,24 @@ function textOf(result: Result): string {
 function protocolOf(options: CellOptions): string | undefined {
   const { cells, machine } = resultOf('bench', [cellOf(options, [electionOf(140)])]);
   const text = settingOf(cells, machine);
-  return /heartbeat every [\d.]+ ms, (.*?)(?:, )?logs (?:on|in) /u.exec(text)?.[1];
+  return /heartbeat every [\d.]+ ms, (?:design standard, )?(.*?)(?:, )?logs (?:on|in) /u.exec(text)?.[1];
 }
 
 const setups: readonly (readonly [NonNullable<CellOptions['cluster']>, string])[] = [
   [{}, ''],
   [{ electionTimeoutMs: 40 }, ''],
   [{ electionTimeoutMs: 'adaptive', adaptiveTimeout: { maxMs: 500 } }, ''],
-  [{ profile: 'vanilla' }, 'profile vanilla (plain Raft)'],
-  [{ profile: 'vanilla', rules: { preVote: true } }, 'profile vanilla (plain Raft), rule preVote on'],
+  [{ profile: 'vanilla' }, 'design vanilla (plain Raft)'],
+  [{ profile: 'vanilla', rules: { preVote: true } }, 'design vanilla (plain Raft), rule preVote on'],
+  [{ design: 'etcd', electionTimeoutMs: 1000 }, 'design etcd (a model of etcd/raft)'],
+  [
+    { design: 'sofajraft', rules: { plainQuorumCheck: false } },
+    'design sofajraft (a model of SOFAJRaft), rule plainQuorumCheck off',
+  ],
+  [
+    { design: 'hashicorp', quorumPatience: 1 },
+    'design hashicorp (a model of hashicorp/raft), quorum patience 1',
+  ],
   [{ rules: { preVote: false, exitNotice: true } }, 'rule preVote off, rule exitNotice on'],
   [{ electionJitterMs: 20 }, 'jitter of unranked nodes up to 20 ms'],
   [{ retryJitterMs: 5, voteTimeoutMs: 90 }, 'retry jitter 5 ms, vote timeout 90 ms'],

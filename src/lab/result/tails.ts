@@ -42,6 +42,12 @@ export function compareTails(a: CellResult, b: CellResult, risk: number): TailDi
   return found.toSorted((one, other) => other.slowMs - one.slowMs)[0] ?? null;
 }
 
+/** Whether a third case is slower still, at the percentile in the middle of the longer tail. */
+export function isTailExceededBy({ longer, shares }: TailDifference, third: CellResult): boolean {
+  const tailMs = (each: CellResult): number => nearestRank(inOrder(latenciesOf(each)), 1 - shares[0] / 2);
+  return tailMs(third) > tailMs(longer);
+}
+
 /** Whether the intervals of the differences in the p90 and the p99 stay within this share of the values of `a`. */
 export function areTailsWithin(share: number, a: CellResult, b: CellResult, level: number): boolean {
   const [first, second] = [latenciesOf(a), latenciesOf(b)];

@@ -13,9 +13,10 @@ import { onPage, say, type Block } from '../blocks.js';
 import { areExternal, describeExternalMethod } from './external.js';
 import { describeMachine } from './machine.js';
 import { describeFailedLeaders } from './network.js';
-import { describeJitter, shortSetup } from './settings.js';
+import { shortSetup } from './settings.js';
 import { preparedDataNotes } from './storage.js';
 import { counted } from '../words.js';
+import { rangeHint } from './timeout-range.js';
 
 /** Returns a warning that says how far an interrupted experiment got, or nothing for a complete one. */
 export function endedEarly(result: Result): Block[] {
@@ -133,14 +134,15 @@ export function lostHeartbeats({ cells }: Result): Block[] {
 }
 
 /**
- * Returns the footer of every report: two lines of settings and, on the page, all that is needed to repeat the run.
+ * Returns the footer of every report: the main settings and, on the page, all that is needed to repeat the run.
  */
 export function conditions(result: Result): Block[] {
   const { machine, cells, version } = result;
   const { line, rest } = shortSetup(cells, machine);
   // Simulation results do not depend on the machine, so it is not named.
-  const where = cells.some(({ cell }) => cell.engine === 'threads') ? ` ${describeMachine(machine)}` : '';
-  const further = `${rest.length === 0 ? '' : `Further settings: ${rest.join(', ')}.`}${describeJitter(cells)}${where}`;
+  const where = cells.some(({ cell }) => cell.engine === 'threads') ? [describeMachine(machine)] : [];
+  const omitted = rest.length === 0 ? [] : [`Further settings: ${rest.join(', ')}.`];
+  const further = [...omitted, ...rangeHint(cells), ...where].join(' ');
   const [first = [], ...others] = cells.map(({ cell }) =>
     flatten(
       cell.system === undefined
@@ -160,7 +162,7 @@ export function conditions(result: Result): Block[] {
     ...onPage({ type: 'heading', text: 'Setup' }),
     say(line, 'quiet'),
     ...onPage(
-      ...(further === '' ? [] : [say(further.trim(), 'quiet')]),
+      ...(further === '' ? [] : [say(further, 'quiet')]),
       ...preparedDataNotes(result),
       ...describeExternalMethod(cells),
       ...coarseTimers(machine),

@@ -1,33 +1,48 @@
 /** Describes how the protocol of a benchmark case differs from the default, for the setup line of a report. */
 import { clusterOptionTable, resolveClusterOptions } from '../../base/options/cluster-options.js';
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
-import { coreOptions } from '../../base/options/core-options.js';
+import { designOf } from '../../base/options/designs.js';
 import { optionLines } from '../../base/options/option-table.js';
-import { standardRules, vanillaRules, type Rules } from '../../raft/options.js';
+import type { Rules } from '../../raft/options.js';
 import { plainText } from '../../base/text/plain-text.js';
+import { listed } from '../../base/text/format.js';
+import { designDefaults, modelledBy } from '../../lab/result/case-design.js';
+import type { CellResult } from '../../lab/result/result.js';
 
-/** Returns one phrase for a profile other than the default, and one for each rule that differs from the profile. */
-export function describeRules({ profile, rules }: ResolvedClusterOptions): string[] {
-  // A benchmark turns the exit notice off unless it is asked for.
-  const ofProfile = { ...(profile === 'vanilla' ? vanillaRules : standardRules), exitNotice: false };
-  const changed = (Object.keys(ofProfile) as (keyof Rules)[]).filter(
-    (rule) => rules[rule] === !ofProfile[rule],
-  );
+/** Names the design, and says what it stands for. */
+export function describeDesign(cluster: ResolvedClusterOptions): string {
+  const [design, model] = [designOf(cluster), modelledBy(cluster)];
+  if (model !== undefined) return `design ${design} (a model of ${model})`;
+  return `design ${design}${design === 'vanilla' ? ' (plain Raft)' : ''}`;
+}
+
+/** Returns a sentence that names the models among several designs, or nothing. */
+export function describeModels(cells: readonly CellResult[]): string[] {
+  const clusters = cells.flatMap(({ cell }) => (cell.system === undefined ? cell.cluster : []));
+  const models = [...new Set(clusters.filter(modelledBy).map(designOf))];
+  if (models.length === 0 || new Set(clusters.map(designOf)).size === 1) return [];
   return [
-    ...(profile === 'vanilla' ? ['profile vanilla (plain Raft)'] : []),
-    ...changed.map((rule) => `rule ${rule} ${rules[rule] ? 'on' : 'off'}`),
+    models.length === 1 ? `The design ${models[0]} is a model.` : `The designs ${listed(models)} are models.`,
   ];
 }
 
-/** Returns one phrase for each other setting of the protocol that differs from its default. */
+/** Returns one phrase for each rule that differs from the design. */
+export function describeRules(cluster: ResolvedClusterOptions): string[] {
+  const { rules } = cluster;
+  // A benchmark turns the exit notice off unless it is asked for.
+  const ofDesign = { ...designDefaults(cluster).rules, exitNotice: false };
+  return (Object.keys(ofDesign) as (keyof Rules)[])
+    .filter((rule) => rules[rule] === !ofDesign[rule])
+    .map((rule) => `rule ${rule} ${rules[rule] ? 'on' : 'off'}`);
+}
+
+/** Returns one phrase for each other setting of the protocol that differs from the design. */
 export function describeTuning(cluster: ResolvedClusterOptions): string[] {
-  const { rules, electionTimeoutMs, adaptiveTimeout } = cluster;
-  // Several defaults depend on the election timeout.
   const plain = resolveClusterOptions({ electionTimeoutMs: 'adaptive' });
   const defaults = settingsOf({
     ...plain,
-    ...coreOptions({ electionTimeoutMs, adaptiveTimeout }),
-    rules,
+    ...designDefaults(cluster),
+    rules: cluster.rules,
     adaptiveTimeout: plain.adaptiveTimeout,
   });
   return settingsOf(cluster).filter((setting) => !defaults.includes(setting));
@@ -35,7 +50,7 @@ export function describeTuning(cluster: ResolvedClusterOptions): string[] {
 
 /** Words each option whose entry has a `setupText`. Results of earlier releases lack some. */
 function settingsOf(cluster: ResolvedClusterOptions): string[] {
-  // Without ranked successors, the setup line always shows the jitter.
+  // Without ranked successors, the setup line always shows the range of the timeout.
   const shown = cluster.rules.rankedSuccessors ? cluster : { ...cluster, electionJitterMs: null };
   return optionLines(clusterOptionTable).flatMap(({ option, spec: { setupText } }) => {
     const value = option.split('.').reduce<unknown>((group, name) => Object(group)[name] ?? null, shown);

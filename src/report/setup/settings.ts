@@ -1,17 +1,30 @@
 /** The setup line of a report: the settings that all of its cases share. */
-import { isLoadedBench } from '../../lab/model/cell.js';
+import { isDeepStrictEqual } from 'node:util';
+import { resolveClusterOptions } from '../../base/options/cluster-options.js';
+import { fixedDelay } from '../../base/options/delay.js';
+import { designOf } from '../../base/options/designs.js';
+import { designDefaults } from '../../lab/result/case-design.js';
+import { isLoadedBench, isStressCase, type Cell } from '../../lab/model/cell.js';
 import type { Machine } from '../../lab/result/machine.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { describeCommands } from '../../lab/result/client-commands.js';
 import { wrap } from '../render/wrap.js';
-import { counted, jitterShareOf, percent } from '../words.js';
+import { counted } from '../words.js';
 import { describeDelay } from './delay.js';
 import { describeLoss, describeTopology } from './network.js';
-import { describeRules, describeTuning } from './protocol-options.js';
+import { describeDesign, describeModels, describeRules, describeTuning } from './protocol-options.js';
 import { describeLogs } from './storage.js';
+import { describeRanges, sharedRange } from './timeout-range.js';
 
-/** Settings leave a setup line that is too long in this order. */
-const importances = ['detail', 'minor', 'major', 'defining'] as const;
+/** Settings leave a setup line that is too long in this order. The first three are defaults, and the last stays. */
+const importances = ['detail', 'minor', 'major', 'chosen', 'defining', 'essential'] as const;
+
+/** The defaults of the options of a case. A result does not record whether the user set them. */
+const caseDefaults = {
+  writes: { clients: 64, valueBytes: 100 },
+  stressClients: { count: 2, intervalMs: 20 },
+  simulated: { linkDelay: fixedDelay(0.1), storeDelay: fixedDelay(0.2) },
+};
 
 interface Setting {
   readonly text: string;
@@ -20,13 +33,12 @@ interface Setting {
 
 /** Lists all shared settings. */
 export function settingOf(cells: readonly CellResult[], machine: Machine): string {
-  return `${setupLine(sharedSettings(cells, machine))}${describeJitter(cells)}`;
+  return withUnshared(setupLine(sharedSettings(cells, machine)), cells);
 }
 
-/** Returns a setup that fits two lines of a terminal, and the settings that it leaves out. */
+/** Returns a setup whose shared settings fit two lines of a terminal, and the settings that it leaves out. */
 export function shortSetup(cells: readonly CellResult[], machine: Machine): { line: string; rest: string[] } {
   const all = sharedSettings(cells, machine);
-  const rank = ({ importance }: Setting): number => importances.indexOf(importance);
   const omitted = new Set<Setting>();
   const line = (): string =>
     setupLine(
@@ -34,31 +46,20 @@ export function shortSetup(cells: readonly CellResult[], machine: Machine): { li
       omitted.size > 0,
     );
   for (const setting of all.toSorted((a, b) => rank(a) - rank(b) || b.text.length - a.text.length))
-    if (wrap(line(), 80).length > 2) omitted.add(setting);
-  return { line: line(), rest: all.filter((setting) => omitted.has(setting)).map(({ text }) => text) };
+    if (setting.importance !== 'essential' && wrap(line(), 80).length > 2) omitted.add(setting);
+  return {
+    line: withUnshared(line(), cells),
+    rest: all.filter((setting) => omitted.has(setting)).map(({ text }) => text),
+  };
 }
 
-/** States the range from which the cases without ranked successors draw their timeouts, if they have one range. */
-export function describeJitter(cells: readonly CellResult[]): string {
-  const drawing = cells
-    .filter(({ cell }) => cell.system === undefined && !cell.cluster.rules.rankedSuccessors)
-    .map(({ cell }) => cell.cluster);
-  const [first] = drawing;
-  if (first === undefined) return '';
-  const hasOneJitter = drawing.every(({ electionJitterMs }) => electionJitterMs === first.electionJitterMs);
-  // The setup line already gives a jitter that all cases share.
-  if (hasOneJitter && drawing.length === cells.length) return '';
-  const subject = drawing.every(({ profile }) => profile === 'vanilla')
-    ? 'Plain Raft'
-    : 'A node without ranked successors';
-  const range = (end: string): string =>
-    ` ${subject} draws its timeout from T to ${end}, where T is the election timeout`;
-  const share = jitterShareOf(first);
-  if (drawing.every((cluster) => jitterShareOf(cluster) === share))
-    return `${range(`${Number((1 + share).toPrecision(3))}T`)} (${percent(share)} jitter).`;
-  return hasOneJitter
-    ? `${range(`T + ${first.electionJitterMs} ms`)}. To draw from T to 2T, as etcd does, use \`--election-jitter 100%\`.`
-    : '';
+/** Appends what a reader must know even if it holds for only some of the cases. */
+function withUnshared(line: string, cells: readonly CellResult[]): string {
+  return [line, ...describeModels(cells), ...describeRanges(cells)].join(' ');
+}
+
+function rank({ importance }: Setting): number {
+  return importances.indexOf(importance);
 }
 
 function setupLine(settings: readonly Setting[], isPartial = false): string {
@@ -66,8 +67,16 @@ function setupLine(settings: readonly Setting[], isPartial = false): string {
 }
 
 function sharedSettings(cells: readonly CellResult[], machine: Machine): Setting[] {
-  const [first = [], ...others] = cells.map((each) => settingsOf(each, machine));
-  return first.filter(({ text }) => others.every((settings) => settings.some((each) => each.text === text)));
+  const range = sharedRange(cells);
+  const plain = resolveClusterOptions({
+    placement: cells.some(({ cell }) => cell.cluster.placement === 'processes') ? 'processes' : 'threads',
+  });
+  const all = cells.map((each) => settingsOf(each, machine, range, plain));
+  return (all[0] ?? []).flatMap(({ text }) => {
+    const alike = all.flatMap((settings) => settings.find((each) => each.text === text) ?? []);
+    // The default of one case is a choice if another case has another default.
+    return alike.length < all.length ? [] : alike.toSorted((a, b) => rank(b) - rank(a)).slice(0, 1);
+  });
 }
 
 /** Gives each text this importance, and skips the absent ones. */
@@ -75,67 +84,117 @@ function rated(importance: Setting['importance'], ...texts: readonly (string | f
   return texts.filter((text) => text !== false).map((text) => ({ text, importance }));
 }
 
-function settingsOf({ cell, hasPreparedData }: CellResult, { fileSystem }: Machine): Setting[] {
-  const { cluster, engine, writes, clients, clientCommands, linkDelay, storeDelay, system } = cell;
-  const isOnDisk = cluster.store !== 'memory' && fileSystem?.inMemory !== true;
-  const logs = rated(isOnDisk ? 'minor' : 'major', describeLogs(cell, fileSystem));
-  const writers =
-    clients !== null && `${counted(clients.count, 'client')} writing every ${clients.intervalMs} ms`;
-  const load = isLoadedBench(cell) && `contention ${cell.contention}`;
-  const seed = rated('defining', `seed ${cluster.seed}`);
+/** Rates a value as chosen unless it equals its default. */
+function ifDefault(
+  importance: Setting['importance'],
+  value: unknown,
+  byDefault: unknown,
+): Setting['importance'] {
+  return isDeepStrictEqual(value, byDefault) ? importance : 'chosen';
+}
+
+/**
+ * @param range The range of the random timeout, if all cases share it.
+ * @param plain The default options of a cluster.
+ */
+function settingsOf(
+  { cell, hasPreparedData }: CellResult,
+  { fileSystem }: Machine,
+  range: string | null,
+  plain: Cell['cluster'],
+): Setting[] {
+  const { cluster, engine, system } = cell;
+  const { voters, learners, rules, adaptiveTimeout, electionTimeoutMs, heartbeatMs } = cluster;
+  const defaults = designDefaults(cluster);
+  const ofSize = voters.length === plain.voters.length ? 'major' : 'defining';
+  const ofTimeout = electionTimeoutMs === plain.electionTimeoutMs && !adaptiveTimeout ? 'major' : 'defining';
+  const ofHeartbeat = ifDefault('minor', heartbeatMs, defaults.heartbeatMs);
+  const ofFolder = fileSystem?.inMemory === true ? 'major' : 'minor';
+  const logs = rated(cluster.store === 'memory' ? 'chosen' : ofFolder, describeLogs(cell, fileSystem));
+  const seed = rated('essential', `seed ${cluster.seed}`);
   if (system !== undefined)
     return [
-      ...rated('defining', `system ${system.name}`, counted(cluster.voters.length, 'member')),
+      ...rated('defining', `system ${system.name}`),
+      ...rated(ofSize, counted(voters.length, 'member')),
       ...rated('detail', 'one process each'),
       // An adapter decides what these mean for its system.
-      ...rated('defining', `requested election timeout ${cluster.electionTimeoutMs} ms`),
-      ...rated('minor', `requested heartbeat ${cluster.heartbeatMs} ms`),
-      ...rated('major', writers, load),
+      ...rated(ofTimeout, `requested election timeout ${electionTimeoutMs} ms`),
+      ...rated(ofHeartbeat, `requested heartbeat ${heartbeatMs} ms`),
+      ...workloadOf(cell),
       ...logs,
       ...seed,
     ];
-  const { voters, learners, rules, adaptiveTimeout } = cluster;
-  const delayed = engine === 'simulation' ? 'taking' : 'delayed by';
   const timeout =
     adaptiveTimeout === null
-      ? `election timeout ${cluster.electionTimeoutMs} ms`
+      ? `election timeout ${range ?? `${electionTimeoutMs} ms`}`
       : `adaptive election timeout between ${adaptiveTimeout.minMs} and ${adaptiveTimeout.maxMs} ms`;
   return [
-    ...rated('defining', counted(voters.length, 'node')),
-    ...rated('major', learners.length > 0 && counted(learners.length, 'learner')),
-    ...rated('defining', timeout),
-    ...(rules.rankedSuccessors
-      ? rated('detail', `ranked successors ${cluster.successorSlotMs} ms apart`)
-      : rated('minor', `jitter up to ${cluster.electionJitterMs} ms`)),
-    ...rated('minor', `heartbeat every ${cluster.heartbeatMs} ms`),
+    ...rated(ofSize, counted(voters.length, 'node')),
+    ...rated('chosen', learners.length > 0 && counted(learners.length, 'learner')),
+    ...rated(range === null ? ofTimeout : 'essential', timeout),
+    ...rated(
+      ifDefault('detail', cluster.successorSlotMs, defaults.successorSlotMs),
+      rules.rankedSuccessors && `ranked successors ${cluster.successorSlotMs} ms apart`,
+    ),
+    ...rated(ofHeartbeat, `heartbeat every ${heartbeatMs} ms`),
+    ...rated(designOf(cluster) === 'standard' ? 'major' : 'essential', describeDesign(cluster)),
     ...rated('defining', ...describeRules(cluster)),
-    ...rated(
-      'major',
-      ...describeTuning(cluster),
-      cell.logs === 'different' && 'logs that differ',
-      writes !== null && counted(writes.clients, 'client'),
-      writes?.perSecond !== undefined && `${counted(writes.perSecond, 'request')} per second`,
-      writes !== null && `values of ${counted(writes.valueBytes, 'byte')}`,
-      writers,
-      clientCommands !== undefined && `client commands ${describeCommands(clientCommands)}`,
-      load,
-      linkDelay !== null &&
-        `messages ${cell.regions === undefined ? '' : 'within a region '}${delayed} ${describeDelay(linkDelay)}`,
-    ),
+    ...rated('chosen', ...describeTuning(cluster), cell.logs === 'different' && 'logs that differ'),
+    ...workloadOf(cell),
+    ...delayOf(cell, 'linkDelay', cell.regions === undefined ? 'messages' : 'messages within a region'),
     ...rated('defining', ...describeLoss(cell)),
-    ...rated('major', ...describeTopology(cell)),
-    // A simulation always has a write delay, whereas threads have one only on request.
+    ...rated('chosen', ...describeTopology(cell)),
+    ...delayOf(cell, 'storeDelay', 'writes'),
+    ...(engine === 'simulation' ? rated('essential', 'virtual time') : logs),
     ...rated(
-      engine === 'simulation' ? 'minor' : 'major',
-      storeDelay !== null && `writes ${delayed} ${describeDelay(storeDelay)}`,
-    ),
-    ...(engine === 'simulation' ? rated('defining', 'virtual time') : logs),
-    ...rated(
-      'major',
+      'chosen',
       hasPreparedData === true && 'prepared data',
       cluster.placement === 'processes' && 'one process per node',
-      cluster.routing === 'supervisor' && 'messages routed by the supervisor',
     ),
+    ...rated('defining', cluster.routing === 'supervisor' && 'messages routed by the supervisor'),
     ...seed,
   ];
+}
+
+function workloadOf(cell: Cell): Setting[] {
+  const { writes, clients, clientCommands } = cell;
+  return [
+    ...(writes === null
+      ? []
+      : [
+          ...rated(
+            ifDefault('major', writes.clients, caseDefaults.writes.clients),
+            counted(writes.clients, 'client'),
+          ),
+          ...rated(
+            'chosen',
+            writes.perSecond !== undefined && `${counted(writes.perSecond, 'request')} per second`,
+          ),
+          ...rated(
+            ifDefault('major', writes.valueBytes, caseDefaults.writes.valueBytes),
+            `values of ${counted(writes.valueBytes, 'byte')}`,
+          ),
+        ]),
+    ...rated(
+      ifDefault('major', clients, isStressCase(cell) ? caseDefaults.stressClients : null),
+      clients !== null && `${counted(clients.count, 'client')} writing every ${clients.intervalMs} ms`,
+    ),
+    ...rated(
+      'chosen',
+      clientCommands !== undefined && `client commands ${describeCommands(clientCommands)}`,
+      isLoadedBench(cell) && `contention ${cell.contention}`,
+    ),
+  ];
+}
+
+/** A simulation always has both delays, whereas threads have one only on request. */
+function delayOf(cell: Cell, option: 'linkDelay' | 'storeDelay', subject: string): Setting[] {
+  const delay = cell[option];
+  if (delay === null) return [];
+  return cell.engine === 'simulation'
+    ? rated(
+        ifDefault('minor', delay, caseDefaults.simulated[option]),
+        `${subject} taking ${describeDelay(delay)}`,
+      )
+    : rated('chosen', `${subject} delayed by ${describeDelay(delay)}`);
 }

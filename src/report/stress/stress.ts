@@ -38,6 +38,7 @@ import { compareSweep } from '../sweep/pairs.js';
 import { differencesTable } from '../sweep/tables.js';
 import { causeWords, counted, outcomeWords, percent } from '../words.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
+import { jitterNote } from '../sweep/jitter-note.js';
 
 /** The number of false elections, or of write errors, that the report explains in words. */
 const maxExplained = 3;
@@ -74,6 +75,7 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
     ...(isAboutLatency ? latency : [...table, ...latency]),
   ];
   const remarks = [
+    ...jitterNote(result.cells),
     // The table of the election latency counts the false elections too.
     ...(isAboutLatency ? table : []),
     ...(judgedGrid?.option === timeoutOption ? followersOnlyNote(measured) : []),
@@ -118,8 +120,9 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
 function withRemarks(answer: readonly Block[], remarks: readonly Block[], result: Result): Block[] {
   const { cells } = result;
   const screenLines = cells.some(({ cell }) => cell.fault !== null || cell.system !== undefined) ? 32 : 24;
-  // The setup and the paths take seven lines, with their blank lines.
-  const maxLines = screenLines - 7 + 2 * Math.max(0, cells.length - 3);
+  // The paths and the blank line before the setup take five lines.
+  const setupLines = Math.max(2, renderText({ blocks: conditions(result) }).split('\n').length);
+  const maxLines = screenLines - 5 - setupLines + 2 * Math.max(0, cells.length - 3);
   const coverage = describeCoverage(result).map((text) => say(text));
   const blocks = [...answer];
   for (const remark of remarks) {

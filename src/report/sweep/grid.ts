@@ -26,7 +26,7 @@ export interface SweepGrid {
 export interface SweepComparison {
   readonly option: SweptOption;
   readonly isLoad: boolean;
-  /** The value that the others are compared with, as a phrase such as `profile=standard`. */
+  /** The value that the others are compared with, as a phrase such as `design=standard`. */
   readonly reference: string;
   /** Returns the case that has the reference value and otherwise equal options. That case may lack data. */
   readonly referenceOf: (measured: CellResult) => CellResult | undefined;

@@ -23,6 +23,7 @@ import {
 import { largestGrowth } from './phase-growth.js';
 import { phraseOf, valuesOf } from './swept-options.js';
 import { formatTails } from './tail-figures.js';
+import { isTailExceededBy, type TailDifference } from '../../lab/result/tails.js';
 
 /** Returns the headline for the first comparison of a sweep, and a sentence for each other one. */
 export function sweepHeadline(sweep: ComparedSweep): Block[] {
@@ -136,13 +137,22 @@ function describeScope(
 
 /** Returns the clause on the tails that follows the medians. It prefers a tail that points against `effect`. */
 function describeTail(sweep: ComparedSweep, comparison: PairedComparison, effect?: Effect): Claim | null {
-  const { option, tails } = comparison;
+  const { option, tails, settingOf } = comparison;
   const nameOf = (each: CellResult): string => phraseOf(option, each);
   const tailsBetween = (long?: string, short?: string): typeof tails =>
     tails.filter(({ longer, shorter }) => nameOf(longer) === long && nameOf(shorter) === short);
   const [high, low] = effect === undefined ? [] : largerFirst(effect).map(nameOf);
   const [opposite] = tailsBetween(low, high);
-  const tail = opposite ?? tails[0];
+  // Beside the slowest case, the tail of a faster one would read as the longest of all.
+  const isExceeded = (tail: TailDifference): boolean =>
+    sweep.cells.some(
+      (each) =>
+        nameOf(each) === high &&
+        settingOf(each) === settingOf(tail.longer) &&
+        isComparable(each) &&
+        isTailExceededBy(tail, each),
+    );
+  const tail = opposite ?? tails.find((each) => !isExceeded(each));
   if (tail === undefined) return null;
   const [long, short] = [nameOf(tail.longer), nameOf(tail.shorter)];
   const alike = tailsBetween(long, short).map(({ longer }) => longer);

@@ -18,6 +18,7 @@ import { electionLatency, latencyHeadline, latencyTable } from './latency-summar
 import { compareSweep } from './pairs.js';
 import { differencesTable } from './tables.js';
 import { caseColours } from './trends.js';
+import { jitterNote } from './jitter-note.js';
 
 /** With more cases, each gets only its tables and timelines, because drawing their charts would take minutes. */
 const maxChartedCases = 60;
@@ -44,6 +45,7 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
       ...casesWithoutLeader(cells),
       ...latencyHeadline(sweep).toSpliced(1, 0, say(describeFault(cells), 'quiet')),
       ...table,
+      ...jitterNote(cells),
       ...latencyCharts(cells, result.machine.cores),
       ...differencesTable(sweep),
       ...(table.length === 0 ? unstableCases(cells) : onPage(...unstableCases(cells))),

@@ -22,6 +22,8 @@ export const sampleOptions: ReadonlySet<string> = new Set(['seed', 'elections', 
 export function sweptOptions(cells: readonly CellResult[]): SweptOption[] {
   // `bench --system` does not record the system among the varied options.
   const names = new Set(['system', ...Object.keys(cells[0]?.cell.varied ?? {})]);
+  // The design determines the profile.
+  if (names.has('design')) names.delete('profile');
   return [...names]
     .map((name) => {
       if (name === 'system') return optionOf(name, ({ system }) => system?.name ?? null);
@@ -35,7 +37,7 @@ export function sweptOptions(cells: readonly CellResult[]): SweptOption[] {
 }
 
 /** A sweep is about these options wherever they stand in its command. */
-export const subjectOptions: readonly string[] = ['contention', 'system', 'profile'];
+export const subjectOptions: readonly string[] = ['contention', 'system', 'design', 'profile'];
 
 /**
  * Leaves out each option that follows from the others, such as a heartbeat of a tenth of the timeout. Of two that follow
