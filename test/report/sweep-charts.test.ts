@@ -33,6 +33,14 @@ test('one chart stacks the mean phases of all cases, and enlarges the time after
   );
 });
 
+test('regression: a curve stays visible below another that coincides with it', async (t) => {
+  const result = sweepOver({ nodes: [3, 5, 7] }, ({ nodes }) =>
+    electionsWith({ vote: nodes === 5 ? 50 : 3 }),
+  );
+  const svg = (await picturesOf(result)).get('election-latency-distribution') ?? '';
+  t.is(svg.match(/stroke-width="8"/gu)?.length, 1);
+});
+
 test('regression: a colour stands for the same cases in every chart of a page', (t) => {
   const result = sweepOver(
     { system: ['ours', 'etcd'], nodes: [3, 5, 7], electionTimeoutMs: [150, 300, 600] },

@@ -45,6 +45,18 @@ export function drawLines({ lines, x, y }: Extract<Chart, { readonly type: 'line
       y: { label: y, zero: true },
       marks: [
         Plot.ruleY([0], { stroke: 'var(--muted)' }),
+        // A wide band keeps a curve visible if a later one is drawn over it.
+        ...coveredLines(lines).map((line) =>
+          Plot.line(line.points, {
+            x: '0',
+            y: '1',
+            curve: 'step-after',
+            clip: true,
+            stroke: colourOf(line),
+            strokeWidth: 8,
+            strokeOpacity: 0.45,
+          }),
+        ),
         ...lines.map(({ points, origin, isSparse, ...line }) =>
           Plot.line(points, {
             x: '0',
@@ -69,6 +81,24 @@ export function drawLines({ lines, x, y }: Extract<Chart, { readonly type: 'line
       ],
     },
   };
+}
+
+/** Two curves coincide if nine tenths of their points are closer than this share of the largest x and y. */
+const coincidingShare = 0.004;
+
+/** Returns the measured curves that coincide with a later one, as those of similar rules do with one seed. */
+function coveredLines(lines: readonly Line[]): Line[] {
+  const measured = lines.filter(({ origin }) => origin === 'measured');
+  const all = measured.flatMap(({ points }) => points);
+  const [nearX = 0, nearY = 0] = ([0, 1] as const).map(
+    (axis) => coincidingShare * Math.max(...all.map((point) => point[axis])),
+  );
+  const coincide = (a: Line, b: Line): boolean =>
+    a.points.filter(([x, y]) =>
+      b.points.some(([bx, by]) => Math.abs(bx - x) < nearX && Math.abs(by - y) < nearY),
+    ).length >
+    0.9 * a.points.length;
+  return measured.filter((line, at) => measured.slice(at + 1).some((later) => coincide(line, later)));
 }
 
 /** Returns the letter of a measured curve, or null if no other series was measured. */
