@@ -65,11 +65,12 @@ test('regression: a sweep of the jitter says that ranked successors ignore it', 
   t.notRegex(textOf(await simulated(jitters.map((each) => ({ ...each, design: 'etcd' })))), /Ranked/u);
 });
 
+const setupOf = (options: CellOptions): string | undefined =>
+  textOf(resultOf('bench', [cellOf(options, [electionOf(140)])]))
+    .split('\n')
+    .at(-1);
+
 test('regression: a long setup drops defaults before choices', (t) => {
-  const setupOf = (options: CellOptions): string | undefined =>
-    textOf(resultOf('bench', [cellOf(options, [electionOf(140)])]))
-      .split('\n')
-      .at(-1);
   t.is(
     setupOf({ cluster: { profile: 'vanilla', routing: 'supervisor', heartbeatMs: 20 } }),
     'Setup (in part): 5 nodes, election timeout 150 to 300 ms, heartbeat every 20 ms, design vanilla (plain Raft), messages routed by the supervisor, seed 7.',
@@ -94,8 +95,9 @@ test('regression: the terminal gives the range of every random timeout', (t) => 
   );
 });
 
+const isExpected = (cluster: ClusterOptions): boolean => firstOf(benchOf(cluster)).summary.ideal !== null;
+
 test('regression: a case has an expected latency only if the formula covers its rules', (t) => {
-  const isExpected = (cluster: ClusterOptions): boolean => firstOf(benchOf(cluster)).summary.ideal !== null;
   t.deepEqual(
     designNames.filter((design) => isExpected({ design })),
     ['standard', 'vanilla', 'etcd'],
@@ -126,9 +128,10 @@ test('regression: a pause of all nodes tests the timeout of nodes without the ru
   );
 });
 
+const stressed = (cluster: ClusterOptions): string =>
+  textOf(resultOf('stress', [cellOf({ contention: 'burners:2', cluster }, [], [runOf(gap(0.45))])]));
+
 test('regression: the margin and the remedy allow for a leader that steps down before the timeout', (t) => {
-  const stressed = (cluster: ClusterOptions): string =>
-    textOf(resultOf('stress', [cellOf({ contention: 'burners:2', cluster }, [], [runOf(gap(0.45))])]));
   t.regex(
     stressed({ design: 'hashicorp' }),
     /reached 45 % of the timeout, and a leader can step down at 50 %/u,
@@ -156,7 +159,8 @@ for (const design of ['hashicorp', 'lease-only'] as const)
 const differences = (a: Result, b: Result): string[] => setupDifferences([a], [b]).map(({ name }) => name);
 
 test('two designs are one difference, beside what the user changed', (t) => {
-  t.deepEqual(differences(benchOf({}), benchOf({ design: 'hashicorp' })), ['design']);
+  for (const design of designNames.slice(1))
+    t.deepEqual(differences(benchOf({}), benchOf({ design })), ['design']);
   t.deepEqual(
     differences(
       benchOf({}),

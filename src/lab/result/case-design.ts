@@ -4,7 +4,7 @@ import { coreOptions } from '../../base/options/core-options.js';
 import { designNames, designOf, designs, type Design } from '../../base/options/designs.js';
 import { withoutModelRules, type CoreOptions } from '../../raft/options.js';
 
-/** Adds the options that results of 1.0.0 and earlier lack, with the values that describe those releases. */
+/** Fills in the options of a design that a case lacks, because they were unset or its release did not have them. */
 export function withDesign(recorded: ResolvedClusterOptions): ResolvedClusterOptions {
   // A result file may lack any part of a case.
   if (recorded?.rules === undefined) return recorded;
@@ -22,6 +22,7 @@ export function designDefaults(cluster: ResolvedClusterOptions): CoreOptions {
   const { electionTimeoutMs, adaptiveTimeout, rules } = cluster;
   const design = knownDesignOf(cluster);
   return {
+    quorumCheckMs: 0,
     ...coreOptions({ design, electionTimeoutMs, adaptiveTimeout, rules }),
     rules: designs[design].rules,
   };

@@ -193,7 +193,7 @@ function delayOf(cell: Cell, option: 'linkDelay' | 'storeDelay', subject: string
   if (delay === null) return [];
   return cell.engine === 'simulation'
     ? rated(
-        ifDefault('minor', delay, caseDefaults.simulated[option]),
+        ifDefault(option === 'linkDelay' ? 'minor' : 'detail', delay, caseDefaults.simulated[option]),
         `${subject} taking ${describeDelay(delay)}`,
       )
     : rated('chosen', `${subject} delayed by ${describeDelay(delay)}`);

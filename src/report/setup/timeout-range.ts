@@ -26,7 +26,7 @@ export function describeRanges(cells: readonly CellResult[]): string[] {
     .map(([range, names]) => `from ${range}${byRange.size > 1 ? ` with ${listed(names)}` : ''}`)
     .join(', and ');
   const legend = ranges.includes('from T') ? ', where T is the election timeout' : '';
-  return [`${subjectOf(drawing, cells)} draws its timeout ${ranges}${legend}.`];
+  return [`${byRange.size > 1 ? 'A node' : subjectOf(drawing, cells)} draws its timeout ${ranges}${legend}.`];
 }
 
 /** Names the flag that lets the range grow, if one jitter meets several timeouts. */
