@@ -8,6 +8,7 @@ import { placedFor } from '../run/cell.js';
 import { cellOptionTable, readCellOptions, type CellOptions } from '../run/cell-options.js';
 import { resolveCells, runExperiment, type ExperimentRun } from '../run/experiment.js';
 import type { Result } from '../result/result.js';
+import { caseDefaults } from '../model/case-defaults.js';
 
 /**
  * Common loads, strong enough to have an effect on two CPUs. With the control they take about three
@@ -158,7 +159,8 @@ function cellsOf(options: StressOptions): StressCell[] {
   checkNames('', options, Object.keys(stressOptionTable));
   const { contentions = defaultContentions, ...common } = options;
   checkValue('contentions', { type: 'list' }, contentions);
-  const { clients = 2, clientIntervalMs = clients === 0 ? undefined : 20 } = common;
+  const { count, intervalMs } = caseDefaults.stressClients;
+  const { clients = count, clientIntervalMs = clients === 0 ? undefined : intervalMs } = common;
   return readScenarios(contentions).map((text) => ({
     ...common,
     clients,

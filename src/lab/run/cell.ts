@@ -15,6 +15,7 @@ import { resolveCommands } from '../result/client-commands.js';
 import { checkDataDir } from './data-folders.js';
 import { resolveNetwork, withNodesOfRegions } from './network-options.js';
 import { readCellOptions, type CellOptions, type GivenOptions } from './cell-options.js';
+import { caseDefaults } from '../model/case-defaults.js';
 
 /** The number of elections of a benchmark on threads. */
 export const defaultElections = 60;
@@ -32,8 +33,8 @@ export function resolveCell(options: CellOptions): Cell {
   const cluster = resolveClusterOptions(withoutNotice(withNodesOfRegions(placed, given.regions)));
   const writes = given.writes
     ? {
-        clients: given.clients ?? 64,
-        valueBytes: given.valueBytes ?? 100,
+        clients: given.clients ?? caseDefaults.writes.clients,
+        valueBytes: given.valueBytes ?? caseDefaults.writes.valueBytes,
         ...(given.rate === undefined ? {} : { perSecond: given.rate }),
       }
     : null;
@@ -99,9 +100,9 @@ export function resolveCell(options: CellOptions): Cell {
         ? null
         : { count: given.clients ?? 0, intervalMs: given.clientIntervalMs ?? 10 },
     ...(given.clientCommands !== null && { clientCommands: resolveCommands(given.clientCommands, cluster) }),
-    linkDelay: delayOf('linkDelay', 0.1),
+    linkDelay: delayOf('linkDelay', caseDefaults.simulatedMs.linkDelay),
     ...network,
-    storeDelay: delayOf('storeDelay', 0.2),
+    storeDelay: delayOf('storeDelay', caseDefaults.simulatedMs.storeDelay),
     elections:
       hasRuns || given.durationMs !== undefined
         ? null

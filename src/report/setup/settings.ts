@@ -15,16 +15,10 @@ import { describeLoss, describeTopology } from './network.js';
 import { describeDesign, describeModels, describeRules, describeTuning } from './protocol-options.js';
 import { describeLogs } from './storage.js';
 import { describeRanges, sharedRange } from './timeout-range.js';
+import { caseDefaults } from '../../lab/model/case-defaults.js';
 
 /** Settings leave a setup line that is too long in this order. The first three are defaults, and the last stays. */
 const importances = ['detail', 'minor', 'major', 'chosen', 'defining', 'essential'] as const;
-
-/** The defaults of the options of a case. A result does not record whether the user set them. */
-const caseDefaults = {
-  writes: { clients: 64, valueBytes: 100 },
-  stressClients: { count: 2, intervalMs: 20 },
-  simulated: { linkDelay: fixedDelay(0.1), storeDelay: fixedDelay(0.2) },
-};
 
 interface Setting {
   readonly text: string;
@@ -193,7 +187,11 @@ function delayOf(cell: Cell, option: 'linkDelay' | 'storeDelay', subject: string
   if (delay === null) return [];
   return cell.engine === 'simulation'
     ? rated(
-        ifDefault(option === 'linkDelay' ? 'minor' : 'detail', delay, caseDefaults.simulated[option]),
+        ifDefault(
+          option === 'linkDelay' ? 'minor' : 'detail',
+          delay,
+          fixedDelay(caseDefaults.simulatedMs[option]),
+        ),
         `${subject} taking ${describeDelay(delay)}`,
       )
     : rated('chosen', `${subject} delayed by ${describeDelay(delay)}`);
