@@ -143,6 +143,8 @@ export function handleCampaign(turn: Turn, requestId: number): void {
 export function handlePreVoteTimeout(turn: Turn): void {
   const lost = closeRound(turn);
   if (turn.state.options.rules.preVoteRetry) {
+    // With an adaptive timeout, the rounds must grow until the replies fit in.
+    turn.state.failedRounds += 1;
     reportLoss(turn, lost, 'timedOut', 0);
     openPreVote(turn);
   } else reportLoss(turn, lost, 'timedOut', armRetryWait(turn));

@@ -109,8 +109,9 @@ export interface Rules {
   readonly leaseUntilTimeout?: boolean;
   /**
    * A node whose pre-vote times out starts the next one at once. So does a candidate that would otherwise campaign in
-   * the next term; see `stepDownOnVoteTimeout`. It acts only with `preVote`, and is on in every design but `standard`
-   * and `vanilla`.
+   * the next term; see `stepDownOnVoteTimeout`. As in other implementations, a pre-vote neither prompts a heartbeat from
+   * the leader nor lengthens the wait for a slow voter. It acts only with `preVote`, and is on in every design but
+   * `standard` and `vanilla`.
    */
   readonly preVoteRetry?: boolean;
   /**

@@ -28,6 +28,8 @@ export function handlePreVoteRequest(turn: Turn, request: PreVoteRequest): void 
   const reason = refusePreVote(turn, request);
   sendVoteReply(turn, request, reason);
   if (reason === null) yieldTo(turn, request.from);
+  // In other implementations, the candidate waits for the next regular heartbeat.
+  if (state.options.rules.preVoteRetry) return;
   // The candidate is campaigning because it has not heard from this leader, so contact it now.
   if (state.role === 'leader' && (reason === 'staleTerm' || reason === 'leaderActive'))
     resendToCandidate(turn, request);
@@ -40,10 +42,9 @@ function refusePreVote(turn: Turn, request: PreVoteRequest): RefusalReason | nul
   // The requested term may already have a leader.
   if (request.term <= state.currentTerm) return 'staleTerm';
   if (state.role === 'leader') {
-    if (rules.lease && isLeaderActive(state, time)) return 'leaderActive';
+    if (rules.lease && claimsQuorum(turn)) return 'leaderActive';
     // The leader has lost its quorum, although the quorum check timer has not fired yet.
-    if (rules.quorumCheck && !isLeaderActive(state, time))
-      becomeFollower(turn, 'quorumLost', 'electionTimer');
+    if (rules.quorumCheck && !claimsQuorum(turn)) becomeFollower(turn, 'quorumLost', 'electionTimer');
   }
   // This node's lease forbids it to support another candidate within one election timeout of a heartbeat
   // (dissertation §4.2.3).
@@ -86,7 +87,7 @@ function refuseVote(turn: Turn, request: VoteRequest): RefusalReason | null {
   if (isReleased) dropFollowerLease(state);
   // An active leader does not even adopt the candidate's term, so that a disruptive node cannot depose it
   // (dissertation §4.2.3).
-  if (!isReleased && state.options.rules.lease && state.role === 'leader' && isLeaderActive(state, time))
+  if (!isReleased && state.options.rules.lease && state.role === 'leader' && claimsQuorum(turn))
     return 'leaderActive';
   if (isBlockedByFollowerLease(state, request, time)) return 'leaseLive';
   // Adopt the term before checking the vote and log, because the guards below must apply to the candidate's term.
@@ -99,6 +100,12 @@ function refuseVote(turn: Turn, request: VoteRequest): RefusalReason | null {
   // leader.
   if (isOlder(request.lastLog, lastPositionOf(state.log))) return 'staleLog';
   return null;
+}
+
+/** Whether this leader assumes that it has a quorum. With a plain quorum check, it does so until that check fails. */
+function claimsQuorum({ state, time }: Turn): boolean {
+  const { quorumCheck, plainQuorumCheck } = state.options.rules;
+  return (quorumCheck && plainQuorumCheck) || isLeaderActive(state, time);
 }
 
 /**

@@ -13,6 +13,7 @@ import { network } from './network.js';
 import { raftElections } from './raft-elections.js';
 import { raftLeases } from './raft-leases.js';
 import { raftMembership } from './raft-membership.js';
+import { raftModelRules } from './raft-model-rules.js';
 import { raftNetworks } from './raft-networks.js';
 import { raftPartialFailures } from './raft-partial-failures.js';
 import { raftReplication } from './raft-replication.js';
@@ -33,6 +34,7 @@ export const mutants: MutantsByFile = merge([
   raftElections,
   raftLeases,
   raftMembership,
+  raftModelRules,
   raftNetworks,
   raftPartialFailures,
   raftReplication,

@@ -108,17 +108,13 @@ export const raftElections: MutantsByFile = {
     ['waiting contact counts without a leader', 'state.leaderId !== null && isNewer', 'isNewer'],
     ['waiting contact counts though older', ' && isNewer(waitingContact, state.contact)', ''],
     ['waiting contact extends no promise', '    extendFollowerLease(state, state.contact);\n', ''],
-    [
-      'waiting contact arms nothing',
-      '    resetElectionTimer(turn, state.contact);\n    return;',
-      '    return;',
-    ],
+    ['waiting contact arms nothing', 'return resetElectionTimer(turn, state.contact);', 'return;'],
     [
       'waiting contact counts from its handling',
       'resetElectionTimer(turn, state.contact)',
       'resetElectionTimer(turn, time)',
     ],
-    ['pitfall 1: a standstill is a silence', '  if (deferAfterOwnStall(turn)) return;\n', ''],
+    ['pitfall 1: a standstill is a silence', ': deferAfterOwnStall(turn)', ': false'],
     [
       'a near miss in the mailbox is not reported',
       '    recordHeartbeatGap(turn, state.leaderId, waitingContact);\n',
@@ -127,8 +123,8 @@ export const raftElections: MutantsByFile = {
     ['campaigns inside its own lease', 'if (leaseMs > 0) {', 'if (false) {'],
     [
       'a leader that is given up is still followed',
-      '      timeoutMs: state.timers.election.delayMs,\n    });\n    state.leaderId = null;',
-      '      timeoutMs: state.timers.election.delayMs,\n    });',
+      'delayMs,\n    });\n    state.leaderId = null;',
+      'delayMs,\n    });',
     ],
     ['rule preVote is not read', 'if (turn.state.options.rules.preVote) open', 'if (true) open'],
     ['no pre-vote', 'if (turn.state.options.rules.preVote) open', 'if (false) open'],
@@ -209,8 +205,8 @@ export const raftElections: MutantsByFile = {
     ['rule retryWait is not read by a candidate', '  if (rules.retryWait) {', '  if (true) {'],
     [
       'a candidate without retry wait stands at once',
-      "if (reason === 'timedOut') becomeCandidate",
-      'becomeCandidate',
+      "if (reason === 'timedOut') campaignAgain",
+      'campaignAgain',
     ],
     // Answers.
     [
@@ -333,25 +329,21 @@ export const raftElections: MutantsByFile = {
       'request.term < state.currentTerm',
     ],
     ['a pre-vote for any term', "  if (request.term <= state.currentTerm) return 'staleTerm';\n", ''],
-    [
-      'an active leader grants a pre-vote',
-      "    if (rules.lease && isLeaderActive(state, time)) return 'leaderActive';\n",
-      '',
-    ],
+    ['an active leader grants a pre-vote', 'if (rules.lease && claimsQuorum(turn))', 'if (false)'],
     [
       'rule lease is not read by a leader asked for a pre-vote',
-      'if (rules.lease && isLeaderActive',
-      'if (isLeaderActive',
+      'if (rules.lease && claimsQuorum',
+      'if (claimsQuorum',
     ],
     [
       'a pre-vote leaves the quorum check that is due',
-      'if (rules.quorumCheck && !isLeaderActive(state, time))',
+      'if (rules.quorumCheck && !claimsQuorum(turn))',
       'if (false)',
     ],
     [
       'rule quorumCheck is not read by a leader asked for a pre-vote',
-      'if (rules.quorumCheck && !isLeaderActive',
-      'if (!isLeaderActive',
+      'if (rules.quorumCheck && !claimsQuorum',
+      'if (!claimsQuorum',
     ],
     [
       'pitfall 26: deposed by a pre-vote, and no timer',
@@ -389,11 +381,7 @@ export const raftElections: MutantsByFile = {
       '  if (request.term <',
     ],
     ['a vote of an earlier term', "  if (request.term < state.currentTerm) return 'staleTerm';\n", ''],
-    [
-      'an active leader yields to a vote',
-      "if (!isReleased && state.options.rules.lease && state.role === 'leader' && isLeaderActive(state, time))",
-      'if (false)',
-    ],
+    ['an active leader yields to a vote', "state.role === 'leader' && claimsQuorum(turn)", 'false'],
     [
       'rule lease is not read by a leader asked for a vote',
       "state.options.rules.lease && state.role === 'leader'",
@@ -481,11 +469,7 @@ export const raftElections: MutantsByFile = {
       '    round: request.round,\n    granted',
       '    round: { incarnation: state.incarnation, counter: state.roundCounter },\n    granted',
     ],
-    [
-      'refusals do not say how long the lease runs',
-      "reason === 'leaseLive' ? followerLeaseLeftMs(state, time) : null",
-      'null',
-    ],
+    ['refusals do not say how long the lease runs', '? followerLeaseLeftMs(state, time)', '? null'],
     [
       'a learner gives no vote',
       '  if (request.term < state.currentTerm) return',

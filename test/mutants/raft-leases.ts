@@ -29,11 +29,7 @@ export const raftLeases: MutantsByFile = {
     ['replicas: a service that hangs is elected again', 'if (!othersGoFirst)', 'if (true)'],
   ],
   'raft/extensions/follower-lease.ts': [
-    [
-      'a lease that binds against its own leader',
-      '!isItsLeader && followerLeaseLeftMs(state, time) > 0',
-      'followerLeaseLeftMs(state, time) > 0',
-    ],
+    ['a lease that binds against its own leader', '!isItsLeader && ', ''],
     [
       'a lease yields to another life of its leader',
       ' && request.incarnation === state.leaderIncarnation',
@@ -93,7 +89,7 @@ export const raftLeases: MutantsByFile = {
     ],
     [
       'rule quorumCheck is not read by the confirmation',
-      'if (!state.options.rules.quorumCheck) return true;',
+      'if (!hasFullQuorumCheck(state.options)) return true;',
       '',
     ],
     [

@@ -4,7 +4,11 @@ import type { MutantsByFile } from './mutant.js';
 export const raftPartialFailures: MutantsByFile = {
   'raft/extensions/fitness.ts': [
     ['a slow leader gets the lead back at once', "state.transfer?.reason === 'slow'", 'false'],
-    ['plain Raft has unfit nodes', '!state.options.rules.quorumCheck', 'false'],
+    [
+      'plain Raft has unfit nodes',
+      '!hasFullQuorumCheck(state.options)',
+      'state.options.rules.plainQuorumCheck',
+    ],
     ['the end of a leader lease is a failure', "reason === 'mandateEnded'", 'false'],
     ['a late rival makes the winner unfit', 'time.nowMs - led.since.nowMs < state.timeoutMs', 'false'],
     ['a leader that never committed is fit', '!led.ready', 'false'],

@@ -394,8 +394,8 @@ export const raftReplication: MutantsByFile = {
     ],
     [
       'pitfall 26: a deposed leader arms nothing',
-      "becomeFollower(turn, 'quorumLost', 'electionTimer')",
-      "becomeFollower(turn, 'quorumLost', 'callerArms')",
+      "deadlineMs) becomeFollower(turn, 'quorumLost', 'electionTimer')",
+      "deadlineMs) becomeFollower(turn, 'quorumLost', 'callerArms')",
     ],
     [
       'the quorum check runs T from its last run',

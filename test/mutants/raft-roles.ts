@@ -120,12 +120,8 @@ export const raftRoles: MutantsByFile = {
     ['a leader keeps its vote timer', "  clearTimer(turn, 'vote');\n  const { round", '  const { round'],
     ['a leader does not start its waits afresh', '  state.failedRounds = 0;\n', ''],
     ['a leader knows no leader of its term', '  state.termLeader = state.id;\n', ''],
-    [
-      'rule quorumCheck is not read by a new leader',
-      'if (state.options.rules.quorumCheck) armTimer',
-      'armTimer',
-    ],
-    ['pitfall 10: no quorum check', 'if (state.options.rules.quorumCheck) armTimer', 'if (false) armTimer'],
+    ['rule quorumCheck is not read by a new leader', 'else if (state.options.rules.quorumCheck)', 'else'],
+    ['pitfall 10: no quorum check', "armTimer(turn, 'quorumCheck', state.leadership.graceMs);", '{}'],
     [
       'a new leader appends a command',
       "payload: { type: 'configuration', configuration },",

@@ -23,11 +23,11 @@ function isWholeTimeout([least, most]: [number, number]): boolean {
   return least >= T && least < T + 0.02 * R && most > T + 0.98 * R && most < T + R;
 }
 
-test('the standard profile enables every rule, vanilla only the machine-level ones, and both are frozen', (t) => {
+test('the standard profile enables all but five rules, vanilla only the machine-level ones, and both are frozen', (t) => {
   t.deepEqual(Object.keys(standardRules), Object.keys(vanillaRules));
   t.deepEqual(
-    Object.entries(standardRules).filter(([, on]) => !on),
-    [['slowLeaderHandover', false]],
+    Object.entries(standardRules).flatMap(([rule, on]) => (on ? [] : [rule])),
+    ['slowLeaderHandover', 'repeatingTimer', 'leaseUntilTimeout', 'preVoteRetry', 'plainQuorumCheck'],
   );
   const { fineTimers, drainBeforeSuspect, controlLane, ...rules } = vanillaRules;
   t.true(fineTimers && drainBeforeSuspect && controlLane);

@@ -86,6 +86,8 @@ export function quorumWriteTimeoutMs(state: RaftState): number {
 function slowestWriteMs(state: RaftState): number {
   // Without a pre-vote, a candidate does not know which voters reply, so it assumes nothing about the others.
   if (!state.options.rules.preVote) return 0;
+  // Other implementations draw no such conclusion from a pre-vote.
+  if (state.options.rules.preVoteRetry) return 0;
   const { voters, oldVoters } = configurationInForce(state.log).configuration;
   const writesMs = [...voters, ...(oldVoters ?? [])].map((id) => writeMsOf(state, id));
   return Math.max(0, ...writesMs);

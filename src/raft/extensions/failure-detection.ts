@@ -9,16 +9,10 @@ import type { RaftState } from '../state.js';
 
 /**
  * Resets the election timer after a heartbeat that arrived at `contact`. The deadline is on the shared clock.
- * A repeating timer that is running keeps its deadline.
  */
 export function resetElectionTimer(turn: Turn, contact: Time): void {
-  const { options, timers } = turn.state;
-  if (!options.rules.repeatingTimer || !timers.election.armed) armFrom(turn, contact);
-}
-
-function armFrom(turn: Turn, from: Time): void {
   const delayMs = detectionTimeout(turn.state);
-  armTimerAt(turn, 'election', from.nowMs + delayMs, delayMs, 'now');
+  armTimerAt(turn, 'election', contact.nowMs + delayMs, delayMs, 'now');
 }
 
 /**
@@ -29,7 +23,7 @@ export function repeatWhileHeard(turn: Turn): boolean {
   const { state, time } = turn;
   const leftMs = (state.contact?.nowMs ?? -Infinity) + state.timeoutMs - time.nowMs;
   const isHeard = leftMs > clockGrainMs || stallGraceLeftMs(turn, state.timeoutMs) > 0;
-  if (isHeard) armFrom(turn, time);
+  if (isHeard) resetElectionTimer(turn, time);
   return isHeard;
 }
 

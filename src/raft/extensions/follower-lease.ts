@@ -109,10 +109,9 @@ function quorumTimeMs(state: RaftState, time: Time, clock: keyof Time, of: 'cont
 
 /**
  * Whether the leader still holds leases from a quorum, or is within the extra wait of an unfit node. It
- * refuses candidates meanwhile. Uses the running clock. With a plain quorum check, only that check decides.
+ * refuses candidates meanwhile. Uses the running clock.
  */
 export function isLeaderActive(state: RaftState, time: Time): boolean {
-  if (state.options.rules.plainQuorumCheck && state.options.rules.quorumCheck) return true;
   return time.runningMs < quorumLeaseEndMs(state, time, 'runningMs') + extraQuorumWaitMs(state, time);
 }
 

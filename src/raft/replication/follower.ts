@@ -126,7 +126,8 @@ function recordLeaderContact(turn: Turn, message: AppendEntries, arrived: Time):
   const { contact } = state;
   // The same leader was heard again in the same term, so the missed heartbeats were a gap and not a failure.
   if (!isNewLeader) recordHeartbeatGap(turn, message.from, arrived);
-  if (state.leaderId !== message.from) {
+  const wasFollowing = state.leaderId === message.from;
+  if (!wasFollowing) {
     observe(turn, { type: 'leaderKnown', term: state.currentTerm, leaderId: message.from });
     state.leaderId = message.from;
   }
@@ -145,6 +146,8 @@ function recordLeaderContact(turn: Turn, message: AppendEntries, arrived: Time):
   if (!state.timers.election.armed && !isVotingMember(state)) return;
   state.successorWaitMs = message.successorWaitMs;
   if (message.entries.length === 0) state.roundTripMs = message.longLinks?.quorumMs ?? 0;
+  // Only the first heartbeat starts a repeating timer. It replaces a wait of the election, which may be very long.
+  if (wasFollowing && state.options.rules.repeatingTimer) return;
   resetElectionTimer(turn, state.contact);
 }
 

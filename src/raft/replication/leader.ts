@@ -39,7 +39,7 @@ import { extraCommitWaitMs, extraQuorumWaitMs } from '../extensions/unfit-waits.
 import { fadeRecord, judgeQuorumReply } from '../extensions/fading.js';
 import { reportUnfitWait } from '../extensions/unfit-events.js';
 import { reviewLeadership } from '../extensions/review.js';
-import { armPlainQuorumCheck } from '../extensions/plain-quorum-check.js';
+import { armPlainQuorumCheck, patienceEndMs } from '../extensions/plain-quorum-check.js';
 
 /** Sends a heartbeat to all peers at once. */
 export function handleHeartbeatTimeout(turn: Turn): void {
@@ -119,14 +119,19 @@ function shortenHeartbeatInterval(turn: Turn): void {
  */
 export function handleQuorumCheck(turn: Turn): void {
   const { state, time } = turn;
+  if (state.options.rules.plainQuorumCheck) return handlePlainQuorumCheck(turn);
   const usualMs = usualQuorumCheckDueMs(state, time);
   // An unfit leader's extra wait can end at any time, so it is added only once the usual wait is over.
   const deadlineMs = time.runningMs < usualMs ? usualMs : usualMs + extraQuorumWaitMs(state, time);
   // The timer was armed with exactly this value, so equality means that the deadline has passed.
   if (time.runningMs >= deadlineMs) becomeFollower(turn, 'quorumLost', 'electionTimer');
-  else if (state.options.rules.plainQuorumCheck) armPlainQuorumCheck(turn);
   else if (isStuck(turn)) stepDownWithoutProgress(turn);
   else armTimerAt(turn, 'quorumCheck', deadlineMs, deadlineMs - time.runningMs, 'running');
+}
+
+function handlePlainQuorumCheck(turn: Turn): void {
+  if (turn.time.runningMs < patienceEndMs(turn)) armPlainQuorumCheck(turn);
+  else becomeFollower(turn, 'quorumLost', 'electionTimer');
 }
 
 /**
