@@ -3,7 +3,8 @@ import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import { refuseOption, resolveOptions } from '../base/options/option-table.js';
-import { standardRules, vanillaRules } from '../raft/options.js';
+import { resolveClusterOptions, type ClusterOptions } from '../base/options/cluster-options.js';
+import { designNames, designOf, designs } from '../base/options/designs.js';
 import { say } from '../report/blocks.js';
 import { explorationReport, failureBlocks, historiesReport, partitionsReport } from '../report/histories.js';
 import { defaultBounds, exploreInParts } from '../lab/core-simulator/checks/exploration/explore.js';
@@ -55,8 +56,8 @@ const simulateTable = {
   },
   profile: choice(
     'profile',
-    ['mixed', 'standard', 'vanilla', 'replicas', 'members'],
-    'protocol profile: standard; vanilla; mixed (random rules per history); replicas (also checks leader leases); members (also replaces stores)',
+    ['mixed', 'standard', 'vanilla', 'replicas', 'members', 'designs'],
+    'protocol profile: standard; vanilla; mixed (random rules per history); replicas (also checks leader leases); members (also replaces stores); designs (lease-only, sofajraft, etcd, hashicorp and mixes of their rules)',
   ),
   nodes: {
     type: 'list',
@@ -87,6 +88,11 @@ const simulate: CommandSpec = {
   examples: ['simulate', 'simulate --for 120 --profile standard --nodes 5', 'simulate --replay 4711'],
   options: simulateTable,
   run: async ([given]) => {
+    const design = designNames.find(
+      (name) => name === given['profile'] && designs[name].models !== undefined,
+    );
+    if (design !== undefined)
+      refuseOption('profile', design, `to be 'designs', whose histories include ${design}`);
     const { replay, ...options } = resolveOptions(simulateTable, given);
     const { profile } = options;
     const hasReplicas = profile === 'replicas' || profile === 'members';
@@ -172,7 +178,8 @@ const exploreTable = {
     ['fresh', 'settled'],
     'initial state: fresh (new nodes) or settled (a leader in term 1)',
   ),
-  profile: choice('profile', ['standard', 'vanilla'], 'protocol profile: standard or vanilla'),
+  design: choice('design', designNames, `election rules: ${designNames.join(', ')}`),
+  profile: choice('profile', ['standard', 'vanilla'], 'another name for the designs standard and vanilla'),
   maxStates: count('states', [1, 2e8], defaultBounds.maxStates, 'maximum number of distinct states'),
   nodes: count('nodes', [1, 4], defaultBounds.nodes, 'number of voters'),
   maxTerm: count('terms', [1, 9], defaultBounds.maxTerm, 'maximum term'),
@@ -199,11 +206,12 @@ const exploration: CommandSpec = {
   examples: ['explore --states 200000', 'explore --from settled --in-flight 2 --duplicates 0'],
   options: exploreTable,
   run: async ([given]) => {
-    const { profile, ...bounds } = resolveOptions(exploreTable, given);
-    const rules = profile === 'vanilla' ? vanillaRules : standardRules;
+    const chosen = { design: given['design'], profile: given['profile'] } as ClusterOptions;
+    const design = designOf(resolveClusterOptions(chosen));
+    const { profile: _profile, ...bounds } = resolveOptions(exploreTable, given);
     const signal = untilInterrupted();
     const beganMs = performance.now();
-    const parts = exploreInParts({ ...defaultBounds, ...bounds, rules });
+    const parts = exploreInParts({ ...defaultBounds, ...bounds, design });
     let [part, depth, printedMs] = [parts.next(false), 0, beganMs];
     while (part.done !== true) {
       if (part.value.depth > depth || performance.now() >= printedMs + maxQuietMs) {

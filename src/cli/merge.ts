@@ -102,7 +102,7 @@ function rangeOf(firstSeed: number, end: number): string {
 const histories = object<Omit<HistoriesFile, 'complete'>>({
   schema: oneOf({ 'electorate-histories/1': 0 }),
   options: object({
-    profile: oneOf({ mixed: 0, standard: 0, vanilla: 0, replicas: 0, members: 0 }),
+    profile: oneOf({ mixed: 0, standard: 0, vanilla: 0, replicas: 0, members: 0, designs: 0 }),
     nodes: listOf(number),
     firstSeed: number,
   }),

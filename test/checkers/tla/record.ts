@@ -36,7 +36,7 @@ export interface Line extends Fields {
   sent: Set<Fields>;
 }
 
-export const profiles = ['mixed', 'standard', 'vanilla', 'replicas', 'members'] as const;
+export const profiles = ['mixed', 'standard', 'vanilla', 'replicas', 'members', 'designs'] as const;
 export type Profile = (typeof profiles)[number];
 
 /**

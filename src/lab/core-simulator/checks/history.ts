@@ -4,6 +4,7 @@
  * determines the plan, and the plan determines the whole history.
  */
 import { coreOptions } from '../../../base/options/core-options.js';
+import { designNames, designs, timesOf } from '../../../base/options/designs.js';
 import { asNodeId, type NodeId } from '../../../raft/brands.js';
 import type { Configuration } from '../../../raft/configuration.js';
 import { invariant, InvariantError } from '../../../raft/invariant.js';
@@ -13,6 +14,7 @@ import {
   vanillaRules,
   withoutModelRules,
   type AdaptiveTimeout,
+  type CoreOptions,
   type Rules,
 } from '../../../raft/options.js';
 import { createRandom, drawBetween, drawUint32, type RandomState } from '../../../raft/random.js';
@@ -51,9 +53,10 @@ export interface HistorySettings {
   /**
    * What to simulate. `mixed` picks the rules per seed: mostly the standard ones, sometimes the paper's, and
    * sometimes a random combination. In `replicas`, each node has its own process with a service that acts as
-   * leader. In `members`, an operator also reassigns member names to new stores.
+   * leader. In `members`, an operator also reassigns member names to new stores. Only `designs` has the rules that
+   * model other implementations.
    */
-  readonly profile: 'mixed' | 'standard' | 'vanilla' | 'replicas' | 'members';
+  readonly profile: 'mixed' | 'standard' | 'vanilla' | 'replicas' | 'members' | 'designs';
   /** The cluster sizes from which each seed picks one. */
   readonly nodes: readonly number[];
 }
@@ -99,7 +102,9 @@ export function planHistory(seed: number, settings: HistorySettings): HistoryPla
   if (settings.profile === 'members') return { ...seeds, replicas: 'current', ...planMembers(random, count) };
   const ids = Array.from({ length: count }, (_, index) => asNodeId(`n${index + 1}`));
   const electionTimeoutMs = 50 + drawInt(random, 151);
-  const rules = drawRules(seed, random, settings.profile);
+  const drawn = drawRules(seed, random, settings.profile);
+  const { rules, ...times } =
+    settings.profile === 'designs' ? drawDesign(seed, electionTimeoutMs, drawn) : { rules: drawn };
   const adaptiveTimeout = drawAdaptiveTimeout(seed, electionTimeoutMs);
   const core = coreOptions({
     electionTimeoutMs,
@@ -115,6 +120,7 @@ export function planHistory(seed: number, settings: HistorySettings): HistoryPla
     priorities: drawPriorities(seed, ids),
     maxAppendEntries: [1, 3, 64][drawInt(random, 3)] ?? 64,
     rules,
+    ...times,
   });
   const clockRates = new Map(ids.map((id) => [id, 1 + drawInt(random, 41) / 1000 - 0.02]));
   const world: WorldOptions = {
@@ -354,7 +360,7 @@ function recover(world: World, run: Run): void {
 
 function drawRules(seed: number, random: RandomState, profile: HistorySettings['profile']): Required<Rules> {
   const kind = drawInt(random, 10);
-  if (profile === 'standard' || profile === 'replicas' || (profile === 'mixed' && kind < 6))
+  if (profile === 'standard' || profile === 'replicas' || (profile !== 'vanilla' && kind < 6))
     return standardRules;
   if (profile === 'vanilla' || kind < 8) return vanillaRules;
   const flip = (): boolean => drawInt(random, 2) === 0;
@@ -382,6 +388,25 @@ function drawRules(seed: number, random: RandomState, profile: HistorySettings['
     slowLeaderHandover: drawInt(streamOf(seed, 'slow leader handover'), 2) === 0,
     ...withoutModelRules,
   };
+}
+
+/**
+ * Picks the times of a design that models another implementation. Half of the histories also get its rules, and the
+ * others add random model rules to `others`, as a user may.
+ */
+function drawDesign(
+  seed: number,
+  timeoutMs: number,
+  others: Rules,
+): Partial<CoreOptions> & { readonly rules: Rules } {
+  const random = streamOf(seed, 'design');
+  const flip = (): boolean => drawInt(random, 2) === 0;
+  const names = designNames.filter((name) => designs[name].models !== undefined);
+  const design = names[drawInt(random, names.length)];
+  invariant(design !== undefined, 'a design models another implementation');
+  const added = Object.fromEntries(Object.keys(withoutModelRules).map((rule) => [rule, flip()]));
+  const rules = flip() ? designs[design].rules : { ...others, ...added };
+  return { ...timesOf(design, timeoutMs, rules), rules };
 }
 
 /**

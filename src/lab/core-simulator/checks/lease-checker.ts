@@ -10,6 +10,7 @@ import { configurationInForce } from '../../../raft/log.js';
 import type { AppendEntriesReply, Message, VoteRequest } from '../../../raft/messages.js';
 import type { RaftState } from '../../../raft/state.js';
 import { clockGrainMs, type Time } from '../../../raft/time.js';
+import { isVotingMember } from '../../../raft/turn.js';
 import type { SimulatedNode } from '../node.js';
 import { nodeNamed } from '../stores.js';
 import { fail } from './violation.js';
@@ -28,6 +29,8 @@ interface NodeRecord {
   promisedTo: Message | null;
   /** The term of the leader that holds the lease. It is kept across restarts. */
   promisedIn: number;
+  /** Whether the rule `leaseUntilTimeout` binds the node beyond `promisedUntilMs`. */
+  awaitsTimeout: boolean;
   /** The latest term for whose leader the node has had an exit notice. */
   noticedIn: number;
   /** The start time of the node's current incarnation. */
@@ -56,8 +59,10 @@ export class LeaseChecker {
       } else if (effect.type === 'observe' && effect.event.type === 'exitNoticed') {
         record.promisedUntilMs = Number.NEGATIVE_INFINITY;
         record.noticedIn = effect.event.term;
-      }
+        record.awaitsTimeout = false;
+      } else if (effect.type === 'observe' && effect.event.type === 'suspected') record.awaitsTimeout = false;
     }
+    record.awaitsTimeout &&= state.currentTerm === record.promisedIn && isVotingMember(state);
     if (state.role === 'leader') this.#checkRivals(node, time);
     if (state.gaps !== null || state.isReplica) this.#checkAuthority(node);
   }
@@ -122,6 +127,7 @@ export class LeaseChecker {
     record.promisedUntilMs = isReleased ? untilMs : Math.max(record.promisedUntilMs, untilMs);
     record.promisedTo = message;
     record.promisedIn = message.term;
+    record.awaitsTimeout = state.options.rules.leaseUntilTimeout === true;
   }
 
   /**
@@ -158,6 +164,7 @@ export class LeaseChecker {
       keptUntilMs: Number.NEGATIVE_INFINITY,
       promisedTo: null,
       promisedIn: 0,
+      awaitsTimeout: false,
       noticedIn: 0,
       startedMs: Number.NEGATIVE_INFINITY,
     });
@@ -174,6 +181,7 @@ function beginIncarnation(record: NodeRecord, state: RaftState, { nowMs }: Time)
   else if (adaptiveTimeout !== null)
     record.promisedUntilMs = Math.min(record.promisedUntilMs, nowMs + electionTimeoutMs);
   record.promisedTo = null;
+  record.awaitsTimeout = false;
   record.startedMs = nowMs;
 }
 
@@ -192,14 +200,15 @@ function replyIn(effects: readonly Effect[]): AppendEntriesReply | null {
  * the leader that holds it.
  */
 function checkLease(state: RaftState, message: Message, time: Time, record: NodeRecord): void {
+  const earlyMs = record.promisedUntilMs - time.nowMs;
   // The core treats a remaining lease below the clock resolution as expired.
-  if (record.promisedUntilMs - time.nowMs <= clockGrainMs || !state.options.rules.lease) return;
+  if ((earlyMs <= clockGrainMs && !record.awaitsTimeout) || !state.options.rules.lease) return;
   const grants = (message.type === 'voteReply' || message.type === 'preVoteReply') && message.granted;
   if (!grants && message.type !== 'voteRequest') return;
   const { promisedTo } = record;
   const isLeader =
     message.to === promisedTo?.from && (message.toStore ?? promisedTo.fromStore) === promisedTo.fromStore;
   if (grants && isLeader && message.round.incarnation === promisedTo.incarnation) return;
-  const earlyMs = record.promisedUntilMs - time.nowMs;
-  fail('lease', `${state.id} sends ${message.type} ${earlyMs} ms before its lease expires`);
+  const when = record.awaitsTimeout ? 'before it has timed out' : `${earlyMs} ms before its lease expires`;
+  fail('lease', `${state.id} sends ${message.type} ${when}`);
 }

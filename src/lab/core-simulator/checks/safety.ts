@@ -24,6 +24,7 @@ import type { RaftState } from '../../../raft/state.js';
 import type { Time } from '../../../raft/time.js';
 import { checkFlushed } from './flush-check.js';
 import { LeaseChecker } from './lease-checker.js';
+import { brokenModelRule } from './model-rules.js';
 import { applyEntry, newMachine, type Machine } from '../machine.js';
 import type { SimulatedNode } from '../node.js';
 import type { WorldObserver } from '../observer.js';
@@ -133,6 +134,8 @@ export class SafetyChecker {
     if (state.role === 'leader') this.#checkLeader(node, record);
     this.#leases.afterStep(node, input, time, effects);
     checkTimers(state, input, time);
+    const broken = brokenModelRule(state.options, input, effects);
+    if (broken !== null) fail('design', `${node.id}: ${broken}`);
     this.#steps += 1;
     if (this.#steps % 64 !== 0) return;
     // Skip the node that just stepped, because its effects have not run yet.

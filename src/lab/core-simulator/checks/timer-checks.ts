@@ -23,9 +23,14 @@ function checkStillHeard(state: RaftState, generation: number, time: Time): void
   const { id, leadership, log, timers } = state;
   // A stale timer expiry performs no quorum check.
   if (leadership === null || timers.quorumCheck.generation !== generation + 1) return;
-  const extraMs = (state.options.quorumPatience - 1) * state.timeoutMs + extraQuorumWaitMs(state, time);
+  const { quorumPatience, rules } = state.options;
+  const extraMs = (quorumPatience - 1) * state.timeoutMs + extraQuorumWaitMs(state, time);
   const isFresh = (at: Time | null, promisedMs: number): boolean =>
-    at !== null && time.runningMs < at.runningMs + promisedMs + extraMs;
+    at !== null &&
+    time.runningMs <
+      (rules.plainQuorumCheck
+        ? at.runningMs + quorumPatience * state.timeoutMs
+        : at.runningMs + promisedMs + extraMs);
   const heard = leadership.peers
     .filter(({ contact, promisedMs }) => isFresh(contact, promisedMs))
     .map((peer) => peer.id);

@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { Effect } from '../../../../src/raft/effects.js';
 import type { Input } from '../../../../src/raft/inputs.js';
-import { standardRules, vanillaRules } from '../../../../src/raft/options.js';
+import { designNames } from '../../../../src/base/options/designs.js';
 import type { RaftState } from '../../../../src/raft/state.js';
 import { step } from '../../../../src/raft/step.js';
 import type { Time } from '../../../../src/raft/time.js';
@@ -37,16 +37,16 @@ test('a tuple set numbers each distinct tuple once, in insertion order', (t) => 
   t.deepEqual(set.get(12_345), tuples[12_345]);
 });
 
-for (const [name, rules] of Object.entries({ standard: standardRules, vanilla: vanillaRules })) {
-  test(`the first 30,000 states of a fresh group of three are safe (${name})`, (t) => {
-    const result = explore({ rules, maxStates: 30_000 });
+for (const design of designNames) {
+  test(`the first 30,000 states of a fresh group of three are safe (${design})`, (t) => {
+    const result = explore({ design, maxStates: 30_000 });
     t.is(result.violation, null);
     t.true(result.states >= 30_000);
     t.false(result.exhausted);
   });
 
-  test(`the first 30,000 states from a settled leader are safe (${name})`, (t) => {
-    const result = explore({ rules, from: 'settled', maxInFlight: 2, maxStates: 30_000 });
+  test(`the first 30,000 states from a settled leader are safe (${design})`, (t) => {
+    const result = explore({ design, from: 'settled', maxInFlight: 2, maxStates: 30_000 });
     t.is(result.violation, null);
     t.true(result.reached.term >= 2);
     t.true(result.reached.committed >= 2, 'the leader has committed, and so do others');
@@ -123,7 +123,7 @@ test('§5.2 a vote lost in a restart is detected as two votes in one term, with 
   const forgetful = broken((state, input) => {
     if (input.type === 'start') state.votedFor = null;
   });
-  const bounds = { rules: vanillaRules, maxTerm: 1, proposals: 0, duplicates: 0, maxStates: 100_000 };
+  const bounds = { design: 'vanilla', maxTerm: 1, proposals: 0, duplicates: 0, maxStates: 100_000 } as const;
   const { violation } = explore(bounds, forgetful);
   t.is(violation?.rule, 'two votes in one term');
   // The trace: start, a campaign, a crash, and the restart that loses the vote.
@@ -138,7 +138,7 @@ test('§5.4.1 a vote for a candidate with an older log loses a committed entry',
     Object.assign(input.message, { lastLog: { term: 9, index: 9 } });
   });
   const bounds = {
-    rules: vanillaRules,
+    design: 'vanilla',
     from: 'settled',
     maxTerm: 2,
     maxInFlight: 2,
@@ -160,7 +160,52 @@ function hasty(state: RaftState, input: Input, time: Time): Effect[] {
 test('§4.3 without a joint configuration the old voters and the new one elect a leader each', (t) => {
   // The new voter commits a proposal alone, and the other two elect a leader that lacks it. Leases would make
   // the trace longer.
-  const bounds = { ...changing, rules: vanillaRules, crashes: 0, proposals: 1, maxStates: 20_000 };
+  const bounds = { ...changing, design: 'vanilla', crashes: 0, proposals: 1, maxStates: 20_000 } as const;
   t.is(explore(bounds, hasty).violation?.rule.split(':')[0], 'leader completeness');
   t.is(explore(bounds).violation, null);
 });
+
+/** The step function of a core that acts as if the rule were off. */
+function ignoring(rule: string): typeof step {
+  return (state, input, time) => {
+    const { options } = state;
+    Object.assign(state, { options: { ...options, rules: { ...options.rules, [rule]: false } } });
+    const effects = step(state, input, time);
+    Object.assign(state, { options });
+    return effects;
+  };
+}
+
+for (const [rule, expected] of [
+  ['repeatingTimer', 'a heartbeat restarts a repeating timer'],
+  ['leaseUntilTimeout', 'a vote granted while another leader holds the lease'],
+  ['preVoteRetry', 'a pre-vote is not retried at once'],
+  ['plainQuorumCheck', 'a leader steps down although no plain quorum check has failed'],
+] as const) {
+  test(`an exploration detects a core that ignores the rule ${rule}`, (t) => {
+    t.is(
+      explore({ design: 'hashicorp', from: 'settled', maxStates: 30_000 }, ignoring(rule)).violation?.rule,
+      expected,
+    );
+  });
+}
+
+for (const design of ['sofajraft', 'hashicorp'] as const) {
+  test(`an exploration of ${design} reaches each outcome of its timers`, (t) => {
+    const seen = new Set<string>();
+    explore({ design, from: 'settled', maxInFlight: 2, maxStates: 30_000 }, (state, input, time) => {
+      const effects = step(state, input, time);
+      if (input.type === 'timer') seen.add(`${input.timer} → ${state.round?.phase ?? state.role}`);
+      return effects;
+    });
+    t.deepEqual([...seen].toSorted(), [
+      'election → follower',
+      'election → preVote',
+      'heartbeat → leader',
+      'preVote → preVote',
+      'quorumCheck → follower',
+      'quorumCheck → leader',
+      'vote → preVote',
+    ]);
+  });
+}

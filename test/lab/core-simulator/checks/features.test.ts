@@ -5,6 +5,7 @@ import {
   type HistoryPlan,
   type HistorySettings,
 } from '../../../../src/lab/core-simulator/checks/history.js';
+import { withoutModelRules } from '../../../../src/raft/options.js';
 
 type Features = Readonly<Record<string, (plan: HistoryPlan) => boolean>>;
 
@@ -37,21 +38,21 @@ const ofProcesses: Features = {
 
 const ruleNames = Object.keys(planHistory(0, { profile: 'standard', nodes: [3] }).world.core.rules);
 
+const ofClusters = (rules: readonly string[]): Features => ({
+  ...ofNodes,
+  ...Object.fromEntries(
+    rules.map((rule) => [rule, ({ world }: HistoryPlan) => Reflect.get(world.core.rules, rule) === true]),
+  ),
+  'membership changes': hasFault('changeMembers'),
+  'stuck state machines': hasFault('stickMachine'),
+  'patient quorum check': ({ world }) => world.core.quorumPatience > 1,
+  'stall grace': ({ world }) => world.core.stallGraceMs > 0,
+  'fixed vote timeout': ({ world }) => world.core.voteTimeoutMs !== null,
+});
+
 const featuresByProfile: Partial<Record<HistorySettings['profile'], Features>> = {
-  mixed: {
-    ...ofNodes,
-    ...Object.fromEntries(
-      ruleNames.map((rule) => [
-        rule,
-        ({ world }: HistoryPlan) => Reflect.get(world.core.rules, rule) === true,
-      ]),
-    ),
-    'membership changes': hasFault('changeMembers'),
-    'stuck state machines': hasFault('stickMachine'),
-    'patient quorum check': ({ world }) => world.core.quorumPatience > 1,
-    'stall grace': ({ world }) => world.core.stallGraceMs > 0,
-    'fixed vote timeout': ({ world }) => world.core.voteTimeoutMs !== null,
-  },
+  mixed: ofClusters(ruleNames.filter((rule) => !(rule in withoutModelRules))),
+  designs: ofClusters(ruleNames),
   replicas: { ...ofNodes, ...ofProcesses, upgrade: ({ replicas }) => replicas === 'upgrade' },
   members: {
     ...common,
@@ -72,6 +73,9 @@ const impossible: Readonly<Record<string, string>> = {
   'fixed vote timeout without retryWait': 'candidates would collide forever',
 };
 
+/** A design brings its own patience, and `lease-only` has no quorum check. */
+const onlyInDesigns = new Set(['adaptive timeout without patient quorum check', 'lease without quorumCheck']);
+
 for (const [profile, features] of Object.entries(featuresByProfile)) {
   test(`${profile}: each feature occurs with and without each other feature`, (t) => {
     const names = Object.keys(features);
@@ -81,7 +85,9 @@ for (const [profile, features] of Object.entries(featuresByProfile)) {
         ...names.filter((b) => b !== a).map((b) => `${a} without ${b}`),
       ]),
     );
-    const excused = Object.keys(impossible).filter((pair) => missing.has(pair));
+    const excused = Object.keys(impossible).filter(
+      (pair) => missing.has(pair) && !(profile === 'designs' && onlyInDesigns.has(pair)),
+    );
     for (let seed = 0; seed < 4000 && (seed < 300 || missing.size > excused.length); seed += 1) {
       const plan = planHistory(seed, { profile: profile as HistorySettings['profile'], nodes: [5] });
       const present = names.filter((name) => features[name]?.(plan));

@@ -5,9 +5,10 @@
  * differ only in node names count as one. The invariants are in `global-checks.ts`.
  */
 import { coreOptions } from '../../../../base/options/core-options.js';
+import { designs, timesOf, type Design } from '../../../../base/options/designs.js';
 import { asNodeId, type NodeId } from '../../../../raft/brands.js';
 import type { TimerName } from '../../../../raft/inputs.js';
-import { standardRules, type CoreOptions, type Rules } from '../../../../raft/options.js';
+import type { CoreOptions } from '../../../../raft/options.js';
 import type { RaftState } from '../../../../raft/state.js';
 import { step } from '../../../../raft/step.js';
 import { describeMessage } from '../../describe.js';
@@ -26,7 +27,7 @@ interface ExplorationBounds extends Budgets {
   readonly maxInFlight: number;
   /** The exploration stops after this many distinct states. */
   readonly maxStates: number;
-  readonly rules: Rules;
+  readonly design: Design;
   /**
    * Whether the election timeout is adaptive, up to twice its minimum and with gaps that decay within a few
    * steps.
@@ -46,7 +47,7 @@ export const defaultBounds: ExplorationBounds = Object.freeze({
   transfers: 0,
   changes: 0,
   maxStates: 5_000_000,
-  rules: standardRules,
+  design: 'standard',
   adaptive: false,
 });
 
@@ -407,7 +408,9 @@ function describeLocalState(local: LocalState): string {
  * Returns core options without jitter or successor ranks, because the search fires timers in every order
  * anyway.
  */
-function optionsFor({ rules, adaptive }: ExplorationBounds): CoreOptions {
+function optionsFor({ design, adaptive }: ExplorationBounds): CoreOptions {
+  const { rules } = designs[design];
+  const { quorumPatience = 1, quorumCheckMs } = timesOf(design, T, rules);
   return Object.freeze(
     coreOptions({
       electionTimeoutMs: T,
@@ -416,7 +419,8 @@ function optionsFor({ rules, adaptive }: ExplorationBounds): CoreOptions {
       heartbeatMs: h,
       retryJitterMs: 0,
       successorSlotMs: 0,
-      quorumPatience: 1,
+      quorumPatience,
+      quorumCheckMs,
       stallGraceMs: 75,
       maxAppendEntries: 8,
       // A resent request is a duplicate, which the network of the model makes too.

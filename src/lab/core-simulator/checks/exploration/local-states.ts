@@ -2,6 +2,7 @@
  * Interns single-node states and messages under integer IDs, so that a global state is a few small numbers. A
  * step depends only on a state and an input, so each is computed once and cached.
  */
+import { brokenModelRule } from '../model-rules.js';
 import { brokenInvariants } from '../node-invariants.js';
 import type { NodeId, Term } from '../../../../raft/brands.js';
 import type { Effect } from '../../../../raft/effects.js';
@@ -14,6 +15,7 @@ import { longestTimeout, type CoreOptions } from '../../../../raft/options.js';
 import { ageOf, canonicalKey, cloneState, normalizeState } from './state-copies.js';
 import { createState, type RaftState } from '../../../../raft/state.js';
 import type { step } from '../../../../raft/step.js';
+import { isVotingMember } from '../../../../raft/turn.js';
 
 /** A running node with its state, or a crashed node with its durable state. */
 export type LocalState =
@@ -210,15 +212,17 @@ export class LocalStates {
     const state = cloneState(this.node(number));
     const before = { term: state.currentTerm, votedFor: state.votedFor, commitIndex: state.commitIndex };
     const counterBefore = state.roundCounter;
-    const leaseBeforeMs = followerLeaseLeftMs(state, origin);
+    const wasBound = followerLeaseLeftMs(state, origin) > 0 || awaitsTimeout(state);
     const { termLeader, leaderIncarnation } = state;
     const taken = this.#inputFor(state, input);
     const effects = this.#core(state, taken, origin);
     const broken = [...brokenInvariants(state)];
+    const ofModel = brokenModelRule(state.options, taken, effects);
+    if (ofModel !== null) broken.push(ofModel);
     const helpsAnother = effects.some(
       (effect) => isGrant(effect) && !isFor(effect.message, termLeader, leaderIncarnation),
     );
-    if (leaseBeforeMs > 0 && helpsAnother && !isReleased(taken, before.term))
+    if (wasBound && helpsAnother && !isReleased(taken, before.term))
       broken.push('a vote granted while another leader holds the lease');
     if (state.currentTerm < before.term) broken.push('a term went back');
     if (state.commitIndex < before.commitIndex) broken.push('a commit index went back');
@@ -376,6 +380,18 @@ function withRound(state: RaftState, opened: number): RaftState {
   if (state.round !== null) state.round = { ...state.round, round: { ...state.round.round, counter: 1 } };
   state.roundCounter = 1;
   return state;
+}
+
+/** Whether the rule `leaseUntilTimeout` binds this node to its leader. */
+function awaitsTimeout(state: RaftState): boolean {
+  const { lease, leaseUntilTimeout = false } = state.options.rules;
+  return (
+    lease &&
+    leaseUntilTimeout &&
+    state.role === 'follower' &&
+    state.leaderId !== null &&
+    isVotingMember(state)
+  );
 }
 
 function isGrant(effect: Effect): effect is { type: 'send'; message: PreVoteReply | VoteReply } {
