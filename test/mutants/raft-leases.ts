@@ -87,11 +87,7 @@ export const raftLeases: MutantsByFile = {
       "return time.nowMs < quorumLeaseEndMs(state, time, 'nowMs')",
       "return time.runningMs < quorumLeaseEndMs(state, time, 'runningMs')",
     ],
-    [
-      'rule quorumCheck is not read by the confirmation',
-      'if (!hasFullQuorumCheck(state.options)) return true;',
-      '',
-    ],
+    ['rule quorumCheck is not read by the confirmation', '!state.options.rules.quorumCheck || ', ''],
     [
       'identity rule 4: a lease yields to any store of its leader’s name',
       ' && isSameStore(fromStore, state.leaderStore)',

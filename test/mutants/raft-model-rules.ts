@@ -55,11 +55,7 @@ export const raftModelRules: MutantsByFile = {
     ['model lease: a token does not release it', ' && !wasDropped', ''],
     ['model lease: it holds without a leader', 'leaderId !== null && ', ''],
     ['model lease: it acts without lease', ' || !options.rules.lease)', ')'],
-    [
-      'model check: a leader refuses clients',
-      '!hasFullQuorumCheck(state.options)',
-      '!state.options.rules.quorumCheck',
-    ],
+    ['model check: a leader refuses clients', ' || state.options.rules.plainQuorumCheck', ''],
   ],
   'raft/extensions/gaps.ts': [
     [

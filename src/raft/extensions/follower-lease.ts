@@ -11,7 +11,6 @@ import type { Envelope } from '../messages.js';
 import type { RaftState } from '../state.js';
 import { clockGrainMs, type Time } from '../time.js';
 import { extraQuorumWaitMs } from './unfit-waits.js';
-import { hasFullQuorumCheck } from '../options.js';
 
 /**
  * Returns the remaining time of this node's lease, or 0 if it has none. The lease expires exactly one
@@ -130,6 +129,7 @@ export function usualQuorumCheckDueMs(state: RaftState, time: Time): number {
  * have been elected meanwhile.
  */
 export function isLeaderConfirmed(state: RaftState, time: Time): boolean {
-  if (!hasFullQuorumCheck(state.options)) return true;
+  // This is `hasFullQuorumCheck`, without a call for each write.
+  if (!state.options.rules.quorumCheck || state.options.rules.plainQuorumCheck) return true;
   return time.nowMs < quorumLeaseEndMs(state, time, 'nowMs');
 }
