@@ -5,6 +5,7 @@
 import { isSameStore } from '../../../src/raft/configuration.js';
 import type { Effect, Outcome } from '../../../src/raft/effects.js';
 import type { CoreEvent } from '../../../src/raft/events.js';
+import { isLeaseHeldByTimer } from '../../../src/raft/extensions/follower-lease.js';
 import type { Input } from '../../../src/raft/inputs.js';
 import {
   configurationInForce,
@@ -80,6 +81,8 @@ interface Life {
   followerLeaseUntilMs: number;
   /** Whether the node may have granted a lease since the last `EndLease`. */
   mayBeBound: boolean;
+  /** Whether the rule `leaseUntilTimeout` keeps that lease until the node suspects its leader. */
+  awaitsTimeout?: boolean;
   leads: boolean;
 }
 
@@ -105,7 +108,10 @@ class Recorder implements WorldObserver {
     if (input.type === 'start') this.#start(node, time);
     const life = this.#lives.get(node);
     if (life === undefined) return;
-    if (life.mayBeBound && life.followerLeaseUntilMs - time.nowMs <= clockGrainMs) {
+    const isHeld =
+      life.awaitsTimeout &&
+      !effects.some((each) => each.type === 'observe' && each.event.type === 'suspected');
+    if (life.mayBeBound && !isHeld && life.followerLeaseUntilMs - time.nowMs <= clockGrainMs) {
       life.mayBeBound = false;
       this.#add(node, 'EndLease', { now: Math.ceil(time.nowMs * 1000) });
     }
@@ -120,6 +126,7 @@ class Recorder implements WorldObserver {
     const inForce = configurationInForce(state.log);
     if (inForce !== life.inForce) last['config'] ??= configOf(inForce.configuration);
     life.inForce = inForce;
+    life.awaitsTimeout = isLeaseHeldByTimer(state);
     life.followerLeaseUntilMs = state.followerLeaseUntilMs;
   }
 
