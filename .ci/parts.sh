@@ -79,6 +79,7 @@ run_stages_of() {
     tla)
       stage npm run judge:tla -- --seed 3 --seeds 1
       stage npm run judge:tla -- --seed 1 --seeds 50 --profile members
+      stage npm run judge:tla -- --seed 1 --seeds 4 --profile designs
       ;;
     histories)
       stage npm run judge:porcupine -- --seed 1 --for 0 --only simulation figure-8
@@ -91,6 +92,7 @@ run_stages_of() {
       stage node dist/bench/late-messages.js --seed 1 --cases 60
       stage simulate --seed 1 --seeds 100
       stage simulate --seed 1 --seeds 50 --profile replicas
+      stage simulate --seed 1 --seeds 50 --profile designs
       stage simulate --seed 1 --seeds 150 --profile members
       ;;
     user) stage .ci/as-user npm test -- quick smoke real ;;
@@ -104,7 +106,7 @@ run_stages_of() {
       ;;
     fresh-seeds)
       # Without --seed, each prints the seed that it drew, and the command that replays a failure.
-      for profile in mixed replicas members; do stage simulate --for 60 --profile "$profile"; done
+      for profile in mixed replicas members designs; do stage simulate --for 60 --profile "$profile"; done
       for profile in mixed members; do stage npm run judge:tla -- --for 90 --profile "$profile"; done
       stage node dist/bench/late-messages.js --cases 1000
       ;;

@@ -7,6 +7,7 @@ const synonyms: readonly (readonly [foreign: RegExp, flags: readonly string[]])[
   [/^timeouts?(?:-ms)?$/u, ['--election-timeout', '--ranges']],
   [/^(?:server|replica|member|peer|(?:cluster-)?size)s?$/u, ['--nodes']],
   [/^(?:value|payload)-size$/u, ['--value-bytes']],
+  [/^designs?$/u, ['--design', '--profile', '--profiles']],
 ];
 
 /** Makes the error about an unknown flag suggest our flag of the same meaning, rather than one of similar spelling. */

@@ -221,7 +221,10 @@ export type CoreEvent =
       readonly candidateId: NodeId;
       /** Why the request was refused. */
       readonly reason: RefusalReason;
-      /** The remaining time of this node's follower lease, in ms, if `reason` is `leaseLive`. Otherwise null. */
+      /**
+       * The remaining time of this node's follower lease, in ms, if `reason` is `leaseLive`. It is null for another reason,
+       * and for a lease that the rule `leaseUntilTimeout` keeps alive.
+       */
       readonly followerLeaseLeftMs: number | null;
       /** The same value as `followerLeaseLeftMs`, under its original name. */
       readonly leaseRemainingMs: number | null;

@@ -171,6 +171,16 @@ for (const [line, message] of [
     'Expected `results` to be an even number of files (baseline results, then as many new results), got 3',
   ],
   ['simulate --nodes 1,3', 'Expected `--nodes <list>` to be 2 or more, unless'],
+  ['simulate --profile etcd', "Expected `--profile <name>` to be 'designs'"],
+  [
+    'explore --profile etcd',
+    "Expected `--profile <name>` to be 'standard' or 'vanilla' (for etcd, use `--design",
+  ],
+  [
+    'bench --profile etcd',
+    "Expected `--profile <name>` to be 'standard' or 'vanilla' (for etcd, use `--design",
+  ],
+  ['explore --profile standard --design etcd', 'Expected `--profile <name>` to be left out when `--design'],
   ['simulate --seeds 0', 'Expected `--seeds <count>` to be a whole number from 1'],
   ['simulate --replay 5 --json x', 'Expected `--json <file>` to be omitted with `--replay <seed>`'],
   ['simulate --threads 0.5', 'Expected `--threads <count>` to be a whole number from 1 to 256, got 0.5'],

@@ -342,7 +342,13 @@ export function timeoutsFrom(
 }
 
 export function checkTimes(core: CoreOptions): void {
-  const { electionTimeoutMs, adaptiveTimeout, heartbeatMs, quorumPatience } = core;
+  const { electionTimeoutMs, adaptiveTimeout, heartbeatMs, quorumPatience, quorumCheckMs = 0 } = core;
+  checkOption(
+    'quorumCheckMs',
+    quorumCheckMs,
+    quorumCheckMs === 0 || quorumCheckMs >= 1,
+    'to be 0, or at least 1',
+  );
   const timeout = adaptiveTimeout === null ? 'electionTimeoutMs' : 'adaptiveTimeout.minMs';
   checkOption(
     'heartbeatMs',

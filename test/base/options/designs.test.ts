@@ -62,6 +62,7 @@ for (const [options, message] of [
   [{ design: 'lease-only', rules: { lease: false, quorumCheck: true } }, /unsafeCombination/u],
   [{ design: 'hashicorp', heartbeatMs: 75 }, /`heartbeatMs`.*`quorumPatience` \(0.5\)/u],
   [{ design: 'hashicorp', quorumPatience: 0 }, /`quorumPatience`.*above 0/u],
+  [{ design: 'etcd', quorumCheckMs: 1e-9 }, /`quorumCheckMs`.*at least 1/u],
   [{ quorumPatience: 0.5 }, /`quorumPatience`.*from 1/u],
 ] as const)
   test(`${JSON.stringify(options)} is refused`, (t) => {
