@@ -77,11 +77,9 @@ const clusterTable: OptionTable = {
 const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
   bench: {
     description:
-      'Repeatedly fails the leader of a warmed-up cluster, and reports the election latency and its ' +
-      "phases. The default rules are not the paper's Raft, which is --design vanilla. " +
-      'Options accept comma-separated lists: --nodes 3,5 benchmarks ' +
-      'both sizes, interleaved. With --writes, measures write and read throughput and latency instead; ' +
-      'add --fault to include a leader failure.',
+      'Repeatedly fails the leader of a warmed-up cluster, and reports the election latency and its phases. ' +
+      "The default rules are not the paper's Raft, which is --design vanilla. " +
+      'Options accept lists: --nodes 3,5 benchmarks both sizes, interleaved. --writes measures throughput, with or without a --fault.',
     examples: [
       'bench',
       'bench --nodes 3,5,7 --csv elections.csv --report report.html',

@@ -191,9 +191,12 @@ export type TlsSource = () => TlsOptions | Promise<TlsOptions>;
 /**
  * The options of {@link Replica.start}. Times are in ms. `electionTimeoutMs` defaults to 500 for a replica,
  * because services share their machines and stall occasionally. The rules `lease`, `quorumCheck` and `restartWait`
- * must stay on, and those that model other designs must stay off.
+ * must stay on.
  */
-export interface ReplicaOptions extends OptionsOf<typeof table>, Omit<ClusterOptions, RefusedByReplica> {
+export interface ReplicaOptions
+  extends OptionsOf<typeof table>, Omit<ClusterOptions, RefusedByReplica | 'rules'> {
+  /** Turns single protocol features on or off. Each defaults to its value in the design `standard`. */
+  readonly rules?: Omit<NonNullable<ClusterOptions['rules']>, ModelRule> | undefined;
   /** The id of this replica. It must be a key of `members`. */
   readonly id: string;
   /** The name of the service, which must be the same on all of its replicas. */

@@ -2,6 +2,7 @@
 import test from 'ava';
 import { Cluster } from '../../src/index.js';
 import { Watch } from './support.js';
+import { runExperiment } from '../../src/lab/run/experiment.js';
 
 const models = ['lease-only', 'sofajraft', 'etcd', 'hashicorp'] as const;
 
@@ -30,3 +31,20 @@ for (const design of models) {
       }
     });
 }
+
+for (const [design, ms] of [
+  ['hashicorp', 30],
+  ['etcd', 70],
+] as const)
+  test(`regression: a ${design} leader keeps its quorum over links of ${ms} ms`, async (t) => {
+    const { cells } = await runExperiment('bench', [
+      {
+        engine: 'simulation',
+        fault: 'hang',
+        elections: 2,
+        linkDelay: { type: 'fixed', ms },
+        cluster: { design, nodes: 3, seed: 1 },
+      },
+    ]);
+    t.like(cells[0]?.summary, { falseElections: 0, unelected: 0 });
+  });

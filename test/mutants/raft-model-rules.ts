@@ -83,6 +83,11 @@ export const raftModelRules: MutantsByFile = {
   ],
   'raft/replication/leader.ts': [
     ['model check: the full check runs', 'if (state.options.rules.plainQuorumCheck)', 'if (false)'],
+    [
+      'model check: a reply counts from its request',
+      'peer.lastReply = time',
+      'peer.lastReply = message.sent',
+    ],
     ['model check: it passes at the deadline', '< patienceEndMs(turn)', '<= patienceEndMs(turn)'],
   ],
   'raft/roles.ts': [

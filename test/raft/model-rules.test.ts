@@ -208,6 +208,15 @@ test('rule plainQuorumCheck: with an interval, a leader serves clients and refus
   t.is(node.fire('quorumCheck').event('steppedDown').reason, 'quorumLost');
 });
 
+test('regression: the plain quorum check counts a reply from its arrival', (t) => {
+  const node = plainLeader({ quorumPatience: 0.5 });
+  const sent = node.fire('heartbeat').message('appendEntries', 'n2');
+  node.advance(h);
+  node.peer('n2').repliesToAppend(sent);
+  node.fire('quorumCheck');
+  t.is(node.remainingMs('quorumCheck'), 2 * h);
+});
+
 test('rule plainQuorumCheck: a stall of the leader does not count on the running clock', (t) => {
   const node = plainLeader({ quorumCheckMs: T / 2 });
   node.advance(5 * T, 1);

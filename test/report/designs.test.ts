@@ -137,7 +137,7 @@ test('regression: the margin and the remedy allow for a leader that steps down b
     /reached 45 % of the timeout, and a leader can step down at 50 %/u,
   );
   t.notRegex(stressed({ design: 'hashicorp', quorumPatience: 1 }), /margin/u);
-  const { cell } = cellOf({ linkDelay: 30, cluster: { design: 'hashicorp' } }, []);
+  const { cell } = cellOf({ linkDelay: 40, cluster: { design: 'hashicorp' } }, []);
   t.regex(whyNoLeader(cell) ?? '', /steps down after 75 ms/u);
 });
 

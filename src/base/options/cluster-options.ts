@@ -128,6 +128,13 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
     rules: { ...designs[design].rules, ...given.rules },
   });
   checkPriorities(given.priorities, voters);
+  // The next check would blame a heartbeat interval that the user has not set.
+  if (options.heartbeatMs === undefined && core.heartbeatMs >= core.electionTimeoutMs)
+    refuseOption(
+      'electionTimeoutMs',
+      electionTimeoutMs,
+      `to exceed the heartbeat interval of the design ${design} (${core.heartbeatMs})`,
+    );
   checkTimes(core);
   checkRules(core, design, given.unsafeCombination);
   const { store, dataDir, keep } = given;

@@ -18,8 +18,7 @@ export const clusterTable = {
     of: designNames as typeof designNames,
     defaultText: 'standard',
     flag: '--design <name>',
-    about:
-      "election rules: standard (not the paper's Raft: adds pre-vote, leases and ranked successors), vanilla (the Raft paper), or a model: lease-only, sofajraft, etcd, hashicorp",
+    about: 'election rules: standard, vanilla, lease-only, sofajraft, etcd or hashicorp',
     applies: { replica: false, hosts: true, simulation: true, simulatedCase: true },
     comparison: 'unlisted',
   },

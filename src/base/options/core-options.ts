@@ -45,7 +45,10 @@ const ruleTable: RuleTable = {
   },
   repeatingTimer: { type: 'switch', about: 'a repeating timer checks the time of the last heartbeat' },
   leaseUntilTimeout: { type: 'switch', about: 'a voter refuses candidates until its own timer has fired' },
-  preVoteRetry: { type: 'switch', about: 'start a pre-vote as soon as a round times out' },
+  preVoteRetry: {
+    type: 'switch',
+    about: 'pre-votes work as in other libraries, and start as soon as a round times out',
+  },
   plainQuorumCheck: { type: 'switch', about: "the quorum check only looks at the age of a quorum's replies" },
 };
 
@@ -146,12 +149,12 @@ export const coreTable = {
   /**
    * Interval between the leader's heartbeats, in ms. Must be less than the election timeout.
    *
-   * @default a fifth of the election timeout, unless the design sets it; at most 30 if the timeout is adaptive
+   * @default a fifth of the election timeout; at most 30 if the timeout is adaptive; a design may set another
    */
   heartbeatMs: {
     type: 'number',
     min: 1,
-    defaultText: 'a fifth of the election timeout, unless the design sets it; at most 30 if adaptive',
+    defaultText: 'a fifth of the election timeout; at most 30 if adaptive; a design may set another',
     flag: '--heartbeat <ms>',
     about: 'heartbeat interval; must be less than the election timeout',
     applies: 'everywhere',
@@ -196,12 +199,12 @@ export const coreTable = {
    * replies beyond a short timeout. A leader waits longer if its quorum needs a slow disk, or if it was elected again
    * after it failed as leader.
    *
-   * @default 1, unless the design sets it; 3 if the election timeout is adaptive or below 75 ms
+   * @default 1; 3 if the election timeout is adaptive or below 75 ms; a design may set another
    */
   quorumPatience: {
     type: 'number',
     default: 1,
-    defaultText: '1, unless the design sets it; 3 if the timeout is adaptive or below 75 ms',
+    defaultText: '1; 3 if the timeout is adaptive or below 75 ms; a design may set another',
     flag: '--quorum-patience <times>',
     about: 'number of election timeouts that a leader waits for a quorum before it steps down',
     applies: 'everywhere',
@@ -229,13 +232,13 @@ export const coreTable = {
    * It is capped at the election timeout, and 0 turns it off. A higher value tolerates longer starvation; a
    * lower one detects a dead leader sooner.
    *
-   * @default 75, unless the design sets it; `adaptiveTimeout.maxMs` if the timeout is adaptive
+   * @default 75; `adaptiveTimeout.maxMs` if the timeout is adaptive; a design may set another
    */
   stallGraceMs: {
     type: 'number',
     min: 0,
     default: 75,
-    defaultText: '75, unless the design sets it; the upper bound if the timeout is adaptive',
+    defaultText: '75; the upper bound if the timeout is adaptive; a design may set another',
     flag: '--stall-grace <ms>',
     about: 'time that a node must have run, not stalled, before it suspects the leader',
     applies: 'everywhere',

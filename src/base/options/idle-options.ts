@@ -28,8 +28,12 @@ export function warnOfIdleOptions(setups: readonly Setup[]): void {
   }
 }
 
+function acts(rule: keyof Rules, rules: Rules): boolean {
+  return rules[rule] === true && modifiedRules.every(([each, modified]) => each !== rule || rules[modified]);
+}
+
 function warnUnlessUsed(name: string, usedBy: readonly (keyof Rules)[], setting: readonly Setup[]): void {
-  if (setting.length === 0 || setting.some(({ rules }) => usedBy.some((rule) => rules[rule]))) return;
+  if (setting.length === 0 || setting.some(({ rules }) => usedBy.some((rule) => acts(rule, rules)))) return;
   process.emitWarning(
     `${name} has no effect without the rule \`${usedBy.join('` or `')}\`. Turn the rule on, or leave the option out`,
     'ElectorateWarning',

@@ -38,10 +38,8 @@ export function whyNoLeader(cell: Cell): string | null {
     return `${round}, which does not fit in the vote timeout (${ms(voteTimeoutMs)}); raise that timeout.`;
   if (roundMs >= timeoutMs) return `${round}, which does not fit in ${timeout}; raise the timeout.`;
   const patienceMs = toleratedShare(cluster) * timeoutMs;
-  // The quorum check counts from the sending of the last message that a quorum has answered.
-  const replyMs = tripMs + Math.max(writeMs, cluster.heartbeatMs);
-  if (patienceMs < timeoutMs && replyMs >= patienceMs)
-    return `A leader steps down after ${ms(patienceMs)} without contact with a quorum, but renewing that contact takes ${ms(replyMs)}; raise the election timeout or the quorum patience.`;
+  if (patienceMs < timeoutMs && tripMs >= patienceMs)
+    return `A leader steps down after ${ms(patienceMs)} without contact with a quorum, but the first replies take ${ms(tripMs)}; raise the election timeout or the quorum patience.`;
   const unanswered = 1 - (1 - linkLoss) ** 2;
   if (unanswered >= heavyLoss)
     return `With ${percent(linkLoss)} message loss, ${percent(unanswered)} of the heartbeats and vote requests get no reply; send more heartbeats per election timeout.`;

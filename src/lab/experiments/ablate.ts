@@ -5,7 +5,7 @@
 import { randomInt } from 'node:crypto';
 import { refuseOption } from '../../base/options/option-table.js';
 import type { ClusterOptions } from '../../base/options/cluster-options.js';
-import type { Rules, ModelRule } from '../../raft/options.js';
+import type { Rules } from '../../raft/options.js';
 import { situations } from '../core-simulator/situations.js';
 import { resolveCell } from '../run/cell.js';
 import type { CellOptions } from '../run/cell-options.js';
@@ -15,9 +15,10 @@ import { SimulationPool } from '../run/simulation-pool.js';
 import type { Cell } from '../model/cell.js';
 import type { JudgedSituation, Result } from '../result/result.js';
 import { situationJob } from './situation-job.js';
+import { designOf, designs } from '../../base/options/designs.js';
 
-/** Every rule needs a case, except those of other designs, and `slowLeaderHandover`: no leader of an ablation is slow. */
-type Ablated = Exclude<keyof Rules, 'slowLeaderHandover' | ModelRule> | 'leaseAndQuorumCheck';
+/** Every rule needs a case, except `slowLeaderHandover`: no leader of an ablation is slow. */
+type Ablated = Exclude<keyof Rules, 'slowLeaderHandover'> | 'leaseAndQuorumCheck';
 
 /**
  * The name and the rule changes of each case. Exit notices are off in all cases but their own, because they would skip
@@ -44,6 +45,11 @@ const variants: Readonly<Record<Ablated, readonly [name: string, changed: Partia
   exitNotice: ['with exit notice', { exitNotice: true }],
   // New cases go last, because programs may find a case by its position.
   voterSendsEntries: ['without entries from voters', { voterSendsEntries: false }],
+  // Only the models of other implementations have these rules.
+  repeatingTimer: ['without repeating timer', { repeatingTimer: false }],
+  leaseUntilTimeout: ['without lease until timeout', { leaseUntilTimeout: false }],
+  preVoteRetry: ['without pre-vote retry', { preVoteRetry: false }],
+  plainQuorumCheck: ['with full quorum check', { plainQuorumCheck: false }],
 };
 
 /** The maximum number of simulated runs per failure scenario. */
@@ -60,8 +66,8 @@ const measuredShare = 0.25;
  * failure scenarios, such as a partial partition or a lost vote.
  *
  * @param options The options that all cases share. The defaults differ from `runExperiment`: the engine is
- * `'simulation'` with log-normal delays, `cluster.electionJitterMs` is 20, and `elections` is 1000, or 20 on
- * threads.
+ * `'simulation'` with log-normal delays, `cluster.electionJitterMs` is 20 unless the design sets it, and `elections`
+ * is 1000, or 20 on threads.
  * @param run Progress callbacks and an abort signal.
  * @throws {ElectorateError} `invalidOption` if `cluster.rules.exitNotice` is on, and any error of {@link
  * runExperiment}.
@@ -78,7 +84,12 @@ export async function ablate(options: CellOptions = {}, run: ExperimentRun = {})
   if (given.rules?.exitNotice === true) {
     refuseOption('rules.exitNotice', true, 'to be off in an ablation, which enables it in a case of its own');
   }
-  const base: ClusterOptions = { electionJitterMs: 20, ...given, seed: given.seed ?? randomInt(2 ** 32) };
+  const isModel = designs[designOf(given)]?.models !== undefined;
+  const base: ClusterOptions = {
+    ...(!isModel && { electionJitterMs: 20 }),
+    ...given,
+    seed: given.seed ?? randomInt(2 ** 32),
+  };
   const { rules } = resolveCell({ ...options, engine, cluster: base }).cluster;
   // Skip variants that equal the cluster's own rules, because they would show no difference.
   const sides = Object.values(variants).filter(([, changed]) =>

@@ -29,7 +29,7 @@ const table = {
     of: ['threads', 'simulation'],
     default: 'threads',
     flag: '--engine <name>',
-    about: 'threads: real worker threads; simulation: virtual time, thousands of elections per second',
+    about: 'threads (real time) or simulation (virtual time, much faster)',
   },
   /**
    * The fault that is injected into the leader to cause each election.
@@ -89,7 +89,7 @@ const table = {
     type: 'switch',
     default: false,
     flag: '--writes',
-    about: 'measure write and read throughput instead of election latency',
+    about: 'measure the throughput of writes and reads',
   },
   /**
    * The size of each value that is written and read, in bytes. Needs `writes`.

@@ -1,13 +1,18 @@
 /** The timing of the quorum check in other implementations, for the rule `plainQuorumCheck`. */
 import { armTimerAt, type Turn } from '../turn.js';
-import { quorumContactMs } from './follower-lease.js';
+import { quorumValue } from '../ballot.js';
+import { configurationInForce } from '../log.js';
 
 /**
- * Returns the time on the running clock from which the check fails. It ignores the leases that the peers have reported:
- * they lag behind a rising adaptive timeout, so a patience below 1 could end before the last reply.
+ * Returns the time on the running clock from which the check fails. A reply counts from its arrival, so that a long link
+ * costs no patience. That would be wrong for a lease, but nothing relies on this check.
  */
 export function patienceEndMs({ state, time }: Turn): number {
-  return quorumContactMs(state, time, 'runningMs') + state.options.quorumPatience * state.timeoutMs;
+  const { peers = [], since = time } = state.leadership ?? {};
+  const repliedMs = quorumValue(configurationInForce(state.log).configuration, (id) =>
+    id === state.id ? time.runningMs : (peers.find((peer) => peer.id === id)?.lastReply ?? since).runningMs,
+  );
+  return repliedMs + state.options.quorumPatience * state.timeoutMs;
 }
 
 /** Arms the leader's next check: after `quorumCheckMs`, or else for the moment when its patience would run out. */

@@ -73,12 +73,13 @@ export function sendHeartbeatsWhileWriting(turn: Turn): boolean {
  * Records a heartbeat reply as contact with the peer while a write is pending. Returns false if the reply
  * must wait for the write.
  */
-export function handleHeartbeatReplyWhileWriting({ state }: Turn, message: AppendEntriesReply): boolean {
+export function handleHeartbeatReplyWhileWriting(turn: Turn, message: AppendEntriesReply): boolean {
+  const { state } = turn;
   if (message.entryCount > 0 || message.term !== state.currentTerm || message.requestTerm !== message.term)
     return false;
   const peer = findPeer(state.leadership?.peers, message.from, message.fromStore);
   if (peer === undefined) return false;
-  if (!isOutdated(peer, message)) recordPeerContact(state, peer, message);
+  if (!isOutdated(peer, message)) recordPeerContact(turn, peer, message);
   return true;
 }
 
@@ -194,7 +195,7 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
   if (isOutdated(peer, message)) return;
 
   const sinceMs = state.gaps !== null || state.unfit !== null ? quorumContactMs(state, time, 'runningMs') : 0;
-  recordPeerContact(state, peer, message);
+  recordPeerContact(turn, peer, message);
   if (state.unfit !== null)
     judgeQuorumReply(state, state.unfit, sinceMs, quorumContactMs(state, time, 'runningMs'), time);
   if (state.isReplica) shortenHeartbeatInterval(turn);
@@ -261,8 +262,9 @@ function lastPossibleMatch(log: RaftLog, mismatch: number, { term, index }: Conf
  * Records the send time of the newest message that a peer has replied to, and the lease that the peer
  * granted.
  */
-function recordPeerContact({ options }: RaftState, peer: Progress, message: AppendEntriesReply): void {
-  const { adaptiveTimeout, electionTimeoutMs } = options;
+function recordPeerContact({ state, time }: Turn, peer: Progress, message: AppendEntriesReply): void {
+  const { adaptiveTimeout, electionTimeoutMs, rules } = state.options;
+  if (rules.plainQuorumCheck) peer.lastReply = time;
   const { isWilling = true, promiseMs, report, sent } = message;
   const { nowMs: beforeMs } = peer.contact ?? sent;
   if (promiseMs !== undefined) {

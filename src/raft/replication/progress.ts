@@ -68,6 +68,8 @@ export interface Progress {
    * Null if there is none.
    */
   contact: Time | null;
+  /** When the leader last handled a reply of this peer. Only the rule `plainQuorumCheck` records it. */
+  lastReply: Time | null;
   /**
    * The length of the lease that the peer granted, counted from `contact`. 0 if it has only voted, because a
    * vote is not a lease.
@@ -136,6 +138,7 @@ export function createProgress(id: NodeId, lastIndex: LogIndex, store?: string):
     repliedInMs: 0,
     linkPatienceMs: 0,
     contact: null,
+    lastReply: null,
     promisedMs: 0,
     reportedMs: 0,
     hasExited: false,

@@ -63,6 +63,7 @@ for (const [options, message] of [
   [{ design: 'hashicorp', heartbeatMs: 75 }, /`heartbeatMs`.*`quorumPatience` \(0.5\)/u],
   [{ design: 'hashicorp', quorumPatience: 0 }, /`quorumPatience`.*above 0/u],
   [{ design: 'etcd', quorumCheckMs: 1e-9 }, /`quorumCheckMs`.*at least 1/u],
+  [{ design: 'sofajraft', electionTimeoutMs: 10 }, /`electionTimeoutMs`.*design sofajraft/u],
   [{ quorumPatience: 0.5 }, /`quorumPatience`.*from 1/u],
 ] as const)
   test(`${JSON.stringify(options)} is refused`, (t) => {

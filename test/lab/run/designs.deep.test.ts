@@ -5,6 +5,7 @@ import { faultNames } from '../../../src/lab/model/faults.js';
 import { inOrder, nearestRank } from '../../../src/lab/result/statistics.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { measure } from './measure.js';
+import { ablate } from '../../../src/lab/experiments/ablate.js';
 
 const models = ['lease-only', 'sofajraft', 'etcd', 'hashicorp'] as const;
 const timeoutMs = 150;
@@ -77,4 +78,10 @@ test.serial("a fault meets etcd's periodic quorum check at any phase", async (t)
     cluster: { electionJitterMs: 20 },
   });
   t.true(nearestRank(measured, 0.9) - nearestRank(measured, 0.1) > 0.7 * timeoutMs);
+});
+
+test.serial("regression: an ablation keeps a model's jitter, and turns its own rules off", async (t) => {
+  const { cells } = await ablate({ elections: 1, cluster: { design: 'lease-only', seed: 1 } });
+  t.is(cells[0]?.cell.cluster.electionJitterMs, timeoutMs);
+  t.true(cells.some(({ cell }) => cell.cluster.rules.leaseUntilTimeout === false));
 });

@@ -32,7 +32,9 @@ function checkStillHeard(state: RaftState, generation: number, time: Time): void
         ? at.runningMs + quorumPatience * state.timeoutMs
         : at.runningMs + promisedMs + extraMs);
   const heard = leadership.peers
-    .filter(({ contact, promisedMs }) => isFresh(contact, promisedMs))
+    .filter(({ contact, lastReply, promisedMs }) =>
+      isFresh(rules.plainQuorumCheck ? lastReply : contact, promisedMs),
+    )
     .map((peer) => peer.id);
   if (
     isFresh(leadership.since, leadership.graceMs) ||

@@ -84,6 +84,7 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
         .map((peer) => ({
           ...peer,
           contact: peer.contact === null ? null : age(peer.contact),
+          lastReply: peer.lastReply === null ? null : age(peer.lastReply),
           heard: peakSince(state, peer.heard, time),
           inFlight: peer.inFlight.map((batch) => ({
             ...batch,
