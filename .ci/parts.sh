@@ -64,7 +64,7 @@ tools_of() {
     long-operations | long-released) echo strace ;;
     long-storage) echo strace ;;
     long-other) echo go chromium ip cc etcd redis-server java /usr/share/java/zookeeper.jar ;;
-    bench) echo go etcd ;;
+    bench) echo go etcd javac mvn ;;
   esac
 }
 

@@ -3,14 +3,7 @@
  * builds the driver in `bench/peers/`, and then runs all sides in turns, so that noise on the machine affects them
  * alike. Each side has all its nodes in one process, logs in memory, and a new cluster for each turn.
  */
-import { execFile, execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
-import { onExit } from 'signal-exit';
 import type { ThreadTimes } from '../src/base/cpu/readings.js';
 import { Cluster } from '../src/cluster/cluster.js';
 import { burnInProcesses } from '../src/lab/contention/burners.js';
@@ -20,6 +13,7 @@ import { after, callAgain } from '../src/lab/run/throughput.js';
 import { counted } from '../src/report/words.js';
 import { watchCampaigns } from './support/campaign-times.js';
 import { figure, printHeader, size } from './support/harness.js';
+import { buildGoDriver, findGo, runDriver } from './support/peer-drivers.js';
 
 interface Timeouts {
   readonly electionTimeoutMs: number;
@@ -39,9 +33,6 @@ interface Side {
   readonly write: (clients: number, forMs: number) => Promise<number[]>;
 }
 
-const source = fileURLToPath(new URL('../../bench/peers/', import.meta.url));
-/** Go would otherwise download a newer toolchain by itself. */
-const go = { cwd: source, env: { ...process.env, GOTOOLCHAIN: 'local' }, encoding: 'utf8' } as const;
 const standard: Timeouts = { electionTimeoutMs: 150, heartbeatMs: 30 };
 const short: Timeouts = { electionTimeoutMs: 12, heartbeatMs: 6 };
 const rounds = size(3, 1);
@@ -71,29 +62,13 @@ if (unknown !== undefined) {
   console.error(`Expected PART to be one of ${Object.keys(parts).join(', ')}, got ${unknown}`);
   process.exit(2);
 }
-const goVersion = requireGo();
-const folder = mkdtempSync(join(tmpdir(), 'electorate-peers-'));
-onExit(() => rmSync(folder, { recursive: true, force: true }));
+const goVersion = findGo() ?? process.exit(0);
 printHeader(
   `electorate vs. etcd/raft and hashicorp/raft (${goVersion}): ${counted(rounds, 'round')}, in turns`,
 );
-const driver = join(folder, process.platform === 'win32' ? 'peers.exe' : 'peers');
-execFileSync('go', ['build', '-buildvcs=false', '-o', driver, '.'], { ...go, stdio: 'inherit' });
+const driver = buildGoDriver();
 for (const name of named.length > 0 ? named : Object.keys(parts)) {
   await parts[name]?.([electorate(), goLibrary('etcd'), goLibrary('hashicorp')]);
-}
-
-/** Returns the version of Go. If it is missing or too old, prints a notice and exits successfully. */
-function requireGo(): string {
-  const needed = /^go (\S+)$/mu.exec(readFileSync(join(source, 'go.mod'), 'utf8'))?.[1] ?? '';
-  // An old Go cannot parse a newer `go.mod`, so ask outside the module.
-  const found = /go(\d+\.[\d.]+)/u.exec(
-    spawnSync('go', ['version'], { ...go, cwd: tmpdir() }).stdout ?? '',
-  )?.[1];
-  if (found !== undefined && found.localeCompare(needed, 'en', { numeric: true }) >= 0) return `Go ${found}`;
-  const problem = found === undefined ? '`go` is not on the PATH' : `this is Go ${found}`;
-  console.log(`Skipped: etcd/raft and hashicorp/raft need Go ${needed} or later, and ${problem}.`);
-  return process.exit(0);
 }
 
 async function compareLatency(
@@ -198,17 +173,17 @@ function electorate(): Side {
 }
 
 function goLibrary(library: 'etcd' | 'hashicorp'): Side {
-  const run = async ({ electionTimeoutMs, heartbeatMs }: Timeouts, ...words: string[]): Promise<number[]> => {
-    const timing = [
+  const run = ({ electionTimeoutMs, heartbeatMs }: Timeouts, ...words: string[]): Promise<number[]> =>
+    runDriver([
+      ...driver,
+      `-library=${library}`,
       `-timeout=${electionTimeoutMs}ms`,
       `-heartbeat=${heartbeatMs}ms`,
+      // The leaders of the other two sides also wait a whole timeout for their quorum.
+      `-lease=${electionTimeoutMs}ms`,
       `-warm-up=${warmUpMs}ms`,
-    ];
-    const { stdout } = await promisify(execFile)(driver, [`-library=${library}`, ...timing, ...words], {
-      timeout: 300_000,
-    });
-    return JSON.parse(stdout) as number[];
-  };
+      ...words,
+    ]);
   return {
     name: `${library}/raft`,
     elect: (timeouts, elections) => run(timeouts, `-elections=${elections}`),

@@ -31,6 +31,7 @@ const slow = new Set([
 const alone = new Set([
   'campaign-latency.js',
   'client-cross-check.js',
+  'designs.js',
   'load-cross-check.js',
   'overload.js',
   'peers.js',

@@ -1,8 +1,11 @@
 package main
 
 import (
+	"bufio"
+	"fmt"
 	"log"
 	"math/rand/v2"
+	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,14 +18,47 @@ type benchmark struct {
 	observer *observer
 }
 
+// startBenchmark starts a new group of nodes.
+func startBenchmark(s settings) benchmark {
+	b := benchmark{settings: s, observer: newObserver(s.nodes)}
+	switch s.library {
+	case "etcd":
+		b.cluster = newEtcdCluster(s, b.observer)
+	case "hashicorp":
+		b.cluster = newHashicorpCluster(s, b.observer)
+	default:
+		log.Fatalf("Expected -library to be etcd or hashicorp, got %q", s.library)
+	}
+	for node := range s.nodes {
+		b.cluster.start(node)
+	}
+	return b
+}
+
+// electionLatenciesMs shares the elections among independent groups, which run side by side.
+func electionLatenciesMs(s settings, groups, elections int) []float64 {
+	latencies := make([]float64, elections)
+	var running sync.WaitGroup
+	for group := range groups {
+		running.Go(func() {
+			b := startBenchmark(s)
+			for election := group; election < elections; election += groups {
+				latencies[election] = b.electionLatency().Seconds() * 1000
+			}
+		})
+	}
+	running.Wait()
+	return latencies
+}
+
 // electionLatency crashes a stable leader, and returns the time until another node becomes leader. It then restarts
 // the crashed node.
 func (b benchmark) electionLatency() time.Duration {
 	for {
 		leader := b.stableLeader()
 		before := b.observer.view()
-		// The crash falls anywhere between two heartbeats.
-		time.Sleep(rand.N(b.timeout))
+		// With the wait for a stable leader, this makes 2 to 5 timeouts, so the crash meets each timer at any phase.
+		time.Sleep(b.timeout + rand.N(3*b.timeout))
 		if b.observer.view() != before {
 			continue
 		}
@@ -46,6 +82,14 @@ func (b benchmark) falseElections(warmUp, duration time.Duration) int {
 	before := b.observer.view().elections
 	time.Sleep(duration)
 	return b.observer.view().elections - before
+}
+
+// serveElectionCounts responds to each line of stdin with the number of elections so far, once a leader is stable.
+func (b benchmark) serveElectionCounts() {
+	for requests := bufio.NewScanner(os.Stdin); requests.Scan(); {
+		b.stableLeader()
+		fmt.Println(b.observer.view().elections)
+	}
 }
 
 // writesPerSecond returns the throughput of clients that each send a write when their previous one completes.

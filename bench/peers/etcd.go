@@ -26,11 +26,16 @@ type etcdCluster struct {
 
 type etcdMember struct {
 	storage *raft.MemoryStorage
-	inbox   chan []byte
+	inbox   chan etcdPacket
 	isUp    atomic.Bool
 	node    raft.Node
 	cancel  context.CancelFunc
 	loops   sync.WaitGroup
+}
+
+type etcdPacket struct {
+	bytes []byte
+	due   time.Time // zero on a link without delay
 }
 
 func newEtcdCluster(s settings, o *observer) cluster {
@@ -44,7 +49,7 @@ func newEtcdCluster(s settings, o *observer) cluster {
 		storage := raft.NewMemoryStorage()
 		check(storage.ApplySnapshot(&raftpb.Snapshot{Metadata: &raftpb.SnapshotMetadata{Index: one, Term: one, ConfState: voters}}))
 		check(storage.SetHardState(&raftpb.HardState{Term: one, Commit: one}))
-		c.members = append(c.members, &etcdMember{storage: storage, inbox: make(chan []byte, 4096)})
+		c.members = append(c.members, &etcdMember{storage: storage, inbox: make(chan etcdPacket, 4096)})
 	}
 	for range s.clients {
 		c.applied = append(c.applied, make(chan struct{}, 1))
@@ -55,7 +60,7 @@ func newEtcdCluster(s settings, o *observer) cluster {
 // tick returns the unit of the library's timers. A timeout is a random whole number of ticks, so coarse ticks would
 // make nodes time out together.
 func (c *etcdCluster) tick() time.Duration {
-	return max(time.Millisecond, (c.timeout / 15).Truncate(time.Millisecond))
+	return max(time.Millisecond, (c.timeout / time.Duration(c.ticks)).Truncate(time.Millisecond))
 }
 
 func (c *etcdCluster) start(node int) {
@@ -121,7 +126,7 @@ func (c *etcdCluster) drive(ctx context.Context, node int) {
 			}
 			check(m.storage.Append(ready.Entries))
 			for _, message := range ready.Messages {
-				m.send(c.members[message.GetTo()-1], message)
+				c.send(m, message)
 			}
 			for _, entry := range ready.CommittedEntries {
 				if value := entry.GetData(); leader == node && len(value) == valueBytes {
@@ -133,14 +138,19 @@ func (c *etcdCluster) drive(ctx context.Context, node int) {
 	}
 }
 
-func (m *etcdMember) send(to *etcdMember, message *raftpb.Message) {
-	if !m.isUp.Load() || !to.isUp.Load() {
+func (c *etcdCluster) send(from *etcdMember, message *raftpb.Message) {
+	to := c.members[message.GetTo()-1]
+	if !from.isUp.Load() || !to.isUp.Load() || rand.Float64() < c.linkLoss {
 		return
 	}
 	bytes, err := proto.Marshal(message)
 	check(err)
+	packet := etcdPacket{bytes: bytes}
+	if c.linkDelay > 0 {
+		packet.due = time.Now().Add(c.linkDelay)
+	}
 	select {
-	case to.inbox <- bytes:
+	case to.inbox <- packet:
 	default: // A full inbox drops the message, as etcd's transport does.
 	}
 }
@@ -151,9 +161,12 @@ func (m *etcdMember) receive(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case bytes := <-m.inbox:
+		case packet := <-m.inbox:
+			if !packet.due.IsZero() {
+				time.Sleep(time.Until(packet.due))
+			}
 			message := &raftpb.Message{}
-			check(proto.Unmarshal(bytes, message))
+			check(proto.Unmarshal(packet.bytes, message))
 			// Step fails only when the node is being stopped.
 			_ = m.node.Step(ctx, message)
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"math"
@@ -43,12 +44,14 @@ func addressOf(node int) raft.ServerAddress {
 	return raft.ServerAddress(strconv.Itoa(node))
 }
 
-// config returns a node's settings. The library sends a heartbeat every tenth to fifth of HeartbeatTimeout.
+// config returns a node's settings. Its times keep the ratios of the library's defaults. The leader sends a heartbeat
+// every tenth to fifth of HeartbeatTimeout, and an empty AppendEntries every one to two CommitTimeouts.
 func (c *hashicorpCluster) config(node int) *raft.Config {
 	config := raft.DefaultConfig()
 	config.LocalID = raft.ServerID(addressOf(node))
-	config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = c.timeout, c.timeout, c.timeout
-	config.CommitTimeout = min(5*time.Millisecond, c.timeout/6)
+	config.HeartbeatTimeout, config.ElectionTimeout = c.timeout, c.timeout
+	config.LeaderLeaseTimeout = cmp.Or(c.lease, c.timeout/2)
+	config.CommitTimeout = max(time.Millisecond, c.timeout/20)
 	config.SnapshotThreshold = math.MaxUint64
 	config.LogOutput, config.LogLevel = io.Discard, "ERROR"
 	return config

@@ -1,4 +1,4 @@
-// Command peers measures etcd/raft and hashicorp/raft for bench/peers.ts, which builds and runs it.
+// Command peers measures etcd/raft and hashicorp/raft for bench/peers.ts and bench/designs.ts.
 //
 // All nodes run in this process, keep their logs in memory and use pre-vote. One invocation takes one measurement of
 // one library, and prints a JSON array of numbers:
@@ -6,6 +6,8 @@
 //	peers -library etcd -elections 30           the latency of each election, in ms
 //	peers -library etcd -watch 10s              the number of elections without a fault
 //	peers -library etcd -write 2s -clients 64   the writes per second
+//
+// With -serve, it instead prints the number of elections so far for each line of stdin.
 package main
 
 import (
@@ -28,10 +30,15 @@ type cluster interface {
 }
 
 type settings struct {
+	library   string
 	nodes     int
 	clients   int
 	timeout   time.Duration
 	heartbeat time.Duration
+	lease     time.Duration
+	ticks     int
+	linkDelay time.Duration
+	linkLoss  float64
 }
 
 const valueBytes = 100
@@ -43,38 +50,32 @@ func main() {
 	flag.IntVar(&s.clients, "clients", 1, "number of closed-loop clients for -write")
 	flag.DurationVar(&s.timeout, "timeout", 150*time.Millisecond, "shortest election timeout")
 	flag.DurationVar(&s.heartbeat, "heartbeat", 30*time.Millisecond, "heartbeat interval; hashicorp/raft derives its own")
-	library := flag.String("library", "", "etcd or hashicorp")
+	flag.StringVar(&s.library, "library", "", "etcd or hashicorp")
+	flag.DurationVar(&s.lease, "lease", 0, "hashicorp only: leader lease (default half of the timeout)")
+	flag.IntVar(&s.ticks, "ticks", 15, "etcd only: ticks per timeout, each of at least 1 ms")
+	flag.DurationVar(&s.linkDelay, "link-delay", 0, "etcd only: one-way delay of each message")
+	flag.Float64Var(&s.linkLoss, "link-loss", 0, "etcd only: share of messages that are lost")
+	groups := flag.Int("groups", 1, "number of groups that share the -elections")
+	serve := flag.Bool("serve", false, "print the number of elections for each line of stdin")
 	elections := flag.Int("elections", 0, "crash the leader this many times")
 	watch := flag.Duration("watch", 0, "count elections for this long")
 	write := flag.Duration("write", 0, "write for this long")
 	warmUp := flag.Duration("warm-up", time.Second, "time before -watch or -write that does not count")
 	flag.Parse()
 
-	b := benchmark{settings: s, observer: newObserver(s.nodes)}
-	switch *library {
-	case "etcd":
-		b.cluster = newEtcdCluster(s, b.observer)
-	case "hashicorp":
-		b.cluster = newHashicorpCluster(s, b.observer)
-	default:
-		log.Fatalf("Expected -library to be etcd or hashicorp, got %q", *library)
-	}
-	for node := range s.nodes {
-		b.cluster.start(node)
-	}
-
 	var result []float64
 	switch {
+	case *serve:
+		startBenchmark(s).serveElectionCounts()
+		return
 	case *elections > 0:
-		for range *elections {
-			result = append(result, b.electionLatency().Seconds()*1000)
-		}
+		result = electionLatenciesMs(s, *groups, *elections)
 	case *watch > 0:
-		result = append(result, float64(b.falseElections(*warmUp, *watch)))
+		result = append(result, float64(startBenchmark(s).falseElections(*warmUp, *watch)))
 	case *write > 0:
-		result = append(result, b.writesPerSecond(*warmUp, *write))
+		result = append(result, startBenchmark(s).writesPerSecond(*warmUp, *write))
 	default:
-		log.Fatal("Expected one of -elections, -watch and -write")
+		log.Fatal("Expected one of -elections, -serve, -watch and -write")
 	}
 	check(json.NewEncoder(os.Stdout).Encode(result))
 }
