@@ -15,6 +15,7 @@ import { explanationReport } from '../src/report/explain.js';
 import { renderPictures } from '../src/report/render/pictures.js';
 import { reportOf } from '../src/report/report.js';
 import { docs, pages, putTable, runSessions, tables } from './docs.js';
+import { designNames } from '../src/base/options/designs.js';
 
 /** The pictures, by their path in docs/. Each is redrawn together with the page that shows it. */
 const pictures: Readonly<Record<string, () => Promise<string>>> = {
@@ -35,6 +36,17 @@ const pictures: Readonly<Record<string, () => Promise<string>>> = {
       throw new Error('No simulated election matches the title of election.svg');
     const title = 'n1 crashes, two candidates split the vote, and one retries';
     return await lastPicture({ ...explanationReport(cell, election), title });
+  },
+  'images/designs.svg': async () => {
+    const cases = designNames.map((design) => ({
+      name: design,
+      engine: 'simulation' as const,
+      cluster: { design, seed: 1 },
+    }));
+    const [distributions = ''] = (
+      await renderPictures(reportOf(await runExperiment('bench', cases)))
+    ).values();
+    return distributions;
   },
   'images/figure-16.svg': async () => {
     const ranges = ['150-300', '12-24', '25-50', '50-100', '100-200'];
