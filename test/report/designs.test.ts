@@ -156,6 +156,13 @@ for (const design of ['hashicorp', 'lease-only'] as const)
     }
   });
 
+test('regression: a pre-vote during a split vote is not blamed for the wait that follows', async (t) => {
+  const measured = firstOf(await simulatedBench(100, { design: 'hashicorp', seed: 1 }));
+  const split = measured.elections.filter(({ splitVotes, timeline }) => splitVotes > 0 && timeline !== null);
+  t.true(split.length > 0);
+  for (const election of split) t.regex(explain(election, measured).sentence, /split the vote/u);
+});
+
 const differences = (a: Result, b: Result): string[] => setupDifferences([a], [b]).map(({ name }) => name);
 
 test('two designs are one difference, beside what the user changed', (t) => {

@@ -38,7 +38,7 @@ export const clusterTable = {
   },
   /**
    * Allows combinations of rules that can leave a cluster without a leader, such as `lease` without
-   * `quorumCheck`. Meant for experiments.
+   * `quorumCheck`. Meant for experiments. The rules of a `design` itself never need it.
    *
    * @default false
    */

@@ -386,7 +386,7 @@ export function checkRules(
     'rules.lease',
     rules.lease,
     unsafeCombination || isAsDesigned || rules.lease === rules.quorumCheck,
-    `to equal \`rules.quorumCheck\` (${rules.quorumCheck}) unless \`unsafeCombination\` is set`,
+    `to equal \`rules.quorumCheck\` (${rules.quorumCheck}) unless \`unsafeCombination\` is set (one without the other can leave a cluster without a leader)`,
   );
   checkOption(
     'voteTimeoutMs',

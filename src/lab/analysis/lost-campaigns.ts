@@ -91,11 +91,15 @@ export function lostCampaigns(winner: NodeId | null, electedMs: number, timeline
   );
   const splits = splitVotes(earlier, timeline);
   const positions = new Map<NodeId, number>();
+  const votesMs = new Map<Term, number>();
   const losses = earlier.map((campaign, at): LostCampaign => {
     const { node, term, openedMs, last } = campaign;
     const position = (positions.get(node) ?? 0) + 1;
     positions.set(node, position);
-    const split = last.phase === 'vote' ? splits.get(term) : undefined;
+    // A pre-vote for a term whose vote has begun cannot win, so the wait after it belongs to that vote.
+    if (last.phase === 'vote' && !votesMs.has(term)) votesMs.set(term, last.openedMs);
+    const isOfVote = last.phase === 'vote' || openedMs >= (votesMs.get(term) ?? Infinity);
+    const split = isOfVote ? splits.get(term) : undefined;
     const lostMs = (earlier[at + 1]?.openedMs ?? campaignStartMs) - openedMs;
     return { campaign, position, lostMs, ...(split ?? reasonOf(campaign, winner)) };
   });
