@@ -139,7 +139,7 @@ test('ambiguous flags and ranges are refused with the spelling to use', (t) => {
     ['regions', '3', /eu=2,us=2/u],
     ['regions', 'eu=1,eu=2', /eu only once/u],
     ['priorities', 'n1', /n1=2,n2=1/u],
-    ['electionTimeoutMs', '150-300', /--election-timeout 150 --election-jitter 150;.*--profile vanilla/u],
+    ['electionTimeoutMs', '150-300', /--election-timeout 150 --election-jitter 150;.*--design vanilla/u],
     ['electionTimeoutMs', '1–1.5s', /--election-timeout 1000 --election-jitter 500/u],
     ['heartbeatMs', '10-20', /not a range/u],
     ['linkDelay', '30-40', /uniform:30:40\)/u],
