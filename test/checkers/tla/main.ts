@@ -1,10 +1,9 @@
 /** `npm run judge:tla`: see `docs/internals/correctness.md`. */
 import { randomInt } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { etcdTrace } from './etcd.js';
 import { checkModels, checkWrongRules } from './models.js';
 import { checkMutants } from './mutations.js';
 import { planOf, profiles, record, type Profile } from './record.js';
@@ -18,18 +17,10 @@ interface Options {
   readonly profile: Profile;
   readonly models?: true;
   readonly mutants?: true;
-  readonly etcd?: string;
 }
 
 async function main(options: Options): Promise<boolean> {
   const { profile, seed = randomInt(2 ** 32) } = options;
-  if (options.etcd !== undefined) {
-    if (profile === 'members')
-      command.error('error: the trace format of etcd has no stores: choose another --profile');
-    writeFileSync(options.etcd, etcdTrace(planOf(seed, profile)));
-    console.log(`The history of seed ${seed} is in ${options.etcd}.`);
-    return true;
-  }
   const missing = missingPrograms();
   if (missing.length > 0) {
     console.log(`Nothing was checked: TLC needs a JDK and Maven. Missing: ${missing.join(', ')}.`);
@@ -100,13 +91,11 @@ function wholeNumber(given: string): number {
   return Number(given);
 }
 
-const ofHistories = ['for', 'seed', 'seeds', 'profile', 'etcd'];
+const ofHistories = ['for', 'seed', 'seeds', 'profile'];
 const command = new Command('npm run judge:tla --')
   .option('--for <seconds>', 'check histories for so long; 0: one history', wholeNumber, 60)
   .addOption(
-    new Option('--seeds <count>', 'check so many histories instead')
-      .argParser(wholeNumber)
-      .conflicts(['for', 'etcd']),
+    new Option('--seeds <count>', 'check so many histories instead').argParser(wholeNumber).conflicts('for'),
   )
   .option('--seed <number>', 'the first seed (default: a fresh one)', wholeNumber)
   .addOption(new Option('--profile <name>', 'as in `electorate simulate`').choices(profiles).default('mixed'))
@@ -115,6 +104,5 @@ const command = new Command('npm run judge:tla --')
   )
   .addOption(
     new Option('--mutants', 'show that broken code and wrong rules are noticed').conflicts(ofHistories),
-  )
-  .addOption(new Option('--etcd <file>', 'write one history in the trace format of etcd').conflicts('for'));
+  );
 process.exitCode = (await main(command.parse().opts<Options>())) ? 0 : 1;
