@@ -1,4 +1,4 @@
-/** Compares the declarations with those of the recent releases, and tests that comparison. */
+/** Compares the declarations with those of the latest release, and tests that comparison. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -7,11 +7,11 @@ import { Project } from 'ts-morph';
 import { testRequiring } from '../support/requirements.js';
 import { declarationBreaks } from './declaration-breaks.js';
 import { compilerOptions, project, testDeclarations } from './declarations.js';
-import { recentReleases } from './releases.js';
+import { latestRelease } from './releases.js';
 import { history } from './sources.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
-const breaksSince = testDeclarations(recentReleases);
+const breaksSince = testDeclarations([latestRelease]);
 
 testRequiring(history).serial(
   'the check fails when a field of an event is renamed, or a status gains a required one',
@@ -23,7 +23,7 @@ testRequiring(history).serial(
     const status = project.addSourceFileAtPath(join(root, 'dist/src/replica/status.d.ts'));
     const added = status.getInterfaceOrThrow('ReplicaStatus').addProperty({ name: 'added', type: 'number' });
     t.teardown(() => added.remove());
-    const breaks = breaksSince('0.5.0').join('\n');
+    const breaks = breaksSince(latestRelease).join('\n');
     t.regex(breaks, /\(\w+\)\.sharedSilentMs is gone/u);
     t.regex(breaks, /\.added is new and required/u);
   },

@@ -1,5 +1,5 @@
-/** The recent releases kept these declarations, so `declarations.lint.test.ts` should notice any break first. */
+/** The latest release kept these declarations, so `declarations.lint.test.ts` should notice any break first. */
 import { testDeclarations } from './declarations.js';
-import { olderReleases } from './releases.js';
+import { releasesBeforeLatest } from './releases.js';
 
-testDeclarations(olderReleases);
+testDeclarations(releasesBeforeLatest);

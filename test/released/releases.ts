@@ -25,8 +25,6 @@ const releases = Object.keys(commits) as Release[];
 
 /** The releases that use store format 1. */
 export const formatOneReleases: readonly Release[] = releasesBefore('0.2.0-first');
-/** The releases whose declarations only the `long` tier compares. */
-export const olderReleases: readonly Release[] = releasesBefore('0.3.0');
 /** The releases that have bundles and simulated clusters, so that their behavior can be compared. */
 export const recentReleases: readonly Release[] = releasesSince('0.3.0');
 /** The only release that the default parts of `.ci/run` build. */

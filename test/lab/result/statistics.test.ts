@@ -55,14 +55,17 @@ test('the confidence interval of a difference of medians has about its nominal c
   t.true(covered >= 186 && covered <= 199, `${covered} of 200`);
 });
 
-test('equal distributions show no difference, shifted ones show the shift, and equal samples give equal results', (t) => {
+test('equal distributions show no difference, shifted ones show the shift, and swapping the sides negates it', (t) => {
   const [a, b, moved] = [draw(800), draw(800), draw(800, 10)];
   for (const statistic of ['mean', 0.5, 0.99] as const) {
     const [low, high] = differenceOf(a, b, statistic, 0.99).interval ?? [1, 1];
     t.true(low <= 0 && 0 <= high, `${statistic}`);
     const [same] = differenceOf(a, a, statistic, 0.99).interval ?? [1, 1];
     t.true(same <= 0);
-    t.deepEqual(differenceOf(a, moved, statistic, 0.95), differenceOf(a, moved, statistic, 0.95));
+    t.is(
+      differenceOf(a, moved, statistic, 0.95).difference,
+      -differenceOf(moved, a, statistic, 0.95).difference,
+    );
   }
   for (const statistic of ['mean', 0.5] as const) {
     const { difference, interval } = differenceOf(a, moved, statistic, 0.99);
