@@ -65,6 +65,8 @@ jobs:
           cache-dependency-path: test/checkers/porcupine/go.sum
       # Some system tests need root, and git lets root work only in a repository that it trusts.
       - run: sudo git config --system --add safe.directory '*'
+      # Root in a user namespace has no special rights, and must reach the checkout below the runner's home.
+      - run: chmod o+x "$HOME"
       - run: sudo env "PATH=$PATH" .ci/run ${{ matrix.part }}
       - name: Keep the histories that Porcupine rejected
         if: failure()
