@@ -7,6 +7,8 @@ const synonyms: readonly (readonly [foreign: RegExp, flags: readonly string[]])[
   [/^timeouts?(?:-ms)?$/u, ['--election-timeout', '--ranges']],
   [/^(?:server|replica|member|peer|(?:cluster-)?size)s?$/u, ['--nodes']],
   [/^(?:value|payload)-size$/u, ['--value-bytes']],
+  [/^(?:disk|storage|write|fsync|flush)-(?:delay|latency)$/u, ['--store-delay']],
+  [/^(?:net|network|message)-(?:delay|latency)$/u, ['--link-delay']],
   [/^designs?$/u, ['--design', '--profile', '--profiles']],
 ];
 
