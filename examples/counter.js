@@ -3,7 +3,7 @@
  * A replicated counter that survives a leader crash. Run `node examples/counter.js [simulation]` after `npm install && npm
  * run build`.
  */
-import { realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { Cluster, ElectorateError } from 'electorate';
 
 /** The state machine. Each node has its own instance and applies the same commands in the same order. */
@@ -59,4 +59,5 @@ async function demo(engine) {
 }
 
 // The nodes import this file too, so only the main script runs the demo. A top-level `await` would block their import.
-if (process.argv[1] && realpathSync(process.argv[1]) === import.meta.filename) void demo(process.argv[2]);
+const isThisFile = (path) => existsSync(path) && realpathSync(path) === import.meta.filename;
+if ([`${process.argv[1]}`, `${process.argv[1]}.js`].some(isThisFile)) void demo(process.argv[2]);

@@ -5,7 +5,7 @@
  * docs/scripts.md explains the responses.
  */
 import { once } from 'node:events';
-import { realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster } from 'electorate';
@@ -14,6 +14,7 @@ const maxRequestIds = 1000;
 const downtimeMs = 1000;
 const timeoutMs = 2000;
 const routes = ['POST /increment', 'GET /count', 'POST /crash'];
+const usage = 'Usage: node http-cluster.js [first port, 8101 by default, or 0 for free ports]';
 
 /** The state machine. The request ids are part of the replicated state, so a new leader knows them too. */
 export default class Counter {
@@ -58,8 +59,12 @@ async function serve(cluster, id, port, urls) {
   // Unlike `cluster.propose`, a node's handle does not retry at the next leader, so the client sees each failover.
   const node = cluster.node(id);
   const server = createServer(async (request, response) => {
-    const reply = (status, text, headers = {}) => response.writeHead(status, headers).end(`${text}\n`);
-    const route = `${request.method} ${request.url}`;
+    const reply = (status, text, headers = {}) =>
+      response
+        .writeHead(status, { 'content-type': 'text/plain; charset=utf-8', ...headers })
+        .end(`${text}\n`);
+    // Node.js leaves out the body of a response to HEAD.
+    const route = `${request.method === 'HEAD' ? 'GET' : request.method} ${request.url?.split('?')[0]}`;
     if (!routes.includes(route)) return reply(404, `Expected one of ${routes.join(', ')}, got ${route}`);
     try {
       const { leaderId } = await node.status({ timeoutMs });
@@ -102,8 +107,11 @@ async function exit(cluster, error) {
 }
 
 async function main(firstPort = '8101') {
-  if (!/^\d+$/u.test(firstPort) || Number(firstPort) > 65_533)
-    throw new RangeError(`Expected the first port to be from 0 to 65533, got ${firstPort}`);
+  if (firstPort === '--help' || firstPort === '-h') return console.log(usage);
+  if (!/^\d+$/u.test(firstPort) || Number(firstPort) > 65_533) {
+    process.exitCode = 1;
+    return console.error(`Expected the first port to be from 0 to 65533, got ${firstPort}\n${usage}`);
+  }
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, async () => exit(await starting));
   // Without exit notices, the followers detect a crash only by their election timeout.
   /** @type {Promise<Cluster<Counter>>} */
@@ -129,4 +137,5 @@ Press Ctrl-C to stop.`);
 }
 
 // The nodes import this file too, so only the main script starts the cluster. A top-level `await` would block their import.
-if (process.argv[1] && realpathSync(process.argv[1]) === import.meta.filename) void main(process.argv[2]);
+const isThisFile = (path) => existsSync(path) && realpathSync(path) === import.meta.filename;
+if ([`${process.argv[1]}`, `${process.argv[1]}.js`].some(isThisFile)) void main(process.argv[2]);

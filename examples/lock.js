@@ -1,6 +1,6 @@
 // @ts-check
 /** A lock service with fencing tokens. Run `node examples/lock.js [simulation]` after `npm install && npm run build`. */
-import { realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { Cluster } from 'electorate';
 
 /**
@@ -73,4 +73,5 @@ async function demo(engine) {
 }
 
 // The nodes import this file too, so only the main script runs the demo. A top-level `await` would block their import.
-if (process.argv[1] && realpathSync(process.argv[1]) === import.meta.filename) void demo(process.argv[2]);
+const isThisFile = (path) => existsSync(path) && realpathSync(path) === import.meta.filename;
+if ([`${process.argv[1]}`, `${process.argv[1]}.js`].some(isThisFile)) void demo(process.argv[2]);

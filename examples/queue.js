@@ -3,7 +3,7 @@
  * A job queue that tolerates worker failures. Run `node examples/queue.js [simulation]` after `npm install && npm run
  * build`.
  */
-import { realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { Cluster } from 'electorate';
 
 /**
@@ -90,4 +90,5 @@ async function demo(engine) {
 }
 
 // The nodes import this file too, so only the main script runs the demo. A top-level `await` would block their import.
-if (process.argv[1] && realpathSync(process.argv[1]) === import.meta.filename) void demo(process.argv[2]);
+const isThisFile = (path) => existsSync(path) && realpathSync(path) === import.meta.filename;
+if ([`${process.argv[1]}`, `${process.argv[1]}.js`].some(isThisFile)) void demo(process.argv[2]);

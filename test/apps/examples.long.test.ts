@@ -79,13 +79,13 @@ test.serial('a value written to one replica of the store is read from another', 
   await Promise.all(children.map((child) => child.ends()));
 });
 
-test.serial('the lock, the queue and the counter run in the simulation', async (t) => {
+test.serial('the lock, the queue and the counter run in the simulation, also without `.js`', async (t) => {
   for (const [file, last] of [
     ['lock', /balance is 20\n.*rejected/u],
     ['queue', /200 jobs done, 0 left/u],
     ['counter', /value: 500/u],
   ] as const)
-    t.regex((await runProgram(root, [process.execPath, `examples/${file}.js`, 'simulation'])).stdout, last);
+    t.regex((await runProgram(root, [process.execPath, `examples/${file}`, 'simulation'])).stdout, last);
 });
 
 test.serial(

@@ -145,6 +145,7 @@ test.serial(
       const { child, errors, files } = spawnExample(t, port);
       t.deepEqual([await child.ends(), child.lines, files()], [1, [], []]);
       t.regex(errors.join('\n'), reason);
+      t.notRegex(errors.join('\n'), /^ +at /mu);
     }
   },
 );
@@ -160,4 +161,17 @@ test('the counter keeps the latest 1,000 request ids, also across a snapshot', a
     ['1', 'new', '2', '1'].map((requestId) => restored.apply({ requestId })),
     [1, 1001, 2, 1002],
   );
+});
+
+test.serial('regression: the example answers HEAD and a query string, with a content type', async (t) => {
+  const { urls } = await startExample(t);
+  const { text, url } = await send(urls, '/increment?attempt=2', { 'Request-Id': 'a' });
+  t.is(text, '1');
+  const response = await fetch(new URL('/count?t=1', url), { method: 'HEAD' });
+  t.deepEqual([response.status, response.headers.get('content-type')], [200, 'text/plain; charset=utf-8']);
+});
+
+test.serial('regression: --help prints the usage, also if the path lacks its extension', async (t) => {
+  const { stdout } = await runProgram(packageRoot, [process.execPath, 'examples/http-cluster', '--help']);
+  t.regex(stdout, /^Usage: /u);
 });
