@@ -176,11 +176,13 @@ for (const [type, module] of [
   });
 
 const commonJsCounter = (head: string): string => counter(head).replace('export default', 'module.exports =');
+const decorated = `const kept = (method: unknown) => method;\n${erasable['counter.ts'].replace('query()', '@kept query()')}`;
 const commonJsEnum = `require('node:os');\n${compiled['math/index.ts'].replace('export ', '')}`;
 
 for (const [what, entry, files] of [
   ['an imported enum', 'counter.js', { ...manifest('module'), ...compiled }],
   ['an enum in a package without a type', 'counter.js', { 'package.json': '{}', ...compiled }],
+  ['a decorator', 'counter.js', { ...manifest('module'), ...erasable, 'counter.ts': decorated }],
   ['an enum in a .cts class', 'counter.cts', { 'counter.cts': commonJsCounter(commonJsEnum) }],
   [
     'a required enum',
@@ -205,6 +207,17 @@ for (const [what, entry, files] of [
       );
       await expectResult(t, folder, [await node(version), 'app.mjs']);
     });
+
+for (const compiler of ['tsx', 'typescript'] as const)
+  test.serial(`a real mistake names its line, although ${compiler} is tried`, async (t) => {
+    const broken = `${erasable['double.ts']}\n\nconst list = [1 2];`;
+    const files = { ...manifest('module'), ...erasable, 'double.ts': broken, 'app.mjs': app(esm) };
+    const folder = writeProgram(t, files, { [compiler]: await installed(compiler) });
+    t.regex(
+      (await runProgram(folder, [await node(26), 'app.mjs'])).stdout,
+      /^stateMachineFailed .*double\.ts[:(]3\b/su,
+    );
+  });
 
 for (const specifier of ['./index.mjs', '#math'])
   test.serial(`regression: an enum is compiled behind the JavaScript file ${specifier}`, async (t) => {

@@ -18,15 +18,22 @@ interface TypeScript {
   readConfigFile(path: string, read: unknown): { config: unknown };
   parseJsonConfigFileContent(config: unknown, host: unknown, folder: string): { options: object };
   /** TypeScript 7 has no such function. */
-  transpileModule?(source: string, options: object): { outputText: string };
+  transpileModule?(
+    source: string,
+    options: object,
+  ): { outputText: string; diagnostics: readonly { file?: unknown }[] };
+  formatDiagnostic(diagnostic: unknown, host: object): string;
 }
 
 type Format = 'module' | 'commonjs';
 
-/** Returns the file as JavaScript, or null if there is no compiler. Each one reads `tsconfig.json`. */
-export function compile(url: string, format: Format): string | null {
+/**
+ * Returns the file as JavaScript, or null if there is no compiler. Each one reads `tsconfig.json`.
+ * @param isStrict Makes TypeScript throw for a syntax error as the others do, instead of guessing what was meant.
+ */
+export function compile(url: string, format: Format, isStrict: boolean): string | null {
   const path = fileURLToPath(url);
-  return withRolldown(path) ?? withEsbuild(path, format) ?? withTypeScript(path, format);
+  return withRolldown(path) ?? withEsbuild(path, format) ?? withTypeScript(path, format, isStrict);
 }
 
 /** Rolldown is the compiler of Vite 8. It keeps the format in which the file is written. */
@@ -53,7 +60,7 @@ function withEsbuild(path: string, format: Format): string | null {
   return esbuild?.buildSync(options).outputFiles[0].text ?? null;
 }
 
-function withTypeScript(path: string, format: Format): string | null {
+function withTypeScript(path: string, format: Format, isStrict: boolean): string | null {
   const ts = installed<TypeScript>(path, [], 'typescript');
   if (ts?.transpileModule === undefined) return null;
   const file = ts.findConfigFile(dirname(path), ts.sys.fileExists);
@@ -65,7 +72,15 @@ function withTypeScript(path: string, format: Format): string | null {
     module: format === 'module' ? 'es2022' : 'commonjs',
     sourceMap: false,
   };
-  return ts.transpileModule(readFileSync(path, 'utf8'), { compilerOptions }).outputText;
+  const { outputText, diagnostics } = ts.transpileModule(readFileSync(path, 'utf8'), {
+    compilerOptions,
+    reportDiagnostics: isStrict,
+  });
+  // A diagnostic without a file is about the options.
+  const mistake = diagnostics.find((each) => each.file !== undefined);
+  if (mistake === undefined) return outputText;
+  const host = { getCurrentDirectory: () => '', getCanonicalFileName: String, getNewLine: () => '' };
+  throw new SyntaxError(ts.formatDiagnostic(mistake, host).replace(/^[^(]*/u, () => path));
 }
 
 /**

@@ -88,7 +88,10 @@ async function importModule(url: string, app: Application): Promise<unknown> {
   try {
     return await loadModule(url);
   } catch (error) {
-    if (codeOf(error) !== 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX' || registerHooks === undefined) throw error;
+    // Type stripping leaves some syntax to V8, such as a decorator, whose error then has no code.
+    const isSyntax =
+      codeOf(error).endsWith('_TYPESCRIPT_SYNTAX') || (isTypeScript(url) && error instanceof SyntaxError);
+    if (!isSyntax || registerHooks === undefined) throw error;
     // A compiler is only the fallback, because it may change the meaning of a module that Node.js can run.
     if (!hasRetryHooks) registerHooks({ resolve: resolveRetried, load: loadRetried });
     hasRetryHooks = true;

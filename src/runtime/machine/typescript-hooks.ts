@@ -108,7 +108,7 @@ export function loadRetried<C extends Pick<Resolved, 'format'>>(
   const isModule =
     !new URL(url).pathname.endsWith('.cts') &&
     (context.format?.startsWith('module') || isWrittenAsModule(url));
-  return compiled(url, isModule ? 'module' : 'commonjs') ?? next(url, context);
+  return compiled(url, isModule ? 'module' : 'commonjs', true) ?? next(url, context);
 }
 
 /** Compiles the TypeScript files that the application's own loaders do not. */
@@ -162,7 +162,11 @@ function orCompiled(url: string, loaded: LoadFnOutput | null): LoadFnOutput {
   );
 }
 
-function compiled(url: string, format: 'module' | 'commonjs' = 'module'): LoadFnOutput | null {
-  const source = compile(url, format);
+function compiled(
+  url: string,
+  format: 'module' | 'commonjs' = 'module',
+  isStrict = false,
+): LoadFnOutput | null {
+  const source = compile(url, format, isStrict);
   return source === null ? null : { format, source, shortCircuit: true };
 }
