@@ -20,7 +20,7 @@ interface Options {
 }
 
 async function main(options: Options): Promise<boolean> {
-  const { profile, seed = randomInt(2 ** 32) } = options;
+  const { seed = randomInt(2 ** 32) } = options;
   const missing = missingPrograms();
   if (missing.length > 0) {
     console.log(`Nothing was checked: TLC needs a JDK and Maven. Missing: ${missing.join(', ')}.`);
