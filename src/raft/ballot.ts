@@ -50,24 +50,38 @@ export function isQuorum({ voters, oldVoters }: Configuration, members: readonly
  * configuration. Applied to match indexes, this is the highest committable index. Applied to contact times,
  * it is the last quorum contact.
  */
-export function quorumValue(configuration: Configuration, valueOf: (id: NodeId) => number): number {
+export function quorumValue(
+  configuration: Configuration,
+  valueOf: (id: NodeId, position: number) => number,
+): number {
   const reached = quorumValueOf(configuration.voters, valueOf);
   return configuration.oldVoters === null
     ? reached
     : Math.min(reached, quorumValueOf(configuration.oldVoters, valueOf));
 }
 
-function quorumValueOf(voters: readonly NodeId[], valueOf: (id: NodeId) => number): number {
-  // Insertion sort is fastest here: there are only a few values, and the leader runs this for every commit.
-  const descending: number[] = [];
-  for (const id of voters) {
-    const value = valueOf(id);
-    let at = descending.length;
-    descending.push(value);
-    for (; at > 0 && (descending[at - 1] ?? 0) < value; at -= 1) descending[at] = descending[at - 1] ?? 0;
-    descending[at] = value;
+function quorumValueOf(voters: readonly NodeId[], valueOf: (id: NodeId, position: number) => number): number {
+  const values: number[] = [];
+  for (const id of voters) values.push(valueOf(id, values.length));
+  // A leader runs this for every reply, so it selects in linear time instead of sorting. Each pass moves the values
+  // above a pivot to the left, and continues with the side that holds the rank.
+  const rank = quorumSize(voters.length) - 1;
+  for (let first = 0, last = values.length - 1; first < last;) {
+    const pivot = values[(first + last) >> 1] as number;
+    let left = first;
+    let right = last;
+    while (left <= right) {
+      while ((values[left] as number) > pivot) left += 1;
+      while ((values[right] as number) < pivot) right -= 1;
+      if (left > right) break;
+      const smaller = values[left] as number;
+      values[left++] = values[right] as number;
+      values[right--] = smaller;
+    }
+    if (right < rank) first = left;
+    if (rank < left) last = right;
   }
-  return descending[quorumSize(voters.length) - 1] ?? Number.NEGATIVE_INFINITY;
+  return values[rank] ?? Number.NEGATIVE_INFINITY;
 }
 
 /** An empty set has no majority, so a node without a configuration decides nothing. */

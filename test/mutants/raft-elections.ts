@@ -24,13 +24,13 @@ export const raftElections: MutantsByFile = {
     ],
     [
       'pitfall 3: the oldest contact, the least match',
-      'descending[quorumSize(voters.length) - 1]',
-      'descending[voters.length - 1]',
+      'rank = quorumSize(voters.length) - 1',
+      'rank = voters.length - 1',
     ],
     [
       'one voter less than a quorum is enough',
-      'descending[quorumSize(voters.length) - 1]',
-      'descending[Math.max(0, quorumSize(voters.length) - 2)]',
+      'rank = quorumSize(voters.length) - 1',
+      'rank = Math.max(0, quorumSize(voters.length) - 2)',
     ],
   ],
   'raft/extensions/apply-lag.ts': [

@@ -128,3 +128,16 @@ test('with no voters there is no quorum: every ballot is lost and no quorum valu
     Number.NEGATIVE_INFINITY,
   );
 });
+
+test('regression: the quorum value of a large group takes a linear number of comparisons', (t) => {
+  const voters = Array.from({ length: 101 }, (_, at) => asNodeId(`n${at}`));
+  for (const step of [0, 1, 37, 100]) {
+    let reads = 0;
+    const counted = (value: number) => ({ valueOf: () => ((reads += 1), value) }) as number;
+    const found = quorumValue({ voters, oldVoters: null, learners: [] }, (_, at) =>
+      counted((at * step) % 101),
+    );
+    t.is(Number(found), step === 0 ? 0 : 50);
+    t.true(reads < 12 * voters.length, `${reads}`);
+  }
+});

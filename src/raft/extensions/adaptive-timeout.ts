@@ -28,7 +28,7 @@ import { decayedGapMs, mergeQuorumGap, timeoutFor } from './gaps.js';
 import { configurationInForce } from '../log.js';
 import type { AppendEntries, AppendEntriesReply } from '../messages.js';
 import { heightOf } from './peak.js';
-import type { Progress } from '../replication/progress.js';
+import { findVoter, type Progress } from '../replication/progress.js';
 import type { RaftState } from '../state.js';
 import { armTimer, observe, type Turn } from '../turn.js';
 
@@ -100,15 +100,18 @@ export function adaptTimeout(turn: Turn): boolean {
  */
 function worstGap({ state, time }: Turn): { readonly gapMs: number; readonly seenBy: NodeId | null } {
   const peers = state.leadership?.peers ?? [];
-  const heardBy = (id: NodeId): number => {
+  const heardBy = (id: NodeId, position: number): number => {
     // The gaps that the leader saw while it was a follower count until they decay.
-    const heard = id === state.id ? state.gaps?.heard : peers.find((peer) => peer.id === id)?.heard;
+    const heard = id === state.id ? state.gaps?.heard : findVoter(peers, id, position)?.heard;
     return heard === undefined ? 0 : decayedGapMs(state, heard, time);
   };
   const heardMs = quorumValue(configurationInForce(state.log).configuration, heardBy);
   const quorumMs = state.gaps === null ? 0 : decayedGapMs(state, state.gaps.quorum, time);
   if (heardMs > quorumMs) {
-    return { gapMs: heardMs, seenBy: peers.find(({ id }) => heardBy(id) === heardMs)?.id ?? state.id };
+    return {
+      gapMs: heardMs,
+      seenBy: peers.find(({ id }, at) => heardBy(id, at) === heardMs)?.id ?? state.id,
+    };
   }
   return { gapMs: quorumMs, seenBy: quorumMs === 0 ? null : (state.gaps?.quorumSeenBy ?? null) };
 }

@@ -11,6 +11,7 @@ import type { Envelope } from '../messages.js';
 import type { RaftState } from '../state.js';
 import { clockGrainMs, type Time } from '../time.js';
 import { extraQuorumWaitMs } from './unfit-waits.js';
+import { findVoter } from '../replication/progress.js';
 
 /**
  * Returns the remaining time of this node's lease, or 0 if it has none. The lease expires exactly one
@@ -96,12 +97,11 @@ function quorumTimeMs(state: RaftState, time: Time, clock: keyof Time, of: 'cont
   // leases count.
   const usesReportedLeases = clock === 'nowMs' && state.isReplica && leadership.replied === null;
   const since = leadership.since[clock] + (isPromise && !usesReportedLeases ? graceMs : 0);
-  const timeOf = (id: NodeId): number => {
+  const timeOf = (id: NodeId, position: number): number => {
     if (id === state.id) return time[clock] + (isPromise ? timeoutMs : 0);
-    for (const peer of leadership.peers)
-      if (peer.id === id && peer.contact !== null)
-        return Math.max(peer.contact[clock] + (isPromise ? peer.promisedMs : 0), since);
-    return since;
+    const peer = findVoter(leadership.peers, id, position);
+    if (peer === undefined || peer.contact === null) return since;
+    return Math.max(peer.contact[clock] + (isPromise ? peer.promisedMs : 0), since);
   };
   return quorumValue(configurationInForce(state.log).configuration, timeOf);
 }

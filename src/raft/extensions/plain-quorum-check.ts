@@ -2,6 +2,7 @@
 import { armTimerAt, type Turn } from '../turn.js';
 import { quorumValue } from '../ballot.js';
 import { configurationInForce } from '../log.js';
+import { findVoter } from '../replication/progress.js';
 
 /**
  * Returns the time on the running clock from which the check fails. A reply counts from its arrival, so that a long link
@@ -9,8 +10,8 @@ import { configurationInForce } from '../log.js';
  */
 export function patienceEndMs({ state, time }: Turn): number {
   const { peers = [], since = time } = state.leadership ?? {};
-  const repliedMs = quorumValue(configurationInForce(state.log).configuration, (id) =>
-    id === state.id ? time.runningMs : (peers.find((peer) => peer.id === id)?.lastReply ?? since).runningMs,
+  const repliedMs = quorumValue(configurationInForce(state.log).configuration, (id, position) =>
+    id === state.id ? time.runningMs : (findVoter(peers, id, position)?.lastReply ?? since).runningMs,
   );
   return repliedMs + state.options.quorumPatience * state.timeoutMs;
 }

@@ -170,6 +170,18 @@ export function findPeer(
   return undefined;
 }
 
+/**
+ * Returns the record of the voter at this position of a configuration. Peers are in the order of the voters, without the
+ * leader, so the search usually ends within two steps.
+ */
+export function findVoter(peers: readonly Progress[], id: NodeId, position: number): Progress | undefined {
+  for (let step = 0; step < peers.length; step += 1) {
+    const peer = peers[(Math.max(0, position - 1) + step) % peers.length];
+    if (peer?.id === id) return peer;
+  }
+  return undefined;
+}
+
 /** Records that the peer has all entries up to `matched`. The indexes never move backwards. */
 export function advance(progress: Progress, matched: number): void {
   progress.matchIndex = asLogIndex(Math.max(progress.matchIndex, matched));

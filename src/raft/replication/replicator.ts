@@ -19,7 +19,7 @@ import {
   type Entry,
 } from '../log.js';
 import type { AppendEntries } from '../messages.js';
-import type { Progress } from './progress.js';
+import { findVoter, type Progress } from './progress.js';
 import type { Leadership } from '../state.js';
 import { quorumMsOf } from '../extensions/distances.js';
 import { samplesOf } from '../extensions/round-trips.js';
@@ -202,10 +202,9 @@ export function advanceCommit(turn: Turn): void {
   const { state } = turn;
   const { leadership } = state;
   if (leadership === null) return;
-  const matchOf = (id: NodeId): number => {
+  const matchOf = (id: NodeId, position: number): number => {
     if (id === state.id) return leadership.durableIndex;
-    for (const peer of leadership.peers) if (peer.id === id) return peer.matchIndex;
-    return 0;
+    return findVoter(leadership.peers, id, position)?.matchIndex ?? 0;
   };
   const index = asLogIndex(quorumValue(configurationInForce(state.log).configuration, matchOf));
   if (index <= state.commitIndex || termAt(state.log, index) !== state.currentTerm) return;
