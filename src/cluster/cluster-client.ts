@@ -103,6 +103,7 @@ export class ClusterClient {
       onWarning: internals.onWarning,
     });
     this.nodes = new Nodes(options, this.#thread.keepAlive, null, platform, warnings);
+    this.nodes.toLeader.describe = (what) => this.#describe(what, null);
     this.members = new Membership(nodeIds, this.nodes, (invoke) => this.#call(invoke));
     if (engine.audit) engine.audit.onFailed = (error) => this.#end(error);
     if (founded) this.members.recover(removed.map(asNodeId));

@@ -73,6 +73,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   private constructor(client: ReplicaClient) {
     this.options = client.options;
     this.#client = client;
+    client.nodes.toLeader.describe = (what) => describe(client, what);
     client.onSignal = () => this.stop();
   }
 

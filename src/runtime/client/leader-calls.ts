@@ -36,6 +36,8 @@ interface KnownNodes {
 /** The calls of one client to the leader. */
 export class LeaderCalls {
   readonly proposals: Admission;
+  /** Adds the state of the group to a sentence. The owner of the client sets it, because only it knows that state. */
+  describe: (what: string) => string = (what) => what;
   readonly #reads: Admission;
   readonly #nodes: KnownNodes;
   readonly #client = new SessionClient((proposal, options, isRetry) =>
@@ -159,7 +161,7 @@ export class LeaderCalls {
     const late = new AbortController();
     const end = (): void => late.abort(signal?.reason);
     const cancel = this.#nodes.platform.after(sinceMs + withinMs - this.#nodes.platform.nowMs(), () =>
-      late.abort(new Error(`No node became leader within ${withinMs} ms`)),
+      late.abort(new Error(this.describe(`No node became leader within ${withinMs} ms.`))),
     );
     const removeListener = onAbort(signal, end);
     try {
