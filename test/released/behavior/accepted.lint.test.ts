@@ -1,14 +1,17 @@
-/** Users can read about each accepted difference in the notes of a later version than theirs. */
+/** Users can read about each accepted difference among the steps for an upgrade from their release. */
 import { readFileSync } from 'node:fs';
 import test from 'ava';
+import { commits } from '../releases.js';
 import { accepted } from './accepted.js';
 
-const text = readFileSync(new URL('../../../../CHANGELOG.md', import.meta.url), 'utf8');
+const text = readFileSync(new URL('../../../../docs/upgrading.md', import.meta.url), 'utf8');
+const items = [...text.matchAll(/^- \*\*([\d.]+):\*\* .*/gmu)];
+const oldestFirst = Object.keys(commits);
 
-for (const { releases, changelog } of accepted)
+for (const { releases, notice } of accepted)
   for (const release of releases)
-    test(`the changelog says after release ${release}: ${changelog}`, (t) => {
-      const end = text.indexOf(`\n## ${release}\n`);
-      t.not(end, -1, 'The release needs a section.');
-      t.true(text.slice(0, end).includes(changelog));
+    test(`the steps for an upgrade from ${release} say: ${notice}`, (t) => {
+      // An item applies to its own version and to all earlier ones.
+      const versions = oldestFirst.slice(oldestFirst.indexOf(release));
+      t.true(items.some(([item, version = '']) => versions.includes(version) && item.includes(notice)));
     });

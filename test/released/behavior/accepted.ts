@@ -6,34 +6,34 @@ export interface AcceptedDifference {
   readonly releases: readonly Release[];
   /** Matches the lines that the check prints for the difference, and no others. */
   readonly difference: RegExp;
-  /** A part of the line of `CHANGELOG.md` that announces it. */
-  readonly changelog: string;
+  /** A part of the item of `docs/upgrading.md` that announces it. */
+  readonly notice: string;
 }
 
 export const accepted: readonly AcceptedDifference[] = [
   {
     releases: ['0.3.0'],
     difference: /^heal\(result of .+\): \[.*\] is now \["n2"\]$/u,
-    changelog: "Check scripts that pass a fault's result to `heal`.",
+    notice: "Passing a fault's result to `heal` ends only that fault.",
   },
   {
     releases: ['0.3.0'],
     difference: /^(?:partition|setLink)\((?:add|update)\): \[.*\] is now \[(?:"n4",)?"n5"\]$/u,
-    changelog: '`setLink` and `partition` keep earlier faults with',
+    notice: '`setLink` and `partition` keep earlier faults with',
   },
   {
     releases: ['0.4.0'],
     difference: /^campaign when the voter has just resumed: "leaseLive" is now "no lease"$/u,
-    changelog: 'A staged `campaign()` no longer loses with `leaseLive`',
+    notice: 'A staged `campaign()` no longer loses with `leaseLive`',
   },
   {
     releases: ['0.4.0'],
     difference: /^crash during a write in onCluster: "stored" is now "lost"$/u,
-    changelog: "In a benchmark's `onCluster`, `crash` loses a pending write again",
+    notice: "In a benchmark's `onCluster`, `crash` loses a pending write",
   },
   {
     releases: ['0.3.0', '0.4.0', '0.5.0', '0.6.0'],
     difference: /^node\.propose when hung: "timedOut" is now "outcomeUnknown"$/u,
-    changelog: 'Check scripts that expect `timedOut` from `cluster.node(id).propose()`.',
+    notice: 'Expect `outcomeUnknown` instead of `timedOut` from `cluster.node(id).propose()`',
   },
 ];
