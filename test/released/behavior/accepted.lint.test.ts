@@ -12,6 +12,6 @@ for (const { releases, notice } of accepted)
   for (const release of releases)
     test(`the steps for an upgrade from ${release} say: ${notice}`, (t) => {
       // An item applies to its own version and to all earlier ones.
-      const versions = oldestFirst.slice(oldestFirst.indexOf(release));
-      t.true(items.some(([item, version = '']) => versions.includes(version) && item.includes(notice)));
+      const versions = new Set(oldestFirst.slice(oldestFirst.indexOf(release)));
+      t.true(items.some(([item, version = '']) => versions.has(version) && item.includes(notice)));
     });
