@@ -1,7 +1,8 @@
 /** The benchmark commands. Each runs an experiment from `src/lab` and reports its result in the same way. */
 import { contentions } from '../lab/contention/kinds.js';
 import { ablate } from '../lab/experiments/ablate.js';
-import { adviseOptionTable, adviseTimeouts } from '../lab/experiments/advise.js';
+import { adviseOptionTable } from '../lab/experiments/advise-options.js';
+import { adviseTimeouts } from '../lab/experiments/advise.js';
 import { cellOptionTable } from '../lab/run/cell-options.js';
 import { resolveCells, runExperiment, type ExperimentRun } from '../lab/run/experiment.js';
 import { faultNames, faults } from '../lab/model/faults.js';
@@ -175,7 +176,14 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     examples: ['ablate', 'ablate --ranked-successors off', 'ablate --engine threads --elections 100'],
     options: cellTable,
     first: ['--elections', '--engine', '--nodes', '--election-timeout'],
-    defaultTexts: { '--fault': 'crash', '--engine': 'simulation', '--elections': '1000; 20 on threads' },
+    defaultTexts: {
+      '--fault': 'crash',
+      '--engine': 'simulation',
+      '--elections': '1000; 20 on threads',
+      '--election-jitter': '20, unless the design sets it',
+      '--link-delay': 'lognormal:0.3:0.5; none on threads',
+      '--store-delay': 'lognormal:0.6:0.5; none on threads',
+    },
     measure: ([options], run) => ablate(options, run),
   },
   'figure-16': {

@@ -145,12 +145,9 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
     options: ClusterOptions = {},
     start: StartOptions = {},
   ): Promise<Cluster<M>> {
-    if (Object.hasOwn(Object(start), 'engine'))
-      refuseOption(
-        'engine',
-        Reflect.get(start, 'engine'),
-        'to be passed in argument 1, with `nodes` and `seed`',
-      );
+    const { engine } = { ...start } as ClusterOptions;
+    if (engine !== undefined)
+      refuseOption('engine', engine, 'to be passed in argument 1, with `nodes` and `seed`');
     checkNames('', start, ['onEvent', 'timeoutMs', 'signal']);
     const { onEvent, timeoutMs = Infinity, signal = null } = start;
     if (!isTimeoutMs(timeoutMs))

@@ -3,6 +3,8 @@
  * node.
  */
 import { types } from 'node:util';
+import { maxDurationMs } from '../base/limits.js';
+import { coreTable } from '../base/options/core-options.js';
 import { warnOfIdleOptions } from '../base/options/idle-options.js';
 import {
   certifiesHost,
@@ -189,9 +191,8 @@ export interface TlsOptions {
 export type TlsSource = () => TlsOptions | Promise<TlsOptions>;
 
 /**
- * The options of {@link Replica.start}. Times are in ms. `electionTimeoutMs` defaults to 500 for a replica,
- * because services share their machines and stall occasionally. The rules `lease`, `quorumCheck` and `restartWait`
- * must stay on.
+ * The options of {@link Replica.start}. Times are in ms. No command starts a replica, so no option has a flag. The
+ * rules `lease`, `quorumCheck` and `restartWait` must stay on.
  */
 export interface ReplicaOptions
   extends OptionsOf<typeof table>, Omit<ClusterOptions, RefusedByReplica | 'rules'> {
@@ -208,6 +209,21 @@ export interface ReplicaOptions
   readonly members: Readonly<Record<string, string>>;
   /** The persistent folder for the term, vote, log and snapshots. Each replica needs its own. */
   readonly dataDir: string;
+  /**
+   * How long a follower waits without a heartbeat before it suspects the leader, in ms. It is also the length of a
+   * follower lease, and must exceed `heartbeatMs`. With `'adaptive'`, it follows the observed heartbeat gaps within the
+   * bounds of `adaptiveTimeout`. The default exceeds a cluster's, because services share their machines and stall
+   * occasionally.
+   *
+   * @default 500
+   */
+  readonly electionTimeoutMs?: number | 'adaptive' | undefined;
+  /**
+   * Seed for the randomness of the replica's node, such as its election timeouts.
+   *
+   * @default a random seed, available as `replica.options.node.seed`
+   */
+  readonly seed?: number | undefined;
   /** @deprecated `Replica.start` refuses this option. It is declared so that existing programs still compile. */
   readonly engine?: ClusterOptions['engine'];
 }
@@ -264,8 +280,8 @@ export function resolveReplicaOptions(options: ReplicaOptions): ResolvedReplicaO
     refuseOption('exitSocket', 'tcp', "to be 'local' without `tls`, where all members are on this machine");
   warnOfLoopback(addresses);
   const node = resolveClusterOptions({
-    electionTimeoutMs: defaultTimeoutMs,
     ...Object.fromEntries(Object.entries(given).filter(([name]) => !(name in table))),
+    ...(given['electionTimeoutMs'] === undefined && defaultTiming(given['quorumPatience'])),
     nodes: [...addresses.keys()],
   });
   for (const rule of ['lease', 'quorumCheck', 'restartWait'] as const)
@@ -292,6 +308,19 @@ export function resolveReplicaOptions(options: ReplicaOptions): ResolvedReplicaO
     monitorAt: monitorAt === null ? null : checkAddress('monitorAt', monitorAt, null),
     ...rest,
     node,
+  };
+}
+
+/**
+ * Returns the timing of a replica without `electionTimeoutMs`. Released programs may pass a `quorumPatience` that fits a
+ * timer only at a cluster's default timeout. They get the longest wait of a timer, about 24 days.
+ */
+function defaultTiming(patience: unknown): ClusterOptions {
+  const fitsCluster =
+    typeof patience === 'number' && patience * coreTable.electionTimeoutMs.default <= maxDurationMs;
+  return {
+    electionTimeoutMs: defaultTimeoutMs,
+    ...(fitsCluster && { quorumPatience: Math.min(patience, Math.floor(maxDurationMs / defaultTimeoutMs)) }),
   };
 }
 

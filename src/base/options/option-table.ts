@@ -131,17 +131,23 @@ export function resolveOptions<T extends OptionTable>(
 
 /**
  * Checks that `given` is an object with only known keys. For an unknown key, the error suggests the closest
- * known one.
+ * known one. Returns a copy with the {@link givenEntries}.
  *
  * @throws {ElectorateError} `invalidOption`
  */
 export function checkNames(path: string, given: unknown, known: readonly string[]): Record<string, unknown> {
   const isObject = typeof given === 'object' && given !== null && !Array.isArray(given);
   if (!isObject) refuseOption(path === '' ? 'options' : path, given, 'to be an object');
-  for (const [name, value] of Object.entries(given)) {
+  const entries = givenEntries(given);
+  for (const [name, value] of entries) {
     if (!known.includes(name)) refuseOption(within(path, name), value, unknownName(name, known));
   }
-  return { ...given };
+  return Object.fromEntries(entries);
+}
+
+/** Returns the options that a caller has set. One that is `undefined` counts as absent, whatever its name. */
+export function givenEntries(options: object): [name: string, value: unknown][] {
+  return Object.entries(options).filter(([, value]) => value !== undefined);
 }
 
 /**

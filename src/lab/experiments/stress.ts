@@ -37,11 +37,7 @@ type CellOption =
   | 'clientCommands'
   | 'cluster';
 
-/**
- * The options of {@link stress}. All cases share the options other than `contentions`. Here `clients`
- * defaults to 2 and `clientIntervalMs` to 20, and `fault`, if set, is injected every second or, with
- * `system`, whenever all members serve again.
- */
+/** The options of {@link stress}. All cases share the options other than `contentions`. */
 interface StressOptions extends Pick<CellOptions, CellOption> {
   /**
    * The loads to run, such as `['burners:4x', 'stop:400/2000']`. `+` combines several in one
@@ -58,6 +54,36 @@ interface StressOptions extends Pick<CellOptions, CellOption> {
    * @default a cluster with internal instrumentation
    */
   readonly system?: string | undefined;
+  /**
+   * The number of runs per case, each on a new cluster.
+   *
+   * @default 1
+   */
+  readonly runs?: number | undefined;
+  /**
+   * The length of each run, in ms, from 500 to 3,600,000.
+   *
+   * @default 10000
+   */
+  readonly durationMs?: number | undefined;
+  /**
+   * The fault that is injected into the leader every second or, with `system`, whenever all members serve again.
+   *
+   * @default none
+   */
+  readonly fault?: CellOptions['fault'];
+  /**
+   * The number of clients, each of which writes every `clientIntervalMs`.
+   *
+   * @default 2
+   */
+  readonly clients?: number | undefined;
+  /**
+   * The interval between two writes of one client, in ms.
+   *
+   * @default 20
+   */
+  readonly clientIntervalMs?: number | undefined;
 }
 
 /** The options of one case of a stress test. */

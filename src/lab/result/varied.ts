@@ -1,6 +1,7 @@
 /** Finds the options in which the cases of an experiment differ. They label the axes of charts and the columns of a CSV. */
 import { isRecord } from '../../base/guards.js';
 import { clusterOptionTable } from '../../base/options/cluster-options.js';
+import { givenEntries } from '../../base/options/option-table.js';
 import type { Cell } from '../model/cell.js';
 import { describeCommands } from './client-commands.js';
 import { withDesign } from './case-design.js';
@@ -76,7 +77,7 @@ function scalarOf(value: unknown): Varied[string] {
   if (value === null || typeof value === 'number' || typeof value === 'boolean') return value;
   if (Array.isArray(value)) return value.map(scalarOf).join('+');
   if (!isRecord(value) || value instanceof URL) return String(value);
-  const { type, ...parts } = value;
+  const { type, ...parts } = Object.fromEntries(givenEntries(value));
   if (type === 'fixed') return scalarOf(parts['ms']);
   if (typeof type === 'string') {
     const names = Object.keys(parts).toSorted((a, b) => delayParts.indexOf(a) - delayParts.indexOf(b));

@@ -2,6 +2,7 @@
 import { isRecord } from '../../base/guards.js';
 import type { Delay } from '../../base/options/delay.js';
 import {
+  givenEntries,
   refuseOption,
   resolveOptions,
   type OptionsOf,
@@ -317,13 +318,13 @@ function checkNesting(options: unknown): void {
   if (!isRecord(options)) return;
   const { cluster = {} } = options;
   if (!isRecord(cluster)) refuseOption('cluster', cluster, 'to be an object');
-  for (const [name, value] of Object.entries(options)) {
+  for (const [name, value] of givenEntries(options)) {
     if (name === 'system')
       refuseOption(name, value, 'to be omitted (use `stress({ system })` to measure an external system)');
     if (Object.hasOwn(clusterOptionTable, name))
       refuseOption(name, value, `to be inside \`cluster\`, as in { cluster: { ${name}: … } }`);
   }
-  for (const [name, value] of Object.entries(cluster)) {
+  for (const [name, value] of givenEntries(cluster)) {
     if (name !== 'cluster' && Object.hasOwn(table, name))
       refuseOption(name, value, `to be outside \`cluster\`, as in { ${name}: …, cluster: { … } }`);
   }
