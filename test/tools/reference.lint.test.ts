@@ -5,8 +5,9 @@ import * as electorate from '../../src/index.js';
 import * as lab from '../../src/lab.js';
 import { optionLines } from '../../src/base/options/option-table.js';
 import { clusterOptionTable, optionsWhere } from '../../src/base/options/cluster-options.js';
-import { resolveReplicaOptions } from '../../src/replica/options.js';
+import { engineTable } from '../../src/base/options/engine.js';
 import { buildReference } from '../../tools/reference/pages.js';
+import { documentedFields, ownRows } from './reference-tables.js';
 
 const { pages, undocumented } = buildReference();
 const committed = (name: string): string =>
@@ -55,10 +56,25 @@ test('regression: the reference prints every overload under one heading, and no 
 });
 
 test('regression: the reference offers a replica no option that it refuses', (t) => {
-  const [section = ''] = /### ReplicaOptions.*?\n##/su.exec(pages['options.md'] ?? '') ?? [];
-  const offered: readonly string[] = section.match(/(?<=^\| `)\w+(?=\?`)/gmu) ?? [];
-  const required = { id: 'a', group: 'g', members: { a: '127.0.0.1:1' }, dataDir: 'unused' };
-  for (const name of offered)
-    t.notThrows(() => resolveReplicaOptions({ ...required, [name]: undefined }), name);
+  const offered = [...documentedFields('ReplicaOptions').keys()];
+  const refused = new Set([...optionsWhere('replica', false), ...Object.keys(engineTable)]);
+  // A replica has a `dataDir` of its own.
+  t.deepEqual(
+    offered.filter((name) => refused.has(name)),
+    ['dataDir'],
+  );
   for (const name of optionsWhere('replica', true)) t.true(offered.includes(name), name);
+});
+
+test('a derived type names the fields that it shares, and links to their rows', (t) => {
+  for (const [type, field] of [
+    ['ReplicaOptions', 'mailbox.data'],
+    ['ResolvedClusterOptions', 'routing'],
+    ['StressVariant', 'contentions'],
+    ['RecordedElection', 'electedMs'],
+    ['LinkPolicyInput', 'loss'],
+  ] as const) {
+    t.true(documentedFields(type).has(field), type);
+    t.false(ownRows(type).has(field), type);
+  }
 });

@@ -1,12 +1,26 @@
 /** Renders items of the public API as Markdown. */
 import type { Doc } from './doc-comment.js';
-import type { Field, Item, Member } from './public-api.js';
+import type { FieldTable, Row } from './field-tables.js';
+import type { Item, Member } from './public-api.js';
 
-/** Renders one item as a level-3 section. `links` are Markdown links to the types that it mentions. */
-export function renderItem(item: Item, links: readonly string[]): string {
+/** Renders one item as a level-3 section. `linkTo` returns the Markdown link to another item. */
+export function renderItem(
+  item: Item,
+  { command, rows, shared }: FieldTable,
+  linkTo: (other: Pick<Item, 'symbol'>) => string,
+): string {
+  const links = [...item.references]
+    .filter((symbol) => symbol !== item.symbol)
+    .map((symbol) => linkTo({ symbol }));
   return paragraphs([
     `### ${item.name}`,
-    ...[item, ...item.overloads].map(renderMember),
+    ...[{ ...item, fields: rows }, ...item.overloads].map(renderMember),
+    command === undefined
+      ? ''
+      : `The flags are those of [\`electorate ${command}\`](cli.md#electorate-${command}).`,
+    ...[...shared].map(
+      ([home, names]) => `Fields described under ${linkTo(home)}: ${names.map(code).join(', ')}.`,
+    ),
     item.variants.some(({ fields }) => fields.length > 0)
       ? paragraphs(item.variants.flatMap((variant) => [`#### ${code(variant.name)}`, renderMember(variant)]))
       : table(
@@ -40,7 +54,7 @@ function renderMember({ signature, doc, fields }: Member): string {
   ]);
 }
 
-function fieldTable(fields: readonly Field[]): string {
+function fieldTable(fields: readonly Row[]): string {
   return table(
     ['Field', 'Type', 'Description'],
     fields.map(({ name, type, doc, flag }) => [

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { loadProgram } from '../../src/cli/program.js';
 import { clusterOptionTable } from '../../src/base/options/cluster-options.js';
+import { fieldTables, type FieldTable } from './field-tables.js';
 import { paragraphs, renderDoc, renderItem, table } from './markdown.js';
 import { PublicApi, type Item } from './public-api.js';
 
@@ -42,6 +43,11 @@ const optionTypes = new Set(['ClusterOptions', 'CellOptions', 'ReplicaOptions'])
 export function buildReference(): Reference {
   const sections = collectSections();
   const links = linksOf(sections);
+  const all = sections.flatMap(({ items }) => items);
+  const tables = fieldTables(
+    all,
+    all.filter(({ name }) => optionTypes.has(name)),
+  );
   const pages = Object.entries(titles).map(([page, title]) => {
     const linkTo = ({ symbol }: Pick<Item, 'symbol'>): string =>
       links.get(symbol)?.replace(`(${page}#`, '(#') ?? '';
@@ -51,19 +57,13 @@ export function buildReference(): Reference {
         `## ${heading}`,
         introduction,
         items.map(linkTo).join(' · '),
-        ...items.map((item) => {
-          const related = [...item.references].filter((symbol) => symbol !== item.symbol);
-          return renderItem(
-            item,
-            related.map((symbol) => linkTo({ symbol })),
-          );
-        }),
+        ...items.map((item) => renderItem(item, tables.get(item) as FieldTable, linkTo)),
       ]);
     return [page, `${paragraphs([`# ${title}`, notice, shortcuts, ...parts])}\n`];
   });
   return {
     pages: { ...Object.fromEntries(pages), 'cli.md': commandsPage() },
-    undocumented: sections.flatMap(({ items }) => items.flatMap(undocumentedIn)),
+    undocumented: all.flatMap(undocumentedIn),
   };
 }
 
@@ -87,7 +87,8 @@ function collectSections(): Section[] {
   const options: Section = {
     page: 'options.md',
     title: 'Clusters, benchmark cases and replicas',
-    introduction: 'Times are in milliseconds. [The command line](cli.md) lists the flags of each command.',
+    introduction:
+      'Times are in milliseconds. An option that is `undefined` counts as absent. [The command line](cli.md) lists the flags of each command.',
     items: [],
   };
   const sections = entries.map(({ name, file, page }): Section => {

@@ -15,8 +15,8 @@ export interface Field {
   readonly name: string;
   readonly type: string;
   readonly doc: Doc;
-  /** The command-line flag, if the field is an option that has one. */
-  readonly flag?: string | undefined;
+  /** Where the field is declared. Types that derive from one another share it. */
+  readonly declaration: ts.Declaration | undefined;
 }
 
 /** A top-level function, class, constant or type. */
@@ -166,6 +166,7 @@ export class PublicApi {
       const path = `${prefix}${property.name}`;
       const field = {
         name: `${path}${isOptional ? '?' : ''}`,
+        declaration: node,
         doc: node ? docOf(node) : { text: '', tags: [] },
       };
       if (field.doc.tags.some(({ name }) => name === 'deprecated')) return [];
@@ -177,10 +178,7 @@ export class PublicApi {
         /^(?:OptionsOf|ResolvedOptions)$/u.test(part.aliasSymbol?.name ?? ''),
       );
       const text = this.#inferredText(own, group);
-      return [
-        { ...field, type: text, flag: node && flagOf(node) },
-        ...(group ? this.#fieldsOf(group, `${path}.`) : []),
-      ];
+      return [{ ...field, type: text }, ...(group ? this.#fieldsOf(group, `${path}.`) : [])];
     });
   }
 
@@ -268,13 +266,6 @@ function isPublic(node: ts.Declaration): boolean {
   const isHidden =
     (ts.getCombinedModifierFlags(node) & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0;
   return isOurs(node) && !isHidden && !ts.getNameOfDeclaration(node)?.getText().startsWith('#');
-}
-
-function flagOf(tableEntry: ts.Node): string | undefined {
-  if (!ts.isPropertyAssignment(tableEntry) || !ts.isObjectLiteralExpression(tableEntry.initializer))
-    return undefined;
-  const flag = tableEntry.initializer.properties.find(({ name }) => name?.getText() === 'flag');
-  return flag && /'(.*)'/u.exec(flag.getText())?.[1];
 }
 
 function withoutComments(code: string): string {
