@@ -36,7 +36,7 @@ const waited: Record<keyof typeof waits, Row> = {
   others: [waits.others(), 'None: the check takes at most one election timeout, plus any stalls'],
   laterMembers: [
     firstSentence(waits.laterMembers('b', 'a')),
-    `${newestFolder}. If a peer runs an earlier release, it [may be intact](../../CHANGELOG.md#version-010)`,
+    `${newestFolder}. If a peer runs an earlier release, it [may be intact](../upgrading.md#replicas-of-010)`,
   ],
 
   newestFolder: [waits.newestFolder('b', 'The `dataDir` of a is an old copy …'), newestFolder],
@@ -75,7 +75,7 @@ const refusals: Record<Refusal['reason'], Row> = {
   oldGeneration: ["A recovery excluded the replica's data folder", moveAside],
   otherVersion: [
     'The two versions of electorate have no protocol in common',
-    '[Upgrade](upgrades.md) one release at a time',
+    '[Upgrade](../upgrading.md#replicas) one release at a time',
   ],
   malformed: [
     'The other end is not a replica, sent a malformed frame, or timed out in the handshake',
@@ -252,7 +252,7 @@ const errors: Partial<Record<ErrorCode, Row>> = {
   ],
   storeForeign: [
     'The folder belongs to another replica or program, or to [a second group](members.md#two-groups-have-one-name)',
-    'Correct `dataDir`, `id` or `group`. If it names `wal`, **keep that folder** and [convert the store](../../CHANGELOG.md#roll-back-to-010-or-020)',
+    'Correct `dataDir`, `id` or `group`. If it names `wal`, **keep that folder** and [convert the store](../upgrading.md#roll-back)',
   ],
   storeLocked: [
     'Another process has the folder open',

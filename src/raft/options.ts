@@ -62,7 +62,7 @@ export interface Rules {
   readonly slowLeaderHandover?: boolean;
   /**
    * Start an election as soon as the supervisor reports that the leader's thread or process has ended,
-   * without waiting for the election timeout. Its flag is `--exit-notice`.
+   * without waiting for the election timeout.
    */
   readonly exitNotice: boolean;
   /**
@@ -82,7 +82,7 @@ export interface Rules {
   readonly promptStart: boolean;
   /**
    * The leader ranks its followers, which campaign one after another when it fails. If false, each follower
-   * uses a randomized election timeout. Its flag is `--ranked-successors`.
+   * uses a randomized election timeout.
    */
   readonly rankedSuccessors: boolean;
   /**
