@@ -182,7 +182,16 @@ const commonJsEnum = `require('node:os');\n${compiled['math/index.ts'].replace('
 for (const [what, entry, files] of [
   ['an imported enum', 'counter.js', { ...manifest('module'), ...compiled }],
   ['an enum in a package without a type', 'counter.js', { 'package.json': '{}', ...compiled }],
-  ['a decorator', 'counter.js', { ...manifest('module'), ...erasable, 'counter.ts': decorated }],
+  [
+    'a decorator',
+    'counter.js',
+    {
+      ...manifest('module'),
+      ...erasable,
+      'counter.ts': decorated,
+      'tsconfig.json': '{ "compilerOptions": { "target": "esnext" } }',
+    },
+  ],
   ['an enum in a .cts class', 'counter.cts', { 'counter.cts': commonJsCounter(commonJsEnum) }],
   [
     'a required enum',

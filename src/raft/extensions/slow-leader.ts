@@ -4,7 +4,7 @@
  */
 import { quorumValue } from '../ballot.js';
 import { configurationInForce } from '../log.js';
-import type { Progress } from '../replication/progress.js';
+import { findVoter, type Progress } from '../replication/progress.js';
 import type { Leadership, RaftState } from '../state.js';
 import type { Time } from '../time.js';
 import { delayMsOf, presentDelayMs, sampleDelay } from './delay.js';
@@ -76,8 +76,8 @@ function hangsAlone({ commitIndex, delay, unapplied }: RaftState, peers: readonl
 /** Whether a peer would commit in less than half the leader's time, with a quorum that excludes the leader. */
 export function isMuchFaster({ delay, leadership, log }: RaftState, peer: Progress): boolean {
   // `quorumValue` finds the highest value that a quorum reaches, so the times are negated.
-  const quorumMs = -quorumValue(configurationInForce(log).configuration, (id) => {
-    const other = leadership?.peers.find((each) => each.id === id);
+  const quorumMs = -quorumValue(configurationInForce(log).configuration, (id, position) => {
+    const other = findVoter(leadership?.peers ?? [], id, position);
     return other === peer ? 0 : -roundTripBetween(peer, other) - (other?.delayMs ?? 0);
   });
   return isMuchLonger(delayMsOf(delay), peer.delayMs + quorumMs);

@@ -69,6 +69,8 @@ function withTypeScript(path: string, format: Format, isStrict: boolean): string
   const compilerOptions = {
     target: 'es2022',
     ...options,
+    // The target `esnext` would keep the syntax that V8 has just refused.
+    ...(isStrict && { target: 'es2022' }),
     module: format === 'module' ? 'es2022' : 'commonjs',
     sourceMap: false,
   };

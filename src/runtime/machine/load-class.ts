@@ -95,7 +95,8 @@ async function importModule(url: string, app: Application): Promise<unknown> {
     // A compiler is only the fallback, because it may change the meaning of a module that Node.js can run.
     if (!hasRetryHooks) registerHooks({ resolve: resolveRetried, load: loadRetried });
     hasRetryHooks = true;
-    return await loadModule(retryUrlOf(url));
+    const mayBeMistake = codeOf(error) !== 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX';
+    return await loadModule(retryUrlOf(url, mayBeMistake));
   }
 }
 

@@ -68,17 +68,19 @@ function isWrittenAsModule(url: string): boolean {
 /**
  * The paths of the retried modules and of what they import. The hooks stay registered, in a simulation on the
  * application's thread, and must leave other files alone. The query of a URL cannot mark them, because `require` drops it.
+ * Each path maps to the argument `isStrict` of {@link compile}.
  */
-const retriedPaths = new Set<string>();
+const retriedPaths = new Map<string, boolean>();
 
-function isRetried(url = ''): boolean {
-  return retriedPaths.has(URL.parse(url)?.pathname ?? '');
+/** Returns undefined unless the module is retried. */
+function strictnessOf(url = ''): boolean | undefined {
+  return retriedPaths.get(URL.parse(url)?.pathname ?? '');
 }
 
 /** Marks a module for compiling. Returns a new URL for it, because Node.js caches the failure of its first import. */
-export function retryUrlOf(module: string): string {
+export function retryUrlOf(module: string, isStrict: boolean): string {
   const url = new URL(module);
-  retriedPaths.add(url.pathname);
+  retriedPaths.set(url.pathname, isStrict);
   url.searchParams.set('electorate-compiled', '1');
   return url.href;
 }
@@ -91,10 +93,11 @@ export function resolveRetried<C extends { readonly parentURL?: string | undefin
 ): Resolved {
   const resolved = resolve(specifier, context, next);
   const { url } = resolved;
-  if (!isRetried(context.parentURL)) return resolved;
-  if (isTypeScript(url)) return { ...resolved, url: retryUrlOf(url) };
+  const isStrict = strictnessOf(context.parentURL);
+  if (isStrict === undefined) return resolved;
+  if (isTypeScript(url)) return { ...resolved, url: retryUrlOf(url, isStrict) };
   // A JavaScript file may import TypeScript in turn.
-  if (url.startsWith('file:')) retriedPaths.add(new URL(url).pathname);
+  if (url.startsWith('file:')) retriedPaths.set(new URL(url).pathname, isStrict);
   return resolved;
 }
 
@@ -104,11 +107,12 @@ export function loadRetried<C extends Pick<Resolved, 'format'>>(
   context: C,
   next: (url: string, context: C) => LoadFnOutput,
 ): LoadFnOutput {
-  if (!isTypeScript(url) || !isRetried(url)) return next(url, context);
+  const isStrict = strictnessOf(url);
+  if (!isTypeScript(url) || isStrict === undefined) return next(url, context);
   const isModule =
     !new URL(url).pathname.endsWith('.cts') &&
     (context.format?.startsWith('module') || isWrittenAsModule(url));
-  return compiled(url, isModule ? 'module' : 'commonjs', true) ?? next(url, context);
+  return compiled(url, isModule ? 'module' : 'commonjs', isStrict) ?? next(url, context);
 }
 
 /** Compiles the TypeScript files that the application's own loaders do not. */
