@@ -98,8 +98,8 @@ export const raftTimeouts: MutantsByFile = {
     ['a reported gap begins anew', 'time.nowMs - report.heard.ageMs', 'time.nowMs'],
     [
       'what a leader heard before it led is forgotten',
-      'id === state.id ? state.gaps?.heard : peers',
-      'peers',
+      'id === state.id ? state.gaps?.heard : findVoter',
+      'findVoter',
     ],
     [
       'T grows in steps of any size',
