@@ -62,7 +62,7 @@ test('ablation: every standard rule is toggled by some case', (t) => {
   );
   t.deepEqual(
     switched,
-    Object.keys(standardRules).filter((rule) => rule !== 'slowLeaderHandover'),
+    Object.entries(standardRules).flatMap(([rule, isOn]) => (isOn ? rule : [])),
   );
   t.false(
     drawn.cells.some(({ cell }) => cell.name === 'without ranked successors'),

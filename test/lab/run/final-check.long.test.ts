@@ -117,6 +117,7 @@ async function freezeFollower(cluster: Cluster): Promise<{ id: string; pid: numb
 /** Resolves with a follower once the writes have begun. */
 async function busyFollower(cluster: Cluster): Promise<NodeId> {
   const [id] = await followersOf(cluster, (await cluster.waitForLeader()).id);
-  await poll(cluster, async () => (await cluster.node(id).status()).commitIndex > 10);
+  // The first write follows the leader's entry and the session. On a busy machine, one client makes few more.
+  await poll(cluster, async () => (await cluster.node(id).status()).commitIndex > 2);
   return id;
 }
