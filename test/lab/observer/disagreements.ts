@@ -37,8 +37,8 @@ export function disagreementsOf(observed: Observed): string[] {
   const { scenario, result, logs } = observed;
   const check = new Check(`${observed.report} ${observed.page}`);
   check.equal(
-    'whether the report names the profile',
-    /profile vanilla/u.test(observed.report),
+    'whether the report names the design',
+    /design vanilla/u.test(observed.report),
     scenario.factors.includes('profile'),
   );
   check.equal(
