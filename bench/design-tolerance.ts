@@ -31,7 +31,7 @@ const pauseAll: Disturbance = (world, _leader, forMs) => {
 };
 
 printHeader(
-  `What the leader of five nodes survives in all / in half of ${trials} trials, timeout ${timeoutMs} ms`,
+  `Longest disturbance without a false election: min / median of ${trials} trials, five nodes, timeout ${timeoutMs} ms`,
 );
 for (const design of designNames) {
   const cell = resolveCell({
