@@ -4,13 +4,13 @@ import { availableParallelism } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import { refuseOption, resolveOptions } from '../base/options/option-table.js';
 import { resolveClusterOptions, type ClusterOptions } from '../base/options/cluster-options.js';
-import { designNames, designOf, designs } from '../base/options/designs.js';
+import { designNames, designOf, isModel } from '../base/options/designs.js';
 import { say } from '../report/blocks.js';
 import { explorationReport, failureBlocks, historiesReport, partitionsReport } from '../report/histories.js';
 import { defaultBounds, exploreInParts } from '../lab/core-simulator/checks/exploration/explore.js';
 import { traceHistory } from '../lab/core-simulator/checks/shrink.js';
 import { reportFailure, runHistories, shardOf } from '../lab/core-simulator/checks/histories.js';
-import { planHistory, type HistorySettings } from '../lab/core-simulator/checks/history.js';
+import { planHistory, type HistorySettings } from '../lab/core-simulator/checks/history-plan.js';
 import { judgeInParts, type JudgedPartition } from '../lab/core-simulator/verdicts.js';
 import { counted } from '../base/text/format.js';
 import type { CommandSpec } from './command.js';
@@ -88,10 +88,8 @@ const simulate: CommandSpec = {
   examples: ['simulate', 'simulate --for 120 --profile standard --nodes 5', 'simulate --replay 4711'],
   options: simulateTable,
   run: async ([given]) => {
-    const design = designNames.find(
-      (name) => name === given['profile'] && designs[name].models !== undefined,
-    );
-    if (design !== undefined)
+    const design = given['profile'];
+    if (isModel(design))
       refuseOption('profile', design, `to be 'designs', whose histories include ${design}`);
     const { replay, ...options } = resolveOptions(simulateTable, given);
     const { profile } = options;

@@ -130,9 +130,6 @@ export const withoutModelRules = {
   plainQuorumCheck: false,
 } as const;
 
-/** The name of a rule that only models other implementations. */
-export type ModelRule = keyof typeof withoutModelRules;
-
 /**
  * The bounds and decay of an adaptive election timeout, which grows when heartbeats are delayed and shrinks
  * again afterwards.

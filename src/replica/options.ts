@@ -26,7 +26,7 @@ import { resolveMembers } from '../base/options/members.js';
 import type { NodeId } from '../raft/brands.js';
 import { checkGroupName } from './group-name.js';
 import { warnOfLoopback } from './loopback.js';
-import { withoutModelRules, type ModelRule } from '../raft/options.js';
+import { withoutModelRules } from '../raft/options.js';
 
 const table = {
   /** The id of this replica. Required. It must be a key of `members`. */
@@ -257,6 +257,9 @@ export interface ResolvedReplicaOptions {
   /** The options of the replica's Raft node. */
   readonly node: ResolvedClusterOptions;
 }
+
+/** The name of a rule that only models other implementations. */
+type ModelRule = keyof typeof withoutModelRules;
 
 const defaultTimeoutMs = 500;
 

@@ -11,6 +11,7 @@ for (const design of models) {
     await using cluster = await Cluster.start({ engine: 'simulation', design, seed: 1, nodes: 3 });
     const { id, term } = await cluster.waitForLeader();
     const watch = new Watch(cluster);
+    // This is virtual time, in which each repeating timer checks at least three times.
     await cluster.sleep(1000);
     t.deepEqual(watch.all('timerFired'), []);
     await cluster.hang(id);

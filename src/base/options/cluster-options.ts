@@ -13,7 +13,7 @@ import { engineTable } from './engine.js';
 import { checkMembers, checkPriorities, membersFrom, memberTable } from './members.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { CoreOptions, Rules } from '../../raft/options.js';
-import { designNames, designOf, designs, type Design } from './designs.js';
+import { designOf, designs, isModel, type Design } from './designs.js';
 
 /**
  * Where an option applies, besides a cluster of threads on this machine. A place with `false` refuses any value but
@@ -177,8 +177,8 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
 
 /** Points to `design` if a design that is no profile is given as one. */
 function checkProfile(options: ClusterOptions | null): void {
-  const design = designNames.find((name) => name === options?.profile && designs[name].models !== undefined);
-  if (design !== undefined)
+  const design = options?.profile;
+  if (isModel(design))
     refuseOption('profile', design, `to be 'standard' or 'vanilla' (for ${design}, use \`design\`)`);
 }
 

@@ -60,6 +60,11 @@ export const designs: Readonly<Record<Design, DesignDefinition>> = {
   },
 };
 
+/** Whether a value names a design that models another implementation. */
+export function isModel(name: unknown): boolean {
+  return designNames.some((design) => design === name && designs[design].models !== undefined);
+}
+
 /** Returns the design of a cluster's options. Without the option `design`, the profile names it. */
 export function designOf(cluster: {
   readonly design?: Design | undefined;

@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto';
 import { ElectorateError } from '../../base/errors.js';
 import type { ClusterOptions } from '../../base/options/cluster-options.js';
 import type { Delay } from '../../base/options/delay.js';
-import { designOf, designs } from '../../base/options/designs.js';
+import { isModel } from '../../base/options/designs.js';
 import { warnOfIdleOptions } from '../../base/options/idle-options.js';
 import { refuseOption } from '../../base/options/option-table.js';
 import type { Rules } from '../../raft/options.js';
@@ -103,8 +103,7 @@ export function ablationCells(options: AblateOptions): Cell[] {
   if (given.rules?.exitNotice === true) {
     refuseOption('rules.exitNotice', true, 'to be off in an ablation, which enables it in a case of its own');
   }
-  const isModel = designs[designOf(given)]?.models !== undefined;
-  const { electionJitterMs = isModel ? undefined : 20 } = given;
+  const { electionJitterMs = isModel(given.design) ? undefined : 20 } = given;
   const base: ClusterOptions = { ...given, electionJitterMs, seed: given.seed ?? randomInt(2 ** 32) };
   const shared = withDefaults(
     { ...options, engine, cluster: base },

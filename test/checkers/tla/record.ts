@@ -15,12 +15,8 @@ import {
 } from '../../../src/raft/log.js';
 import type { Message, Probe, SnapshotPart } from '../../../src/raft/messages.js';
 import { clockGrainMs, type Time } from '../../../src/raft/time.js';
-import {
-  planHistory,
-  runHistory,
-  type HistoryPlan,
-  type HistoryResult,
-} from '../../../src/lab/core-simulator/checks/history.js';
+import { planHistory, type HistoryPlan } from '../../../src/lab/core-simulator/checks/history-plan.js';
+import { runHistory, type HistoryResult } from '../../../src/lab/core-simulator/checks/history.js';
 import type { SimulatedNode } from '../../../src/lab/core-simulator/node.js';
 import type { WorldObserver } from '../../../src/lab/core-simulator/observer.js';
 import { Abstraction, configOf, diskOf, stateOf } from './abstraction.js';

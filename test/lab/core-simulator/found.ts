@@ -3,7 +3,7 @@
  * whenever the generator does.
  */
 import { readFileSync } from 'node:fs';
-import type { HistoryPlan } from '../../../src/lab/core-simulator/checks/history.js';
+import type { HistoryPlan } from '../../../src/lab/core-simulator/checks/history-plan.js';
 
 export function foundPlan(name: string): HistoryPlan {
   const text = readFileSync(

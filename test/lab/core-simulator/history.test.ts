@@ -3,11 +3,8 @@ import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { parseMessage } from '../../../src/runtime/actor/transport/parse-message.js';
 import { flattenMessage } from '../../../src/base/flat-entries.js';
-import {
-  planHistory,
-  runHistory,
-  type HistorySettings,
-} from '../../../src/lab/core-simulator/checks/history.js';
+import { planHistory, type HistorySettings } from '../../../src/lab/core-simulator/checks/history-plan.js';
+import { runHistory } from '../../../src/lab/core-simulator/checks/history.js';
 import { seedCount } from '../../support/seeded.js';
 import { foundPlan } from './found.js';
 

@@ -1,11 +1,8 @@
 /** Counts the rare states that simulated histories reach, in which several mechanisms of the protocol meet. */
 import type { CoreEvent } from '../../../src/raft/events.js';
 import { configurationInForce } from '../../../src/raft/log.js';
-import {
-  planHistory,
-  runHistory,
-  type HistorySettings,
-} from '../../../src/lab/core-simulator/checks/history.js';
+import { planHistory, type HistorySettings } from '../../../src/lab/core-simulator/checks/history-plan.js';
+import { runHistory } from '../../../src/lab/core-simulator/checks/history.js';
 import type { SimulatedNode } from '../../../src/lab/core-simulator/node.js';
 import type { WorldObserver } from '../../../src/lab/core-simulator/observer.js';
 

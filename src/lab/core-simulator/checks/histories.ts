@@ -6,7 +6,8 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { Piscina } from 'piscina';
 import { poolThreadOptions } from '../../../base/process/launch.js';
-import { planHistory, runHistory, type HistoryResult, type HistorySettings } from './history.js';
+import { planHistory, type HistorySettings } from './history-plan.js';
+import { runHistory, type HistoryResult } from './history.js';
 import { describeFaults, shrinkHistory, traceHistory } from './shrink.js';
 
 interface HistoriesOptions extends HistorySettings {

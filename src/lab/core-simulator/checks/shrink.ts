@@ -2,7 +2,8 @@
 import { asNodeId } from '../../../raft/brands.js';
 import type { SimulatedNode } from '../node.js';
 import { describeEvent, describeMessage, describeNode, describeOutcome } from '../describe.js';
-import { runHistory, type HistoryPlan, type HistoryResult } from './history.js';
+import type { HistoryPlan } from './history-plan.js';
+import { runHistory, type HistoryResult } from './history.js';
 import type { SituationObserver } from './members/situations.js';
 import type { WorldObserver } from '../observer.js';
 

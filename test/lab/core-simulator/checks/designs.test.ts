@@ -2,16 +2,15 @@
 import test from 'ava';
 import { coreOptions } from '../../../../src/base/options/core-options.js';
 import { designs } from '../../../../src/base/options/designs.js';
-import {
-  planHistory,
-  runHistory,
-  type HistorySettings,
-} from '../../../../src/lab/core-simulator/checks/history.js';
+import { planHistory, type HistorySettings } from '../../../../src/lab/core-simulator/checks/history-plan.js';
+import { runHistory } from '../../../../src/lab/core-simulator/checks/history.js';
 import { SafetyChecker } from '../../../../src/lab/core-simulator/checks/safety.js';
 import { SafetyViolation } from '../../../../src/lab/core-simulator/checks/violation.js';
-import type { ModelRule } from '../../../../src/raft/options.js';
+import type { withoutModelRules } from '../../../../src/raft/options.js';
 import { seedCount } from '../../../support/seeded.js';
 import { createWorld, followersOf, leaderOf } from '../worlds.js';
+
+type ModelRule = keyof typeof withoutModelRules;
 
 const settings: HistorySettings = { profile: 'designs', nodes: [3, 4, 5, 6, 7] };
 

@@ -4,7 +4,7 @@ import {
   planHistory,
   type HistoryPlan,
   type HistorySettings,
-} from '../../../../src/lab/core-simulator/checks/history.js';
+} from '../../../../src/lab/core-simulator/checks/history-plan.js';
 import { withoutModelRules } from '../../../../src/raft/options.js';
 
 type Features = Readonly<Record<string, (plan: HistoryPlan) => boolean>>;

@@ -4,10 +4,10 @@ import { fixedDelay } from '../../../../src/base/options/delay.js';
 import type { ScheduledFault } from '../../../../src/lab/core-simulator/checks/faults.js';
 import {
   planHistory,
-  runHistory,
   type HistoryPlan,
   type HistorySettings,
-} from '../../../../src/lab/core-simulator/checks/history.js';
+} from '../../../../src/lab/core-simulator/checks/history-plan.js';
+import { runHistory } from '../../../../src/lab/core-simulator/checks/history.js';
 import { situations, type Situation } from '../../../../src/lab/core-simulator/checks/members/situations.js';
 import {
   describeFaults,

@@ -1,7 +1,7 @@
 /** Runs histories on worker threads. Those of the `members` profile are the shortest. */
 import test from 'ava';
 import { runChunk, runHistories } from '../../../../src/lab/core-simulator/checks/histories.js';
-import type { HistorySettings } from '../../../../src/lab/core-simulator/checks/history.js';
+import type { HistorySettings } from '../../../../src/lab/core-simulator/checks/history-plan.js';
 
 const settings: HistorySettings = { profile: 'members', nodes: [3] };
 

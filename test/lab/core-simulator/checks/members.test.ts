@@ -3,11 +3,8 @@
  * checks.
  */
 import test from 'ava';
-import {
-  planHistory,
-  runHistory,
-  type HistorySettings,
-} from '../../../../src/lab/core-simulator/checks/history.js';
+import { planHistory, type HistorySettings } from '../../../../src/lab/core-simulator/checks/history-plan.js';
+import { runHistory } from '../../../../src/lab/core-simulator/checks/history.js';
 import { situations, type Situation } from '../../../../src/lab/core-simulator/checks/members/situations.js';
 import { traceHistory } from '../../../../src/lab/core-simulator/checks/shrink.js';
 import { foundPlan } from '../found.js';
