@@ -155,6 +155,22 @@ test.serial('without type stripping or a compiler, the error says what to do', a
   }
 });
 
+for (const experimentalDecorators of [false, true])
+  test.serial(
+    `regression: a decorator loads beside Rolldown, with experimentalDecorators ${experimentalDecorators}`,
+    async (t) => {
+      const files = {
+        ...manifest('module'),
+        ...erasable,
+        'counter.ts': decorated,
+        'tsconfig.json': JSON.stringify({ compilerOptions: { experimentalDecorators } }),
+        'app.mjs': app(esm),
+      };
+      const packages = { vitest: await installed('vitest'), typescript: await installed('typescript') };
+      await expectResult(t, writeProgram(t, files, packages), [await node(26), 'app.mjs']);
+    },
+  );
+
 for (const compiler of ['tsx', 'typescript'] as const)
   test.serial(`without type stripping, the project's ${compiler} compiles it`, async (t) => {
     const files = { ...manifest('module'), ...compiled, 'app.js': app(esm) };
@@ -176,7 +192,7 @@ for (const [type, module] of [
   });
 
 const commonJsCounter = (head: string): string => counter(head).replace('export default', 'module.exports =');
-const decorated = `const kept = (method: unknown) => method;\n${erasable['counter.ts'].replace('query()', '@kept query()')}`;
+const decorated = `const kept = (): void => {};\n${erasable['counter.ts'].replace('query()', '@kept query()')}`;
 const commonJsEnum = `require('node:os');\n${compiled['math/index.ts'].replace('export ', '')}`;
 
 for (const [what, entry, files] of [

@@ -29,11 +29,13 @@ type Format = 'module' | 'commonjs';
 
 /**
  * Returns the file as JavaScript, or null if there is no compiler. Each one reads `tsconfig.json`.
- * @param isStrict Makes TypeScript throw for a syntax error as the others do, instead of guessing what was meant.
+ * @param isStrict Set after a syntax error that is either a mistake or a decorator. TypeScript then throws for a
+ * mistake instead of guessing what was meant, and Rolldown comes last, because it keeps standard decorators.
  */
 export function compile(url: string, format: Format, isStrict: boolean): string | null {
   const path = fileURLToPath(url);
-  return withRolldown(path) ?? withEsbuild(path, format) ?? withTypeScript(path, format, isStrict);
+  const withOthers = (): string | null => withEsbuild(path, format) ?? withTypeScript(path, format, isStrict);
+  return isStrict ? (withOthers() ?? withRolldown(path)) : (withRolldown(path) ?? withOthers());
 }
 
 /** Rolldown is the compiler of Vite 8. It keeps the format in which the file is written. */
