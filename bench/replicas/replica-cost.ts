@@ -1,7 +1,8 @@
 /**
  * Measures what a replica costs its process: the CPU time until it knows its group's leader, the CPU usage while
  * idle, and the resident memory. `node dist/bench/replicas/replica-cost.js [FOLDER]` also measures FOLDER, a built checkout,
- * in turns with this build. An empty Node.js process is the floor. `--rounds` and `--seconds` set the sample.
+ * in turns with this build. The floors are an empty Node.js process, and one with bare threads that only load a replica's
+ * built-in modules. `--rounds` and `--seconds` set the sample.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,6 +22,7 @@ const labels = {
   leader: 'Idle leader, % of a core',
   follower: 'Idle follower, % of a core',
   memory: 'Resident memory, MB',
+  collected: 'The same after 45 s, MB',
 };
 type Samples = Partial<Record<keyof typeof labels, readonly number[]>>;
 
@@ -32,6 +34,8 @@ const { values, positionals } = parseArgs({
 });
 const rounds = Number(values.rounds ?? size(3, 1));
 const idleMs = 1000 * Number(values.seconds ?? size(10, 0.2));
+/** V8 returns the garbage of a start to the system after 8 s on Node.js 20, and after 30 s on Node.js 26. */
+const collectedAfterMs = size(45_000, 0);
 const ids = ['a', 'b', 'c'];
 const [other] = positionals;
 if (other !== undefined && !existsSync(join(other, 'dist/src/index.js'))) {
@@ -45,7 +49,8 @@ const own = sideOf('this build', () => measureBuild(ownBuild));
 const sides = [
   own,
   ...(other === undefined ? [] : [sideOf(other, () => measureBuild(other))]),
-  sideOf('empty process', measureFloor),
+  sideOf('bare threads', measureBareThreads),
+  sideOf('empty process', measureEmptyProcess),
 ];
 for (let round = 0; round < rounds; round += 1)
   for (const side of round % 2 === 0 ? sides : sides.toReversed()) side.turns.push(await side.measure());
@@ -98,10 +103,29 @@ async function measureIdle(services: readonly Service[]): Promise<Samples> {
     leader: spans.filter(({ isLeading }) => isLeading).map(({ percent }) => percent),
     follower: spans.filter(({ isLeading }) => !isLeading).map(({ percent }) => percent),
     memory: spans.map(({ megabytes }) => megabytes),
+    collected: await Promise.all(services.map(collectedMegabytes)),
   };
 }
 
-async function measureFloor(): Promise<Samples> {
+async function collectedMegabytes(service: Service): Promise<number> {
+  const { uptimeMs } = await service.call('usage');
+  await delay(Math.max(0, collectedAfterMs - uptimeMs));
+  return (await service.call('usage')).megabytes;
+}
+
+async function measureBareThreads(): Promise<Samples> {
+  await using service = fork('bare-threads');
+  await service.ready();
+  const { cpuMs, megabytes } = await service.call('started');
+  return {
+    first: [cpuMs],
+    restart: [cpuMs],
+    memory: [megabytes],
+    collected: [await collectedMegabytes(service)],
+  };
+}
+
+async function measureEmptyProcess(): Promise<Samples> {
   await using service = fork();
   await service.ready();
   const { cpuMs, megabytes } = await service.call('started');

@@ -1,6 +1,7 @@
 /**
  * The process that `replica-cost.ts` measures: one replica of the build whose entry point is the first argument,
- * or an empty process without arguments. It imports nothing else, because that would count as the replica's cost.
+ * a floor if that argument is `bare-threads`, or an empty process without arguments. It imports nothing else, because
+ * that would count as the replica's cost.
  */
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import type * as Electorate from '../../src/replica/replica.js';
@@ -21,7 +22,8 @@ export interface Calls {
 
 const [library, options = ''] = process.argv.slice(2);
 let isLeading = false;
-if (library !== undefined) {
+if (library === 'bare-threads') await import('./bare-replica.js');
+else if (library !== undefined) {
   const { Replica } = (await import(library)) as typeof Electorate;
   const replica = await Replica.start(JSON.parse(options) as ReplicaOptions);
   void replica.lead(({ signal }) => {
