@@ -97,20 +97,20 @@ export async function runAndReport(
       progress.update(share, () => (name === 'stress' ? `under ${cell.name}` : cell.name || 'measuring')),
     onElection: (election, { share, cell }, soFar) => {
       // The elections of a stress run arrive just before that run, and mean nothing without it.
-      if (cell.runs === null) void resultFile?.savePartial(soFar, false);
+      if (cell.runs === null) void resultFile?.savePartialIfDue(soFar, share);
       progress.update(
         share,
         () => `${combinations.length > 1 ? `${cell.name}: ` : ''}${describeElection(election)}`,
       );
     },
-    onResult: (soFar, { cell }) => {
+    onResult: (soFar, { cell, share }) => {
       lastTurn = { cell, soFar };
       // A simulation records no suspensions, and its result is too large to summarize after each turn.
-      if (cell.engine !== 'simulation')
-        suspendedMs = soFar()
-          .cells.flatMap(({ suspensionsMs = [] }) => suspensionsMs)
-          .reduce((sum, ms) => sum + ms, 0);
-      return resultFile?.savePartial(soFar, cell.engine !== 'simulation');
+      if (cell.engine === 'simulation') return resultFile?.savePartialIfDue(soFar, share);
+      suspendedMs = soFar()
+        .cells.flatMap(({ suspensionsMs = [] }) => suspensionsMs)
+        .reduce((sum, ms) => sum + ms, 0);
+      return resultFile?.savePartial(soFar);
     },
   })
     .finally(progress.stop)

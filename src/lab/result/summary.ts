@@ -9,6 +9,7 @@ import {
   isFaultInduced,
   isTimed,
   isWon,
+  phaseNames,
   type Election,
   type Lateness,
   type Mark,
@@ -46,27 +47,20 @@ export function summarizeCell({
   const phased = faultInduced.filter(isWon);
   const ifSeen = (count: number): number => (cell.system === undefined ? count : Number.NaN);
   const { underLoad, averted, inRecovery } = unforcedElections({ elections, runs });
-  const phase = (name: keyof WonElection['phases']): Summary =>
-    summarize(phased.map(({ phases }) => phases[name]));
+  const stalled = new Set(faultInduced.filter(isStalled));
+  const times = summariesOf(won, 'ms');
   return {
-    ...summariesOf(won, 'ms'),
+    ...times,
     recoveredMs: summaryOf(afterFault.filter(isRecovered).map((election) => election.electedMs)),
-    phases:
-      phased.length === 0
-        ? null
-        : {
-            detect: phase('detect'),
-            lostRounds: phase('lostRounds'),
-            preVote: phase('preVote'),
-            vote: phase('vote'),
-            establish: phase('establish'),
-            ready: phase('ready'),
-          },
+    phases: phased.length === 0 ? null : phaseSummariesOf(phased),
     campaignMs: summaryOf(phased.map(campaignOf)),
     ...summariesOf(won, 'count'),
     lateMs: latenessOf(faultInduced),
-    quietMs: summaryOf(won.filter((election) => !isStalled(election)).map((election) => election.electedMs)),
-    stalled: faultInduced.filter(isStalled).length,
+    quietMs:
+      stalled.size === 0
+        ? times.electedMs
+        : summaryOf(won.filter((election) => !stalled.has(election)).map((election) => election.electedMs)),
+    stalled: stalled.size,
     marks: countMarks(faultInduced),
     splitVotes: ifSeen(faultInduced.reduce((sum, { splitVotes }) => sum + splitVotes, 0)),
     unelected: faultInduced.length - won.length,
@@ -86,12 +80,29 @@ function summariesOf(
   won: readonly Election[],
   unit: ElectionFigure['unit'],
 ): Pick<CellSummary, SummarizedField> {
+  const fields = summarizedFigures(unit).map(({ field }) => field);
+  return summarizeEach(fields, won, valueInElection);
+}
+
+function phaseSummariesOf(won: readonly WonElection[]): CellSummary['phases'] {
+  return summarizeEach(phaseNames, won, (name, { phases }) => phases[name]) as CellSummary['phases'];
+}
+
+/** Summarises several values in one pass, because fetching an election from memory takes longer than reading it. */
+function summarizeEach<Name extends string, E extends Election>(
+  names: readonly Name[],
+  elections: readonly E[],
+  valueOf: (name: Name, election: E) => number | null,
+): Record<Name, Summary | null> {
+  const columns = names.map((name) => ({ name, values: [] as number[] }));
+  for (const election of elections)
+    for (const { name, values } of columns) {
+      const value = valueOf(name, election);
+      if (value !== null) values.push(value);
+    }
   return Object.fromEntries(
-    summarizedFigures(unit).map(({ field }) => [
-      field,
-      summaryOf(won.map((election) => valueInElection(field, election))),
-    ]),
-  ) as Pick<CellSummary, SummarizedField>;
+    columns.map(({ name, values }) => [name, values.length === 0 ? null : summarize(values)]),
+  ) as Record<Name, Summary | null>;
 }
 
 function callsSummaryOf(runs: readonly Calls[]): CallsSummary | null {
@@ -120,7 +131,7 @@ function latenessOf(elections: readonly Election[]): CellSummary['lateMs'] {
 
 function countMarks(elections: readonly Election[]): Partial<Record<Mark, number>> {
   const marks: Partial<Record<Mark, number>> = {};
-  for (const mark of elections.flatMap((election) => election.marks)) marks[mark] = (marks[mark] ?? 0) + 1;
+  for (const election of elections) for (const mark of election.marks) marks[mark] = (marks[mark] ?? 0) + 1;
   return marks;
 }
 

@@ -16,7 +16,7 @@ import { idealCdf } from '../../lab/result/ideal.js';
 import { campaignOf, campaignsOf, latencySummary, measuredFaults } from '../../lab/result/latency.js';
 import { disturbedFaults, expectsIdleMachine } from '../../lab/result/machine-stalls.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
-import { summarize } from '../../lab/result/statistics.js';
+import { summarize, median } from '../../lab/result/statistics.js';
 import { idealInput } from '../../lab/result/summary.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
 import { inMs } from '../../base/text/format.js';
@@ -81,7 +81,7 @@ function remark(text: string, isNotable: boolean): Block[] {
 /** Says how much of the latency passes before the campaign, and how much the nodes need for the campaign itself. */
 function latencyParts(measured: CellResult): Block[] {
   const { cell, summary } = measured;
-  const campaignMs = summary.phases === null ? Infinity : summarize(campaignsOf(measured)).p50;
+  const campaignMs = summary.phases === null ? Infinity : medianCampaignMs(measured);
   if (summary.phases === null || campaignMs === Infinity) return [];
   const first = firstPhaseName(cell.fault);
   const subject = first === 'failure detection' ? 'Failure detection' : `The ${first}`;
@@ -90,6 +90,12 @@ function latencyParts(measured: CellResult): Block[] {
       `${subject} takes ${inMs(summary.phases.detect.p50)} of that, and the campaign ${inMs(campaignMs)} (each a p50).`,
     ),
   ];
+}
+
+/** The p50 of the campaign over all faults, whereas the summary covers those with a leader. */
+function medianCampaignMs(measured: CellResult): number {
+  const { campaignMs, unelected } = measured.summary;
+  return unelected === 0 && campaignMs ? campaignMs.p50 : median(campaignsOf(measured));
 }
 
 /** Explains the last of `won`, under the number that `explain --election` takes. */
@@ -105,7 +111,7 @@ function slowestElection(measured: CellResult, won: readonly TimedElection[]): B
       ? ''
       : ` Under ${cell.contention}, ${stall}.`;
   const { sentence, findings } = explain(slowest, measured);
-  const longerCampaignMs = (campaignOf(slowest) ?? 0) - summarize(campaignsOf(measured)).p50;
+  const longerCampaignMs = (campaignOf(slowest) ?? 0) - medianCampaignMs(measured);
   const delayMs = Math.max(longerCampaignMs, ...findings.map(({ lostMs }) => lostMs ?? 0));
   return remark(
     `Slowest election (no. ${elections.indexOf(slowest) + 1}${among}): ${sentence}${pause}`,

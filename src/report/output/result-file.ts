@@ -16,7 +16,10 @@ export class ResultFile {
   readonly #signal: AbortSignal;
   /** Where the partial result is saved, or null if none has been. */
   #partialPath: string | null = null;
-  #dueMs: number = performance.now() + minIntervalMs;
+  readonly #startedMs: number = performance.now();
+  #dueMs: number = this.#startedMs + minIntervalMs;
+  /** How long the experiment must run to make up for the last save. */
+  #amortizedAfterMs = 0;
 
   constructor(path: string, signal: AbortSignal) {
     this.#path = path;
@@ -24,18 +27,29 @@ export class ResultFile {
   }
 
   /**
+   * Saves a partial result, unless the last save is recent, or the experiment will end before it has made up for
+   * another.
+   * @param share The completed fraction of the experiment.
+   */
+  async savePartialIfDue(soFar: () => Result, share: number): Promise<void> {
+    const nowMs = performance.now();
+    const leftMs = ((nowMs - this.#startedMs) * (1 - share)) / share;
+    if (nowMs >= this.#dueMs && leftMs >= this.#amortizedAfterMs) await this.savePartial(soFar);
+  }
+
+  /**
    * Saves a partial result, if the output is a file. Write errors are ignored, because a full disk may have space
    * again by the end.
-   * @param isUrgent Whether to save even if the last save is recent.
    */
-  async savePartial(soFar: () => Result, isUrgent: boolean): Promise<void> {
+  async savePartial(soFar: () => Result): Promise<void> {
     const beganMs = performance.now();
-    if ((!isUrgent && beganMs < this.#dueMs) || !isFile(this.#path)) return;
+    if (!isFile(this.#path)) return;
     const result = soFar();
     // A file is written before the call returns.
     const saved = result.cells.some(isMeasured) ? this.save(result).catch(() => {}) : null;
     const nowMs = performance.now();
-    this.#dueMs = nowMs + Math.max(minIntervalMs, (nowMs - beganMs) / maxTimeShare);
+    this.#amortizedAfterMs = (nowMs - beganMs) / maxTimeShare;
+    this.#dueMs = nowMs + Math.max(minIntervalMs, this.#amortizedAfterMs);
     await saved;
   }
 

@@ -27,7 +27,7 @@ test('a partial result never overwrites the result of another run, and a run rem
     [first, 'first, later'],
   ] as const)
     // prettier-ignore
-    await file.savePartial(() => resultNamed(name, false), true);
+    await file.savePartial(() => resultNamed(name, false));
   t.deepEqual(held(), {
     'a.json': 'first, later',
     'a.unfinished.json': 'second',
@@ -35,6 +35,26 @@ test('a partial result never overwrites the result of another run, and a run rem
   });
   await third.save(resultNamed('third, complete', true));
   t.deepEqual(held(), { 'a.json': 'third, complete', 'a.unfinished.json': 'second' });
-  await first.savePartial(() => resultNamed('first, again', false), true);
+  await first.savePartial(() => resultNamed('first, again', false));
   t.like(held(), { 'a.json': 'third, complete', 'a.unfinished-2.json': 'first, again' });
 });
+
+for (const { runMs, savedAtMs } of [
+  { runMs: 14_000, savedAtMs: [1000] },
+  { runMs: 40_000, savedAtMs: [1000, 11_500, 22_000] },
+])
+  test.serial(`saves of 500 ms take at most 5 % of a run of ${runMs} ms`, async (t) => {
+    await using folder = await temporaryFolder();
+    let nowMs = 0;
+    performance.now = () => nowMs;
+    t.teardown(() => void Reflect.deleteProperty(performance, 'now'));
+    const file = new ResultFile(join(folder.path, 'a.json'), new AbortController().signal);
+    const saves: number[] = [];
+    const soFar = (): Result => {
+      saves.push(nowMs);
+      nowMs += 500;
+      return resultNamed('partial', false);
+    };
+    for (; nowMs < runMs; nowMs += 100) await file.savePartialIfDue(soFar, nowMs / runMs);
+    t.deepEqual(saves, savedAtMs);
+  });
