@@ -155,21 +155,25 @@ test.serial('without type stripping or a compiler, the error says what to do', a
   }
 });
 
-for (const experimentalDecorators of [false, true])
-  test.serial(
-    `regression: a decorator loads beside Rolldown, with experimentalDecorators ${experimentalDecorators}`,
-    async (t) => {
-      const files = {
-        ...manifest('module'),
-        ...erasable,
-        'counter.ts': decorated,
-        'tsconfig.json': JSON.stringify({ compilerOptions: { experimentalDecorators } }),
-        'app.mjs': app(esm),
-      };
-      const packages = { vitest: await installed('vitest'), typescript: await installed('typescript') };
-      await expectResult(t, writeProgram(t, files, packages), [await node(26), 'app.mjs']);
-    },
-  );
+for (const [what, rest] of [
+  ['a decorator', ''],
+  ['a decorator with an enum', '\nenum Unused { One }'],
+])
+  for (const experimentalDecorators of [false, true])
+    test.serial(
+      `regression: ${what} loads beside Rolldown, with experimentalDecorators ${experimentalDecorators}`,
+      async (t) => {
+        const files = {
+          ...manifest('module'),
+          ...erasable,
+          'counter.ts': decorated + rest,
+          'tsconfig.json': JSON.stringify({ compilerOptions: { experimentalDecorators } }),
+          'app.mjs': app(esm),
+        };
+        const packages = { vitest: await installed('vitest'), typescript: await installed('typescript') };
+        await expectResult(t, writeProgram(t, files, packages), [await node(26), 'app.mjs']);
+      },
+    );
 
 for (const compiler of ['tsx', 'typescript'] as const)
   test.serial(`without type stripping, the project's ${compiler} compiles it`, async (t) => {

@@ -29,7 +29,7 @@ type Format = 'module' | 'commonjs';
 
 /**
  * Returns the file as JavaScript, or null if there is no compiler. Each one reads `tsconfig.json`.
- * @param isStrict Set after a syntax error that is either a mistake or a decorator. TypeScript then throws for a
+ * @param isStrict Set after a syntax error that may be a mistake or a decorator. TypeScript then throws for a
  * mistake instead of guessing what was meant, and Rolldown comes last, because it keeps standard decorators.
  */
 export function compile(url: string, format: Format, isStrict: boolean): string | null {

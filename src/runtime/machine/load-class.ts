@@ -88,16 +88,33 @@ async function importModule(url: string, app: Application): Promise<unknown> {
   try {
     return await loadModule(url);
   } catch (error) {
-    // Type stripping leaves some syntax to V8, such as a decorator, whose error then has no code.
-    const isSyntax =
-      codeOf(error).endsWith('_TYPESCRIPT_SYNTAX') || (isTypeScript(url) && error instanceof SyntaxError);
-    if (!isSyntax || registerHooks === undefined) throw error;
-    // A compiler is only the fallback, because it may change the meaning of a module that Node.js can run.
-    if (!hasRetryHooks) registerHooks({ resolve: resolveRetried, load: loadRetried });
-    hasRetryHooks = true;
-    const mayBeMistake = codeOf(error) !== 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX';
-    return await loadModule(retryUrlOf(url, mayBeMistake));
+    return await retryWithCompiler(url, error);
   }
+}
+
+/**
+ * Loads a module again if its syntax was refused. A compiler is only the fallback, because it may change the meaning of a
+ * module that Node.js can run.
+ */
+async function retryWithCompiler(url: string, error: unknown): Promise<unknown> {
+  const isSyntax = codeOf(error).endsWith('_TYPESCRIPT_SYNTAX') || mayComeFromDecorator(url, error);
+  if (!isSyntax || registerHooks === undefined) throw error;
+  if (!hasRetryHooks) registerHooks({ resolve: resolveRetried, load: loadRetried });
+  hasRetryHooks = true;
+  if (codeOf(error) === 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX')
+    try {
+      return await loadModule(retryUrlOf(url, false));
+    } catch (again) {
+      if (!mayComeFromDecorator(url, again)) throw again;
+    }
+  return await loadModule(retryUrlOf(url, true));
+}
+
+/** V8 refuses a decorator with an error that has no code. Rolldown lowers a legacy one to helpers that it does not ship. */
+function mayComeFromDecorator(url: string, error: unknown): boolean {
+  return (
+    isTypeScript(url) && (error instanceof SyntaxError || messageOf(error).includes('@oxc-project/runtime'))
+  );
 }
 
 /** Returns a place from which the application's tsx can be required, or null if it does not run under tsx. */

@@ -81,7 +81,7 @@ function strictnessOf(url = ''): boolean | undefined {
 export function retryUrlOf(module: string, isStrict: boolean): string {
   const url = new URL(module);
   retriedPaths.set(url.pathname, isStrict);
-  url.searchParams.set('electorate-compiled', '1');
+  url.searchParams.set('electorate-compiled', isStrict ? '2' : '1');
   return url.href;
 }
 
