@@ -116,13 +116,8 @@ async function collectedMegabytes(service: Service): Promise<number> {
 async function measureBareThreads(): Promise<Samples> {
   await using service = fork('bare-threads');
   await service.ready();
-  const { cpuMs, megabytes } = await service.call('started');
-  return {
-    first: [cpuMs],
-    restart: [cpuMs],
-    memory: [megabytes],
-    collected: [await collectedMegabytes(service)],
-  };
+  const { cpuMs } = await service.call('started');
+  return { first: [cpuMs], restart: [cpuMs], collected: [await collectedMegabytes(service)] };
 }
 
 async function measureEmptyProcess(): Promise<Samples> {

@@ -58,7 +58,7 @@ export function summarizeCell({
     lateMs: latenessOf(faultInduced),
     quietMs:
       stalled.size === 0
-        ? times.electedMs
+        ? structuredClone(times.electedMs)
         : summaryOf(won.filter((election) => !stalled.has(election)).map((election) => election.electedMs)),
     stalled: stalled.size,
     marks: countMarks(faultInduced),
