@@ -237,11 +237,24 @@ for (const [what, entry, files] of [
       await expectResult(t, folder, [await node(version), 'app.mjs']);
     });
 
-for (const compiler of ['tsx', 'typescript'] as const)
-  test.serial(`a real mistake names its line, although ${compiler} is tried`, async (t) => {
+test.serial('a decorator without a compiler names the compilers that would do', async (t) => {
+  const folder = writeProgram(t, {
+    ...manifest('module'),
+    ...erasable,
+    'counter.ts': decorated,
+    'app.mjs': app(esm),
+  });
+  t.regex(
+    (await runProgram(folder, [await node(26), 'app.mjs'])).stdout,
+    /decorator.* esbuild, or TypeScript up to version 6/u,
+  );
+});
+
+for (const compiler of ['tsx', 'typescript', null] as const)
+  test.serial(`a real mistake names its line with ${compiler ?? 'no compiler'}`, async (t) => {
     const broken = `${erasable['double.ts']}\n\nconst list = [1 2];`;
     const files = { ...manifest('module'), ...erasable, 'double.ts': broken, 'app.mjs': app(esm) };
-    const folder = writeProgram(t, files, { [compiler]: await installed(compiler) });
+    const folder = writeProgram(t, files, compiler === null ? {} : { [compiler]: await installed(compiler) });
     t.regex(
       (await runProgram(folder, [await node(26), 'app.mjs'])).stdout,
       /^stateMachineFailed .*double\.ts[:(]3\b/su,

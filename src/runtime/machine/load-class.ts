@@ -49,7 +49,9 @@ export async function importClass(module: string, app: Application = application
   try {
     loaded = await importModule(url, app);
   } catch (error) {
-    throw new Error(messageOf(error) + remedy(url, error), { cause: error });
+    const advice = remedy(url, error);
+    const message = advice === '' ? messageOf(error) : messageOf(error).replace(/\.$/u, '');
+    throw new Error(locationOf(error) + message + advice, { cause: error });
   }
   // `import` presents the `exports` of a CommonJS module as its default, so a compiled default is one deeper.
   for (let depth = 0; depth < 2 && typeof loaded === 'object'; depth += 1)
@@ -148,6 +150,13 @@ function addHooks({ isCompiledByTool }: Application): void {
     );
 }
 
+/** Returns the file and line of a mistake that type stripping has found, which Node.js puts only into the stack. */
+function locationOf(error: unknown): string {
+  if (codeOf(error) !== 'ERR_INVALID_TYPESCRIPT_SYNTAX') return '';
+  const [, file, line] = /^([^?\n]+)(?:\?.*)?:(\d+)\n/u.exec((error as Error).stack ?? '') ?? [];
+  return file === undefined ? '' : `${file}:${line}: `;
+}
+
 /** Returns a sentence on what to do about an error that comes from how TypeScript is run, or nothing. */
 function remedy(url: string, error: unknown): string {
   const code = codeOf(error);
@@ -164,6 +173,8 @@ function remedy(url: string, error: unknown): string {
       : '';
   if (code === 'ERR_MODULE_NOT_FOUND')
     return `. The aliases and plugins of a test runner or bundler do not apply to a state machine: install the package, import by a relative path, ${underTsx}`;
+  if (registerHooks !== undefined && messageOf(error) === 'Invalid or unexpected token')
+    return `. If the module has a decorator, install esbuild, or TypeScript up to version 6. You can also ${underTsx}`;
   if (error instanceof SyntaxError || error instanceof ReferenceError || code.startsWith('ERR_IMPORT_'))
     return `. If the file is valid TypeScript, write it as an ES module that imports types with \`import type\`, ${underTsx}`;
   return '';
