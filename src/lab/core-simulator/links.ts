@@ -97,6 +97,7 @@ function lengthOf(message: Message): number {
  * Adds the queueing delay of both directions to a heartbeat reply, as the two ends of a real connection do.
  */
 export function addBacklog(message: Message, there: Link, back: Link, nowMs: number): Message {
+  if (there.bulk === null && back.bulk === null) return message;
   if (message.type !== 'appendEntriesReply' || message.entryCount > 0) return message;
   const backlogMs = (there.bulk?.backlog.longestMs(nowMs) ?? 0) + (back.bulk?.backlog.longestMs(nowMs) ?? 0);
   return backlogMs === 0 ? message : { ...message, backlogMs };

@@ -33,7 +33,9 @@ export class SimulatedNetwork {
   addNode(): void {
     const quality = goodQuality(this.#world.options.linkDelay);
     for (const links of this.#links) links.push(createLink(quality));
-    this.#links.push([...this.#links.map(() => createLink(quality)), createLink(quality)]);
+    const own: Link[] = [];
+    this.#links.push(own);
+    while (own.length < this.#links.length) own.push(createLink(quality));
   }
 
   /** Restores every link to its initial quality. */
@@ -62,12 +64,7 @@ export class SimulatedNetwork {
   #transmitTo(node: SimulatedNode, to: SimulatedNode, message: Message): void {
     const link = this.link(node, to);
     const arrivalNs = drawArrivalNs(link, this.#timeline.nowNs, this.#world.random);
-    const { entriesLost } = link.quality;
-    const hasData =
-      message.type === 'snapshotPart' ||
-      (message.type === 'appendEntries' && message.entries.length > 0) ||
-      (message.type === 'preVoteReply' && message.missing !== undefined);
-    if (arrivalNs < 0 || (entriesLost && hasData)) return;
+    if (arrivalNs < 0 || (link.quality.entriesLost && hasData(message))) return;
     const delivered = addBacklog(message, link, this.link(to, node), this.#timeline.nowMs);
     this.#timeline.schedule(
       queuedArrivalNs(link, delivered, this.#timeline.nowNs, arrivalNs),
@@ -100,4 +97,12 @@ export class SimulatedNetwork {
     invariant(link !== undefined, () => `no link ${from.id} → ${to.id}`);
     return link;
   }
+}
+
+function hasData(message: Message): boolean {
+  return (
+    message.type === 'snapshotPart' ||
+    (message.type === 'appendEntries' && message.entries.length > 0) ||
+    (message.type === 'preVoteReply' && message.missing !== undefined)
+  );
 }

@@ -3,7 +3,7 @@ import type { Mail } from '../../runtime/actor/mail.js';
 import type { Mailbox } from '../../runtime/actor/mailbox.js';
 import { asTerm, type NodeId, type Term } from '../../raft/brands.js';
 import type { Effect, HardState, PersistEffect, SetTimerEffect } from '../../raft/effects.js';
-import type { TimerName } from '../../raft/inputs.js';
+import { timerNames, type TimerName } from '../../raft/inputs.js';
 import {
   applyLogWrite,
   startOfLog,
@@ -209,7 +209,8 @@ export function createNode(
 export function shutDown(node: SimulatedNode): void {
   node.up = false;
   node.epoch += 1;
-  for (const slot of Object.values(node.timers)) {
+  for (const name of timerNames) {
+    const slot = node.timers[name];
     slot.wanted = null;
     slot.queuedNs = -1;
   }

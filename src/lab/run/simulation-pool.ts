@@ -40,6 +40,8 @@ const batchesPerWorker = 3;
 const maxThreads = 8;
 /** A worker thread needs about this long to load and compile the simulation, and slows the caller meanwhile. */
 const startAfterMs = 1000;
+/** A forecast of this much work starts the threads at once. The first batches run about ten times slower than later ones. */
+const longForecastMs = 20 * startAfterMs;
 
 export class SimulationPool {
   readonly #workers: number;
@@ -61,8 +63,8 @@ export class SimulationPool {
   }
 
   /**
-   * Starts the worker threads, which otherwise happens after a second of work. Never rejects: if they cannot
-   * start, the calling thread does all the work.
+   * Starts the worker threads, which otherwise happens after a second of work, or early in a long job. Never
+   * rejects: if they cannot start, the calling thread does all the work.
    */
   start(): Promise<void> {
     return (this.#starting ??= this.#startWorkers().catch(() => {}));
@@ -100,7 +102,10 @@ export class SimulationPool {
         // The cost of one input ranges from microseconds to seconds.
         size = Math.min(2 * size, Math.ceil((own.inputs.length * batchMs) / Math.max(tookMs, 0.001)));
         this.#spentMs += tookMs;
-        if (this.#spentMs >= startAfterMs) void this.start();
+        // The very first inputs mostly load and compile code, and forecast nothing.
+        const forecastMs =
+          this.#spentMs < 5 * batchMs ? 0 : (tookMs / own.inputs.length) * (all.length - next);
+        if (this.#spentMs >= startAfterMs || forecastMs >= longForecastMs) void this.start();
         await realImmediate();
       } else await pending[0]?.arrived;
       for (let first = pending[0]; first?.outputs; first = pending[0]) {

@@ -105,7 +105,7 @@ export class WorldLog {
     for (const [event, stamp] of this.#seen) analysis.see(event, stamp);
     this.#analysis = analysis;
     runUntil(running, cell, () => analysis.isOver);
-    const messages = this.#sentMs.filter((atMs) => atMs >= loss.atMs).length;
+    const messages = this.#sentMs.reduce((count, atMs) => count + Number(atMs >= loss.atMs), 0);
     return { analysis, log: this, messages, outageMs: null };
   }
 }

@@ -218,9 +218,10 @@ function headline(measured: CellResult): string {
   const load = (cell.contention ?? 'none') === 'none' ? '' : ` under ${cell.contention}`;
   const subject = `Election latency${isNew ? ' at cold start' : ''}`;
   const unstable = losses === null ? '' : `, but unstable: ${losses}`;
+  const withInterval = formatPercentiles(latency, formatMedianInterval(measured));
   return inTwoLines(
-    `${subject}${load}: ${formatPercentiles(latency, formatMedianInterval(measured))}${unstable}`,
-    `${subject}: ${formatPercentiles(latency, formatMedianInterval(measured))}${unstable}`,
+    `${subject}${load}: ${withInterval}${unstable}`,
+    `${subject}: ${withInterval}${unstable}`,
     `${subject}: ${formatPercentiles(latency)}${unstable}`,
   );
 }

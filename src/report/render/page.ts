@@ -123,6 +123,8 @@ function blockMarkup(block: Block, { drawn, numbers }: Context): Markup {
  * as `hog:400/1000@leader`.
  */
 function textMarkup(text: string): Markup[] {
+  // Most of the tens of thousands of table cells in a page have none of these signs.
+  if (!/[`+@:–(]/u.test(text)) return [markup`${withUnits(text)}`];
   return withUnits(text)
     .split(/(`[^`]*`)/u)
     .map((part) =>

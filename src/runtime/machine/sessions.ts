@@ -16,16 +16,15 @@ interface Session {
 
 export class Sessions {
   /** The sessions by ID, least recently used first. */
-  readonly #sessions: Map<number, Session>;
+  readonly #sessions = new Map<number, Session>();
   /** The ID of the most recently used session, or 0 if unknown. */
   #lastId = 0;
 
   /** @param written serialized sessions, as returned by `write` */
   constructor(written: JsonValue = []) {
     const sessions = written as readonly (readonly [number, number, readonly [number, MachineResult][]])[];
-    this.#sessions = new Map(
-      sessions.map(([id, unanswered, results]) => [id, { unanswered, results: new Map(results) }]),
-    );
+    for (const [id, unanswered, results] of sessions)
+      this.#sessions.set(id, { unanswered, results: new Map(results) });
   }
 
   write(): JsonValue {
