@@ -15,6 +15,7 @@ import { isConfiguration } from '../../runtime/storage/parse-stored.js';
 import type { FromHosted, ToHosted, RemoteMethod } from './hosted-messages.js';
 import { isNodeEvent } from '../../runtime/supervision/leader-view.js';
 import { signals, type Signal } from './node-process.js';
+import { withoutModelRules, type CoreOptions } from '../../raft/options.js';
 
 /** The WebSocket subprotocol. It names the oldest compatible release, so change it only with an incompatible frame. */
 export const hostProtocol = 'electorate-host-json-0.2.0';
@@ -30,7 +31,13 @@ export type ToHost =
 export type ProcessCommand = ToHosted | { readonly type: 'kill'; readonly signal: Signal };
 
 export type FromHost =
-  | { readonly type: 'pong'; readonly atMs: number; readonly peerMs: number }
+  | {
+      readonly type: 'pong';
+      readonly atMs: number;
+      readonly peerMs: number;
+      /** Absent up to 1.0.0, whose hosts refuse the {@link modelOptionsOf} a node. */
+      readonly knowsModels?: true;
+    }
   | ({ readonly process: number } & (
       | FromHosted
       | { readonly type: 'disconnected' }
@@ -43,10 +50,20 @@ export type FromHost =
  */
 const laterRules = ['resendVoteRequests', 'voterSendsEntries', 'slowLeaderHandover'] as const;
 
+const modelRules = Object.keys(withoutModelRules) as (keyof typeof withoutModelRules)[];
+
+/** Names the options in use that model another implementation. Unused ones stay out of a `start` frame. */
+export function modelOptionsOf({ rules, quorumCheckMs }: CoreOptions): string[] {
+  const used = modelRules.filter((name) => rules[name]).map((name) => `rules.${name}`);
+  return quorumCheckMs === undefined ? used : [...used, 'quorumCheckMs'];
+}
+
 export function writeHostFrame(frame: ToHost | FromHost): string {
   if (frame.type === 'start') {
-    const fields = Object.fromEntries(laterRules.map((name) => [name, frame.settings.options.rules[name]]));
-    return JSON.stringify({ ...withLaterRules(frame, () => undefined), ...fields });
+    const { rules } = frame.settings.options;
+    const fields = Object.fromEntries(laterRules.map((name) => [name, rules[name]]));
+    const omitted = [...laterRules, ...modelRules.filter((name) => !rules[name])];
+    return JSON.stringify({ ...withRules(frame, omitted, () => undefined), ...fields });
   }
   if (frame.type === 'outgoing') return JSON.stringify({ ...frame, messages: frame.messages.map(packed) });
   if (frame.type !== 'call' || frame.verb !== 'deliver') return JSON.stringify(frame);
@@ -58,20 +75,24 @@ export function writeHostFrame(frame: ToHost | FromHost): string {
 /** Parses a frame from a cluster. Throws an Error if it is malformed. */
 export function readToHost(text: string): ToHost {
   const frame = checked<ToHost>(text, toHost);
-  if (frame.type === 'start') return withLaterRules(frame, (name) => Reflect.get(frame, name) === true);
+  if (frame.type === 'start') {
+    const omitted = [...laterRules, ...modelRules.filter((name) => !(name in frame.settings.options.rules))];
+    return withRules(frame, omitted, (name) => Reflect.get(frame, name) === true);
+  }
   if (frame.type !== 'call' || frame.verb !== 'deliver') return frame;
   const [deliveries] = frame.values as [readonly Delivery[]];
   const values = [deliveries.map((delivery) => ({ ...delivery, message: unpacked(delivery.message) }))];
   return { ...frame, values };
 }
 
-function withLaterRules(
+function withRules(
   frame: Extract<ToHost, { type: 'start' }>,
+  names: readonly string[],
   isOn: (name: string) => boolean | undefined,
 ): ToHost {
   const { settings } = frame;
-  const later = Object.fromEntries(laterRules.map((name) => [name, isOn(name)]));
-  const rules = { ...settings.options.rules, ...later };
+  const changed = Object.fromEntries(names.map((name) => [name, isOn(name)]));
+  const rules = { ...settings.options.rules, ...changed };
   return { ...frame, settings: { ...settings, options: { ...settings.options, rules } } };
 }
 

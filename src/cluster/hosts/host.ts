@@ -265,7 +265,8 @@ class ClusterSession {
   #take(frame: ToHost): void {
     // Frames may still arrive after the session has started to close.
     if (this.#closed !== null) return;
-    if (frame.type === 'ping') return this.#send({ type: 'pong', atMs: frame.atMs, peerMs: sharedNowMs() });
+    if (frame.type === 'ping')
+      return this.#send({ type: 'pong', atMs: frame.atMs, peerMs: sharedNowMs(), knowsModels: true });
     if (frame.type === 'start') return this.#start(frame);
     const child = this.#processes.get(frame.process);
     if (frame.type === 'kill') child?.kill(frame.signal);

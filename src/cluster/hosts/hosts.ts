@@ -29,6 +29,7 @@ import {
   hostProtocol,
   readFromHost,
   writeHostFrame,
+  modelOptionsOf,
   type FromHost,
   type ProcessCommand,
   type ToHost,
@@ -37,6 +38,7 @@ import { findSecret, secretHeader } from './host-secret.js';
 import type { FromHosted, ToHosted } from './hosted-messages.js';
 import { NodeProcess, SocketChannels, type Hosting, type Signal } from './node-process.js';
 import type { NodeSettings, NodeThreadListener } from '../../runtime/supervision/node-thread.js';
+import type { CoreOptions } from '../../raft/options.js';
 
 /**
  * The number of pings that measure a host's clock offset before the cluster starts. Later pings keep refining
@@ -90,7 +92,7 @@ export class Hosts implements Hosting {
     if (connection === undefined) throw new Error('No host is connected');
     const credentials = this.#credentials.get(settings.id) ?? null;
     // The host overrides `host` with the interface that it listens on.
-    return new NodeProcess(settings, listener, connection.fork(), {
+    return new NodeProcess(settings, listener, connection.fork(settings.options), {
       host: connection.name,
       name: connection.name,
       credentials,
@@ -114,15 +116,18 @@ export class Hosts implements Hosting {
 class HostConnection {
   /** The host's name or IP address, without the port. */
   readonly name: string;
+  readonly #address: string;
   readonly #socket: WebSocket;
   readonly #clock = new ClockOffset();
   readonly #processes = new Map<number, RemoteProcess>();
   #lastProcess = 0;
   #pinged: (() => void) | null = null;
   #lost: string;
+  #knowsModels = false;
 
   private constructor(address: string, socket: WebSocket, wire: Socket) {
     this.name = checkAddress('hosts', address, null).host;
+    this.#address = address;
     this.#socket = socket;
     this.#lost = `the connection to ${address} was lost, along with the nodes and stores on that host (start a new cluster)`;
     receiveFrames(socket, wire, readFromHost, {
@@ -183,8 +188,18 @@ class HostConnection {
     return this.#clock.best?.boundMs ?? 0;
   }
 
-  /** Creates the handle of a new process on the host. Sending `start` to it spawns the process. */
-  fork(): RemoteProcess {
+  /**
+   * Creates the handle of a new process on the host. Sending `start` to it spawns the process.
+   *
+   * @throws {ElectorateError} `startFailed` if the host is too old for these options.
+   */
+  fork(options: CoreOptions): RemoteProcess {
+    const [lacking] = this.#knowsModels ? [] : modelOptionsOf(options);
+    if (lacking !== undefined)
+      throw new ElectorateError(
+        'startFailed',
+        `The host ${this.#address} runs a release that lacks \`${lacking}\`. Upgrade electorate there, or use the design standard or vanilla`,
+      );
     this.#lastProcess += 1;
     const number = this.#lastProcess;
     const child = new RemoteProcess((command, done) => this.#send({ ...command, process: number }, done));
@@ -212,6 +227,7 @@ class HostConnection {
 
   #receive(frame: FromHost): void {
     if (frame.type === 'pong') {
+      this.#knowsModels = frame.knowsModels === true;
       this.#clock.learn(frame.atMs, frame.peerMs, sharedNowMs());
       this.#pinged?.();
       return;

@@ -2,8 +2,9 @@
 import test from 'ava';
 import { readToHost, writeHostFrame, type ToHost } from '../../../src/cluster/hosts/host-frames.js';
 import { resolveClusterOptions } from '../../../src/base/options/cluster-options.js';
-import { nodeOptions } from '../../../src/base/options/node-options.js';
+import { nodeOptions, resolveNodeOptions } from '../../../src/base/options/node-options.js';
 import { startWith } from './guest.js';
+import { designNames } from '../../../src/base/options/designs.js';
 
 for (const rule of ['resendVoteRequests', 'voterSendsEntries', 'slowLeaderHandover']) {
   for (const profile of ['standard', 'vanilla'] as const) {
@@ -22,3 +23,36 @@ for (const rule of ['resendVoteRequests', 'voterSendsEntries', 'slowLeaderHandov
     });
   }
 }
+
+const rulesOfFirstHost = [
+  'askWhileWriting',
+  'controlLane',
+  'drainBeforeSuspect',
+  'earlyLoss',
+  'exitNotice',
+  'fineTimers',
+  'lease',
+  'preVote',
+  'promptStart',
+  'quorumCheck',
+  'rankedSuccessors',
+  'restartWait',
+  'retryWait',
+  'runningClock',
+  'stepDownOnVoteTimeout',
+];
+
+for (const profile of ['standard', 'vanilla'] as const)
+  test(`regression: a ${profile} cluster sends only the rules that every released host knows`, (t) => {
+    const { options } = nodeOptions(resolveClusterOptions({ profile }));
+    const sent = JSON.parse(writeHostFrame(startWith({ options }) as ToHost)).settings.options;
+    t.deepEqual(Object.keys(sent.rules).toSorted(), rulesOfFirstHost);
+    t.false('quorumCheckMs' in sent);
+  });
+
+for (const design of designNames)
+  test(`a host gives its node the options of the design ${design}`, (t) => {
+    const { options } = nodeOptions(resolveClusterOptions({ design }));
+    const frame = readToHost(writeHostFrame(startWith({ options }) as ToHost));
+    t.deepEqual(frame.type === 'start' && resolveNodeOptions(frame.settings).options, options);
+  });

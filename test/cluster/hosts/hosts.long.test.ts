@@ -130,6 +130,12 @@ test.serial(
   },
 );
 
+test.serial('a host runs a design that models another implementation', async (t) => {
+  await using host = await openHost(anywhere, null, () => {});
+  await using cluster = await Cluster.start({ nodes: 1, hosts: [host.address], design: 'sofajraft' });
+  await t.notThrowsAsync(cluster.propose(1));
+});
+
 test('local-only options are rejected together with hosts', async (t) => {
   const hosts = ['127.0.0.1:7500'];
   for (const [options, name] of [

@@ -1,10 +1,11 @@
 /** A host of a release accepts this version's clusters, so it must understand all that they send. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import type { ExecutionContext } from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { freePorts } from '../../runtime/network/support.js';
 import { buildReleases, fileOf } from '../../released/builds.js';
-import { releasesSince } from '../../released/releases.js';
+import { releasesSince, type Release } from '../../released/releases.js';
 import { history } from '../../released/sources.js';
 import { testRequiring } from '../../support/requirements.js';
 
@@ -12,17 +13,36 @@ const releases = releasesSince('0.2.0-first');
 
 buildReleases(releases);
 
+async function startHost(t: ExecutionContext, release: Release): Promise<string> {
+  const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+  const host = spawn(process.execPath, [fileOf(release, 'src/cli/main.js'), 'host', '--listen', address]);
+  t.teardown(async () => void (host.kill() && (await once(host, 'exit'))));
+  await Promise.race([once(host.stdout, 'data'), once(host.stderr, 'data')]);
+  return address;
+}
+
 for (const release of releases)
   testRequiring('posix', history).serial(
     `regression: a hang does not end a cluster on a host of ${release}`,
     async (t) => {
-      const address = `127.0.0.1:${(await freePorts(1))[0]}`;
-      const host = spawn(process.execPath, [fileOf(release, 'src/cli/main.js'), 'host', '--listen', address]);
-      t.teardown(async () => void (host.kill() && (await once(host, 'exit'))));
-      await Promise.race([once(host.stdout, 'data'), once(host.stderr, 'data')]);
+      const address = await startHost(t, release);
       await using cluster = await Cluster.start({ nodes: 1, hosts: [address] });
       await cluster.hang('n1');
       await cluster.resume('n1');
       await t.notThrowsAsync(cluster.propose(1));
+    },
+  );
+
+for (const [name, options] of [
+  ['rules.preVoteRetry', { design: 'etcd' }],
+  ['quorumCheckMs', { quorumCheckMs: 0 }],
+] as const)
+  testRequiring('posix', history).serial(
+    `a host of 1.0.0 lacks ${name}, and the error says so`,
+    async (t) => {
+      await t.throwsAsync(Cluster.start({ nodes: 3, hosts: [await startHost(t, '1.0.0')], ...options }), {
+        code: 'startFailed',
+        message: new RegExp(`lacks \`${name}\`. Upgrade`, 'u'),
+      });
     },
   );
