@@ -10,10 +10,6 @@ import type { Trouble } from '../result/trouble.js';
 const maxMessageLength = 2_000;
 /** The events of two nodes do not arrive this many terms apart. */
 const rememberedTerms = 10_000;
-/** A simulation looks up each of its events, which a set does faster than the table. */
-const routineTypes = new Set(
-  Object.entries(eventClasses).flatMap(([type, rule]) => (rule === 'routine' ? [type] : [])),
-);
 
 /** Reports each event that `eventClasses` does not class as routine, and each term with two leaders. */
 export class TroubleWatch {
@@ -37,9 +33,8 @@ export class TroubleWatch {
 
   /** Takes an event of a simulated core. It copies no routine event, because that would slow the simulation. */
   seeSimulated(event: CoreEvent | ActorEvent, stamp: EventStamp): void {
-    const { type } = event;
-    if (!routineTypes.has(type)) this.see({ ...stamp, ...event });
-    else if (type === 'elected') this.#checkOneLeader(stamp.node, event.term);
+    if (eventClasses[event.type] !== 'routine') this.see({ ...stamp, ...event });
+    else if (event.type === 'elected') this.#checkOneLeader(stamp.node, event.term);
   }
 
   /** A node notices a second leader only if it hears from both. */
