@@ -136,7 +136,8 @@ withQuota.serial(
       'quota:50@n1+stop:50000/50001@n1+burners:1@current-leader',
     );
     const burner = membersOf(cgroupOf(first)).find((pid) => pid !== first) ?? 0;
-    await eventually(async () => stateOf(burner) === 'T');
+    // A process stops only when it next gets a CPU.
+    await eventually(async () => stateOf(burner) === 'T' && stateOf(first) === 'T');
     await containers.update({ leader: n2, pids });
     await eventually(async () => stateOf(burner) === 'R');
     t.deepEqual([cgroupOf(burner), stateOf(first)], [cgroupOf(process.pid), 'T']);

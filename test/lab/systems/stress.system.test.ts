@@ -6,12 +6,14 @@ import { testRequiring } from '../../support/requirements.js';
 
 const test = testRequiring('/proc');
 const system = fileURLToPath(new URL('spinners.js', import.meta.url));
+/** The kernel counts CPU time in steps of 10 ms, and a spinner on a busy machine needs this long for several. */
+const durationMs = 3000;
 
 test("a pause covers a member's child process, and what cannot be seen is null", async (t) => {
   const result = await stress({
     system,
     contentions: ['stop:5000/5001@current-leader'],
-    durationMs: 600,
+    durationMs,
     cluster: { nodes: 3 },
   });
   const [control, paused] = result.cells.map(({ runs }) => runs[0]?.system?.members[0]?.cpuMs ?? Number.NaN);
@@ -38,7 +40,7 @@ testRequiring('/proc', { program: 'setsid' })(
     const { cells } = await stress({
       system: fileURLToPath(new URL('detached-spinners.js', import.meta.url)),
       contentions: ['stop:5000/5001@current-leader'],
-      durationMs: 600,
+      durationMs,
       cluster: { nodes: 1 },
     });
     const [control, paused] = cells.map(({ runs }) => runs[0]?.system?.members[0]?.cpuMs ?? Number.NaN);
