@@ -22,7 +22,6 @@ const labels = {
   leader: 'Idle leader, % of a core',
   follower: 'Idle follower, % of a core',
   memory: 'Resident memory, MB',
-  collected: 'The same after 45 s, MB',
 };
 type Samples = Partial<Record<keyof typeof labels, readonly number[]>>;
 
@@ -34,8 +33,6 @@ const { values, positionals } = parseArgs({
 });
 const rounds = Number(values.rounds ?? size(3, 1));
 const idleMs = 1000 * Number(values.seconds ?? size(10, 0.2));
-/** V8 returns the garbage of a start to the system after 8 s on Node.js 20, and after 30 s on Node.js 26. */
-const collectedAfterMs = size(45_000, 0);
 const ids = ['a', 'b', 'c'];
 const [other] = positionals;
 if (other !== undefined && !existsSync(join(other, 'dist/src/index.js'))) {
@@ -49,8 +46,8 @@ const own = sideOf('this build', () => measureBuild(ownBuild));
 const sides = [
   own,
   ...(other === undefined ? [] : [sideOf(other, () => measureBuild(other))]),
-  sideOf('bare threads', measureBareThreads),
-  sideOf('empty process', measureEmptyProcess),
+  sideOf('bare threads', () => measureFloor('bare-threads')),
+  sideOf('empty process', measureFloor),
 ];
 for (let round = 0; round < rounds; round += 1)
   for (const side of round % 2 === 0 ? sides : sides.toReversed()) side.turns.push(await side.measure());
@@ -103,28 +100,15 @@ async function measureIdle(services: readonly Service[]): Promise<Samples> {
     leader: spans.filter(({ isLeading }) => isLeading).map(({ percent }) => percent),
     follower: spans.filter(({ isLeading }) => !isLeading).map(({ percent }) => percent),
     memory: spans.map(({ megabytes }) => megabytes),
-    collected: await Promise.all(services.map(collectedMegabytes)),
   };
 }
 
-async function collectedMegabytes(service: Service): Promise<number> {
-  const { uptimeMs } = await service.call('usage');
-  await delay(Math.max(0, collectedAfterMs - uptimeMs));
-  return (await service.call('usage')).megabytes;
-}
-
-async function measureBareThreads(): Promise<Samples> {
-  await using service = fork('bare-threads');
+async function measureFloor(...args: string[]): Promise<Samples> {
+  await using service = fork(...args);
   await service.ready();
   const { cpuMs } = await service.call('started');
-  return { first: [cpuMs], restart: [cpuMs], collected: [await collectedMegabytes(service)] };
-}
-
-async function measureEmptyProcess(): Promise<Samples> {
-  await using service = fork();
-  await service.ready();
-  const { cpuMs, megabytes } = await service.call('started');
-  return { first: [cpuMs], restart: [cpuMs], memory: [megabytes] };
+  const { memory = [] } = await measureIdle([service]);
+  return { first: [cpuMs], restart: [cpuMs], memory };
 }
 
 function fork(...args: string[]): Service {
