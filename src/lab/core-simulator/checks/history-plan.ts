@@ -251,7 +251,7 @@ function drawQuorumPatience(seed: number, adaptiveTimeout: AdaptiveTimeout | nul
   return drawInt(streamOf(seed, 'quorum patience'), 4) === 0 ? 3 : 1;
 }
 
-/** Makes nodes snapshot and compact every few entries in half of the histories. */
+/** Makes nodes snapshot and compact every few entries in 50 % of the histories. */
 function drawSnapshots(seed: number): Pick<WorldOptions, 'snapshotAfter' | 'snapshotLoss'> {
   const random = streamOf(seed, 'snapshots');
   if (drawInt(random, 2) === 0) return {};
