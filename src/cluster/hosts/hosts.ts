@@ -198,7 +198,7 @@ class HostConnection {
     if (lacking !== undefined)
       throw new ElectorateError(
         'startFailed',
-        `The host ${this.#address} runs a release that lacks \`${lacking}\`. Upgrade electorate there, or use the design standard or vanilla`,
+        `The host ${this.#address} runs a release that lacks \`${lacking}\`. Upgrade electorate there, or leave out that option and any design that sets it`,
       );
     this.#lastProcess += 1;
     const number = this.#lastProcess;
