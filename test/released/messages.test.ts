@@ -37,6 +37,7 @@ testRecording('0.7.0', 'e0e348af.jsonl', [...firstFrameTypes, 'exitSocket'], 220
 testRecording('0.8.0', '4cf90294.jsonl', [...firstFrameTypes, 'exitSocket'], 220_907_026);
 testRecording('0.9.0', '2f93bbbe.jsonl', [...firstFrameTypes, 'exitSocket'], 220_939_698);
 testRecording('1.0.0', 'f50c9a9f.jsonl', [...firstFrameTypes, 'exitSocket'], 220_986_926);
+testRecording('1.1.0', '32d9462e.jsonl', [...firstFrameTypes, 'exitSocket'], 221_051_675);
 
 function testRecording(
   release: Release,

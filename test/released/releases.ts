@@ -17,6 +17,7 @@ export const commits = {
   '0.8.0': '4cf90294',
   '0.9.0': '2f93bbbe',
   '1.0.0': 'f50c9a9f',
+  '1.1.0': '32d9462e',
 } as const;
 
 export type Release = keyof typeof commits;
