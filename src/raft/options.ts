@@ -6,7 +6,7 @@
 
 /**
  * Switches for the individual features of the election protocol, so that the effect of each can be measured.
- * The `standard` design enables all but `slowLeaderHandover` and the last four, which model other implementations. The
+ * The `standard` design enables all but `slowLeaderHandover` and the last six, which model other implementations. The
  * `vanilla` design enables only `fineTimers`, `drainBeforeSuspect` and `controlLane`.
  */
 export interface Rules {
@@ -26,8 +26,8 @@ export interface Rules {
    */
   readonly quorumCheck: boolean;
   /**
-   * A candidate whose round is lost or times out becomes a follower again. If false, it stays a candidate and
-   * campaigns in the next term.
+   * A candidate whose round is lost or times out becomes a follower again. If false, it campaigns in the next term,
+   * or starts a pre-vote with `preVoteRetry`.
    */
   readonly stepDownOnVoteTimeout: boolean;
   /**
@@ -120,6 +120,16 @@ export interface Rules {
    * never counts as unfit. It acts only with `quorumCheck`, and is on in the designs `sofajraft`, `etcd` and `hashicorp`.
    */
   readonly plainQuorumCheck?: boolean;
+  /**
+   * A write pauses its node like a stall: the node sends nothing, and its running clock stops. It is on in the design
+   * `etcd`.
+   */
+  readonly pauseWhileWriting?: boolean;
+  /**
+   * Heartbeats and their replies go on however long a write of entries takes, so a leader whose disk hangs stays. It is
+   * on in the designs `sofajraft` and `hashicorp`.
+   */
+  readonly heartbeatsIgnoreDisk?: boolean;
 }
 
 /** The rules that only model other implementations, with their values in `standard` and `vanilla`. */
@@ -128,6 +138,8 @@ export const withoutModelRules = {
   leaseUntilTimeout: false,
   preVoteRetry: false,
   plainQuorumCheck: false,
+  pauseWhileWriting: false,
+  heartbeatsIgnoreDisk: false,
 } as const;
 
 /**

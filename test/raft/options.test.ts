@@ -27,7 +27,15 @@ test('the standard profile enables all but five rules, vanilla only the machine-
   t.deepEqual(Object.keys(standardRules), Object.keys(vanillaRules));
   t.deepEqual(
     Object.entries(standardRules).flatMap(([rule, on]) => (on ? [] : [rule])),
-    ['slowLeaderHandover', 'repeatingTimer', 'leaseUntilTimeout', 'preVoteRetry', 'plainQuorumCheck'],
+    [
+      'slowLeaderHandover',
+      'repeatingTimer',
+      'leaseUntilTimeout',
+      'preVoteRetry',
+      'plainQuorumCheck',
+      'pauseWhileWriting',
+      'heartbeatsIgnoreDisk',
+    ],
   );
   const { fineTimers, drainBeforeSuspect, controlLane, ...rules } = vanillaRules;
   t.true(fineTimers && drainBeforeSuspect && controlLane);

@@ -50,6 +50,8 @@ const ruleTable: RuleTable = {
     about: 'pre-votes work as in other libraries, and start as soon as a round times out',
   },
   plainQuorumCheck: { type: 'switch', about: "the quorum check only looks at the age of a quorum's replies" },
+  pauseWhileWriting: { type: 'switch', about: 'a write pauses its node' },
+  heartbeatsIgnoreDisk: { type: 'switch', about: 'heartbeats never stop for a write' },
 };
 
 /**
@@ -387,6 +389,12 @@ export function checkRules(
     rules.lease,
     unsafeCombination || isAsDesigned || rules.lease === rules.quorumCheck,
     `to equal \`rules.quorumCheck\` (${rules.quorumCheck}) unless \`unsafeCombination\` is set (one without the other can leave a cluster without a leader)`,
+  );
+  checkOption(
+    'rules.heartbeatsIgnoreDisk',
+    rules.heartbeatsIgnoreDisk,
+    !(rules.heartbeatsIgnoreDisk && rules.pauseWhileWriting),
+    'to be off with `rules.pauseWhileWriting`, which stops the heartbeats during a write',
   );
   checkOption(
     'voteTimeoutMs',

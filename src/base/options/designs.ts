@@ -35,26 +35,28 @@ export const designs: Readonly<Record<Design, DesignDefinition>> = {
   // See `handleElectionTimeout`, `handleVoteTimeout`, `heartbeatTimeout` and `checkDeadNodes0` in NodeImpl.java of 1.4.1.
   sofajraft: {
     models: 'SOFAJRaft',
-    rules: { ...libraryRules, repeatingTimer: true, askWhileWriting: true },
+    rules: { ...libraryRules, repeatingTimer: true, askWhileWriting: true, heartbeatsIgnoreDisk: true },
     times: (timeoutMs) => ({ electionJitterMs: timeoutMs, heartbeatMs: Math.max(10, timeoutMs / 10) }),
     quorumCheck: (timeoutMs) => ({ quorumPatience: 0.9, quorumCheckMs: timeoutMs / 2 }),
   },
   // See `tickElection`, `tickHeartbeat` and `Step` in raft.go of 3.7.0. The library counts ticks, and a paused process
-  // gets none. That is the running clock, with a stall grace as long as the longest timeout.
+  // gets none. That is the running clock, with a stall grace as long as the longest timeout. The etcd server
+  // ticks, writes and sends in one loop, so a write pauses the node too.
   etcd: {
     models: 'etcd/raft',
-    rules: { ...libraryRules, runningClock: true },
+    rules: { ...libraryRules, runningClock: true, pauseWhileWriting: true },
     times: (timeoutMs) => ({ electionJitterMs: timeoutMs, stallGraceMs: 2 * timeoutMs }),
     quorumCheck: (timeoutMs) => ({ quorumPatience: 1, quorumCheckMs: timeoutMs }),
   },
   // See `runFollower`, `runCandidate`, `requestPreVote` and `checkLeaderLease` in raft.go of 1.8.0. The library draws
-  // each heartbeat interval from T/10 to T/5, and the design uses the mean.
+  // each heartbeat interval from T/10 to T/5, and `replicate` sends another message after one to two `CommitTimeout`s,
+  // whose default is T/20. Together, that is one message every T/20 on average.
   hashicorp: {
     models: 'hashicorp/raft',
-    rules: { ...libraryRules, repeatingTimer: true, leaseUntilTimeout: true },
+    rules: { ...libraryRules, repeatingTimer: true, leaseUntilTimeout: true, heartbeatsIgnoreDisk: true },
     times: (timeoutMs) => ({
       electionJitterMs: timeoutMs,
-      heartbeatMs: Math.max(minHeartbeatMs, (3 * timeoutMs) / 20),
+      heartbeatMs: Math.max(minHeartbeatMs, timeoutMs / 20),
     }),
     quorumCheck: () => ({ quorumPatience: 0.5 }),
   },

@@ -84,6 +84,10 @@ export class NodeClock {
   #alertUntilMs = 0;
   #lastMs: number;
   #lostMs = 0;
+  /** The time that pauses have excluded. It is kept apart from `#lostMs`, which reports stalls of the thread. */
+  #pausedMs = 0;
+  /** The reading at which the running clock stops during a pause. */
+  #limitMs = Number.POSITIVE_INFINITY;
 
   /**
    * @param excludesStalls False if the `runningClock` rule is off. Both clocks then show the same time.
@@ -111,6 +115,21 @@ export class NodeClock {
     return this.#lostMs;
   }
 
+  /** Stops the running clock until `resume`. Like a stall, the pause counts as at most one tick. */
+  pause(): void {
+    if (this.#excludesStalls) this.#limitMs = this.read().runningMs + this.#tickMs;
+  }
+
+  resume(): void {
+    this.read();
+    this.#limitMs = Number.POSITIVE_INFINITY;
+  }
+
+  /** Converts a deadline of the running clock to the shared clock. Returns Infinity if a pause must end first. */
+  sharedMsOf(runningMs: number): number {
+    return runningMs >= this.#limitMs ? Number.POSITIVE_INFINITY : runningMs + this.#lostMs + this.#pausedMs;
+  }
+
   read(): Time {
     const nowMs = this.#loop.nowMs();
     const lastMs = this.#lastMs;
@@ -120,7 +139,8 @@ export class NodeClock {
       if (this.#excludesStalls) this.#lostMs += nowMs - lastMs - this.#tickMs;
       this.#onStall(lastMs, nowMs);
     }
-    return { nowMs, runningMs: nowMs - this.#lostMs };
+    this.#pausedMs = Math.max(this.#pausedMs, nowMs - this.#lostMs - this.#limitMs);
+    return { nowMs, runningMs: nowMs - this.#lostMs - this.#pausedMs };
   }
 
   /** Like `read`, but does not count as a reading, so that a look at a node does not change how it measures stalls. */
@@ -128,7 +148,7 @@ export class NodeClock {
     const nowMs = this.#loop.nowMs();
     const gapMs = nowMs - this.#lastMs;
     const lostMs = this.#lostMs + (this.#excludesStalls && this.#isStall(gapMs) ? gapMs - this.#tickMs : 0);
-    return { nowMs, runningMs: nowMs - lostMs, lostMs };
+    return { nowMs, runningMs: Math.min(nowMs - lostMs - this.#pausedMs, this.#limitMs), lostMs };
   }
 
   #isStall(gapMs: number): boolean {

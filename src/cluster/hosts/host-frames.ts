@@ -15,7 +15,7 @@ import { isConfiguration } from '../../runtime/storage/parse-stored.js';
 import type { FromHosted, ToHosted, RemoteMethod } from './hosted-messages.js';
 import { isNodeEvent } from '../../runtime/supervision/leader-view.js';
 import { signals, type Signal } from './node-process.js';
-import { withoutModelRules, type CoreOptions } from '../../raft/options.js';
+import type { CoreOptions } from '../../raft/options.js';
 
 /** The WebSocket subprotocol. It names the oldest compatible release, so change it only with an incompatible frame. */
 export const hostProtocol = 'electorate-host-json-0.2.0';
@@ -48,9 +48,16 @@ export type FromHost =
  * The rules that a host of 0.2.0 does not know. A host refuses an unknown rule but ignores an unknown field, so these
  * travel as fields of the `start` frame. A rule whose field is missing is off.
  */
-const laterRules = ['resendVoteRequests', 'voterSendsEntries', 'slowLeaderHandover'] as const;
+const laterRules = [
+  'resendVoteRequests',
+  'voterSendsEntries',
+  'slowLeaderHandover',
+  'pauseWhileWriting',
+  'heartbeatsIgnoreDisk',
+] as const;
 
-const modelRules = Object.keys(withoutModelRules) as (keyof typeof withoutModelRules)[];
+/** The rules that a host of 1.1.0 expects among the options, and that an older one refuses. */
+const modelRules = ['repeatingTimer', 'leaseUntilTimeout', 'preVoteRetry', 'plainQuorumCheck'] as const;
 
 /** Names the options in use that model another implementation. Unused ones stay out of a `start` frame. */
 export function modelOptionsOf({ rules, quorumCheckMs }: CoreOptions): string[] {

@@ -4,6 +4,7 @@
  */
 import { expiryOf, type Mail } from '../../runtime/actor/mail.js';
 import { drawDelayNs } from '../../base/options/delay.js';
+import { tickMsFor } from '../../base/time/clock.js';
 import { recordApplyLag } from '../../raft/extensions/apply-lag.js';
 import { recordWriteLatency } from '../../raft/extensions/disks.js';
 import {
@@ -75,7 +76,7 @@ export class Driver {
     // Overlapping stalls end together, and their time is counted only once.
     if (node.stalledUntilNs === 0) return;
     const { heartbeatMs, rules } = node.state.options;
-    const tickNs = Math.max(1, heartbeatMs / 4) * 1e6;
+    const tickNs = tickMsFor(heartbeatMs) * 1e6;
     const gapNs = (this.#timeline.nowNs - node.stalledSinceNs) * node.clockRate;
     if (node.sleeps) node.sleptNs += gapNs;
     else if (rules.runningClock && gapNs > tickNs + 2e6) node.lostNs += gapNs - tickNs;
@@ -92,7 +93,7 @@ export class Driver {
       }
       if (event.type === 'timer' && event.timer !== null) node.timers[event.timer].queuedNs = -1;
     }
-    for (const { wanted } of Object.values(node.timers)) if (wanted !== null) this.#arm(node, wanted);
+    this.#armAll(node);
     for (const event of seen) if (event.type === 'saved') this.finishSaving(event);
     if (isWritten) this.finishWrite(node);
     else if (node.suspended === null) this.#takeTurns(node, node.mailbox.take());
@@ -341,6 +342,7 @@ export class Driver {
     const endNs = Math.max(this.#timeline.nowNs + durationNs, node.diskStalledUntilNs);
     if (endNs > this.#timeline.nowNs || node.failingDisk) {
       this.#timeline.schedule(endNs, 'written', node);
+      if (node.state.options.rules.pauseWhileWriting) this.#pauseClock(node);
       return false;
     }
     this.#writeIsDurable(node, write);
@@ -351,6 +353,7 @@ export class Driver {
     const turn = node.suspended;
     invariant(turn !== null, 'a write ends in the turn that began it');
     node.suspended = null;
+    if (node.runningLimitNs !== Infinity) this.#resumeClock(node);
     if (turn.failed) {
       const arrived = timeAt(node, this.#timeline.nowNs);
       this.accept(node, { type: 'storeFailed', error: 'simulated failure', arrived });
@@ -359,6 +362,25 @@ export class Driver {
     recordWriteLatency(node.state, node.state.id, (this.#timeline.nowNs - turn.sinceNs) / 1e6);
     this.#writeIsDurable(node, turn.write);
     if (this.#runEffects(node, turn.effects, turn.next)) this.#takeTurns(node, node.mailbox.take());
+  }
+
+  /** Stops the running clock for a write, which counts as at most one tick, like a stall. */
+  #pauseClock(node: SimulatedNode): void {
+    const { heartbeatMs, rules } = node.state.options;
+    if (!rules.runningClock) return;
+    node.runningLimitNs = (timeAt(node, this.#timeline.nowNs).runningMs + tickMsFor(heartbeatMs)) * 1e6;
+  }
+
+  #resumeClock(node: SimulatedNode): void {
+    const localNs = timeAt(node, this.#timeline.nowNs).nowMs * 1e6;
+    // Rounding down keeps the running clock from going back.
+    node.lostNs = Math.max(node.lostNs, Math.floor(localNs - node.runningLimitNs) - 1);
+    node.runningLimitNs = Infinity;
+    this.#armAll(node);
+  }
+
+  #armAll(node: SimulatedNode): void {
+    for (const { wanted } of Object.values(node.timers)) if (wanted !== null) this.#arm(node, wanted);
   }
 
   #writeIsDurable(node: SimulatedNode, write: PersistEffect): void {
@@ -373,7 +395,7 @@ export class Driver {
   #arm(node: SimulatedNode, timer: SetTimerEffect): void {
     const slot = node.timers[timer.timer];
     const atNs = Math.max(dueNs(node, timer), this.#timeline.nowNs + 1);
-    if (slot.queuedNs >= 0 && slot.queuedNs <= atNs) return;
+    if (atNs === Infinity || (slot.queuedNs >= 0 && slot.queuedNs <= atNs)) return;
     slot.queuedNs = atNs;
     this.#timeline.schedule(atNs, 'timer', node, null, null, 0, timer.timer);
   }

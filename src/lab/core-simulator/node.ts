@@ -129,6 +129,8 @@ export interface SimulatedNode {
   stalledSinceNs: number;
   /** The total stall time that the running clock has skipped, in the node's local time. */
   lostNs: number;
+  /** The reading at which the running clock stops while a write pauses the node, and otherwise Infinity. */
+  runningLimitNs: number;
   /**
    * Whether the whole machine is suspended, and not only the event loop. `sleptNs` is the total of earlier
    * suspends, in local time.
@@ -195,6 +197,7 @@ export function createNode(
     stalledUntilNs: 0,
     stalledSinceNs: 0,
     lostNs: 0,
+    runningLimitNs: Infinity,
     sleeps: false,
     sleptNs: 0,
     clockRate,
@@ -218,6 +221,7 @@ export function shutDown(node: SimulatedNode): void {
   node.saving = null;
   node.received = [];
   node.suspended = null;
+  node.runningLimitNs = Infinity;
   node.stalledUntilNs = 0;
   node.sleeps = false;
   node.failingDisk = false;
@@ -240,16 +244,17 @@ export function timeAt(node: SimulatedNode, nowNs: number): Time {
   const localNs = nowNs * node.clockRate - node.sleptNs;
   const nowMs = localNs / 1e6;
   return node.state.options.rules.runningClock
-    ? { nowMs, runningMs: (localNs - node.lostNs) / 1e6 }
+    ? { nowMs, runningMs: Math.min(localNs - node.lostNs, node.runningLimitNs) / 1e6 }
     : { nowMs, runningMs: nowMs };
 }
 
 /**
  * Returns the first virtual nanosecond at which a timer is due. Rounding never makes it fire early on its own
- * clock.
+ * clock. Returns Infinity if a write that pauses the node must end first.
  */
 export function dueNs(node: SimulatedNode, timer: SetTimerEffect): number {
   const isRunning = timer.clock === 'running' && node.state.options.rules.runningClock;
+  if (isRunning && timer.deadlineMs > node.runningLimitNs / 1e6) return Infinity;
   const behindNs = node.sleptNs + (isRunning ? node.lostNs : 0);
   let atNs = Math.ceil((timer.deadlineMs * 1e6 + behindNs) / node.clockRate);
   while ((atNs * node.clockRate - behindNs) / 1e6 < timer.deadlineMs) atNs += 1;

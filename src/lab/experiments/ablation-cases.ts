@@ -86,6 +86,8 @@ const variants: Readonly<Record<Ablated, readonly [name: string, changed: Partia
   leaseUntilTimeout: ['without lease until timeout', { leaseUntilTimeout: false }],
   preVoteRetry: ['without pre-vote retry', { preVoteRetry: false }],
   plainQuorumCheck: ['with full quorum check', { plainQuorumCheck: false }],
+  pauseWhileWriting: ['without pausing while writing', { pauseWhileWriting: false }],
+  heartbeatsIgnoreDisk: ['with heartbeats that stop for a hung disk', { heartbeatsIgnoreDisk: false }],
 };
 
 const simulatedDefaults: CellOptions = {

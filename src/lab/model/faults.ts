@@ -121,7 +121,7 @@ export const faults: Readonly<Record<FaultName, FaultDefinition>> = {
       'to be a different fault when the rule `quorumCheck` is off, because the leader would never step down',
   },
   'disk-stall': {
-    about: "stall the leader's disk; its heartbeats stop one election timeout after its next write",
+    about: "stall the leader's disk; by default, its heartbeats stop one timeout after its next write",
     verb: 'stalls on its disk',
     leader: 'heard',
   },

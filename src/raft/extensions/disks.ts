@@ -103,6 +103,9 @@ function replyingPeers({ leadership, responsive, timeoutMs }: RaftState): readon
 
 /** Returns how long a node keeps sending heartbeats, or replying to them, while one of its writes is pending. */
 export function heartbeatWhileWritingLimitMs(state: RaftState, time: Time): number {
+  const { pauseWhileWriting, heartbeatsIgnoreDisk } = state.options.rules;
+  if (pauseWhileWriting) return 0;
+  if (heartbeatsIgnoreDisk) return Infinity;
   // A follower goes on, because the quorum may need it. A leader whose disk is slow too may share that disk.
   if (state.role !== 'leader')
     return neededNodeLimitMs(state, Math.max(state.flushMs, writeMsOf(state, state.leaderId ?? state.id)));

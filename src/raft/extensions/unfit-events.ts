@@ -40,6 +40,7 @@ export function reportLateStepDown(turn: Turn): void {
  */
 export function reportLateSilence(turn: Turn, leadership: Leadership, writingMs: number): void {
   const { state, time } = turn;
+  if (state.options.rules.heartbeatsIgnoreDisk) return;
   const aheadMs = lastHeartbeats * state.options.heartbeatMs;
   // The end of the period also ends the wait.
   const limitMs = Math.min(

@@ -253,6 +253,7 @@ class Actor {
       applier: this.#applier,
       gaps: this.#gaps,
       clock: this.#clock,
+      timers: this.#timers,
       eventLoop: loop,
       drain: () => this.#drain(),
       hangGate: new Int32Array(init.hangGate),

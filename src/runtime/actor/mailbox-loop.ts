@@ -23,7 +23,7 @@ import type { HeartbeatGaps } from './stalls/heartbeat-gaps.js';
 import type { Interpreter } from './interpreter.js';
 import type { Expiry, Mail } from './mail.js';
 import type { Mailbox } from './mailbox.js';
-import { isPrecise } from './timers.js';
+import { isPrecise, type Timers } from './timers.js';
 import { isTimerRepeating } from '../../raft/extensions/failure-detection.js';
 
 interface MailboxLoopDeps {
@@ -34,6 +34,7 @@ interface MailboxLoopDeps {
   readonly applier: Applier;
   readonly gaps: HeartbeatGaps;
   readonly clock: NodeClock;
+  readonly timers: Pick<Timers, 'pauseDuring'>;
   readonly eventLoop: EventLoop;
   /** Moves the messages that wait in the node's ports to the mailbox. */
   drain(): void;
@@ -132,7 +133,12 @@ export class MailboxLoop {
     // A repeating timer that has found its leader alive is no timeout.
     const fired = mail.type === 'timer' && !isTimerRepeating(state) ? timerFired(mail.expiry) : null;
     const writing = interpreter.execute(effects, cause, time.nowMs, fired);
-    if (writing !== null) return writing.then((failure) => this.#finishWrite(effects, failure));
+    if (writing !== null) {
+      const written = state.options.rules.pauseWhileWriting
+        ? this.#deps.timers.pauseDuring(writing)
+        : writing;
+      return written.then((failure) => this.#finishWrite(effects, failure));
+    }
     this.#deps.onTurnEnd();
     applier.advance(state, time);
     return null;

@@ -68,6 +68,16 @@ export class Timers {
     this.#waiting.delete(timer);
   }
 
+  /** Pauses the running clock, and with it the timers that use it, until `work` has settled. */
+  pauseDuring<T>(work: Promise<T>): Promise<T> {
+    this.#clock.pause();
+    return work.finally(() => {
+      this.#clock.resume();
+      const isClosed = this.#wakeMs === Number.NEGATIVE_INFINITY;
+      if (!isClosed) this.#sleep();
+    });
+  }
+
   /** Stops all timers. Must not be called from within `onExpiry`. */
   close(): void {
     this.#cancel();
@@ -76,7 +86,7 @@ export class Timers {
 
   /** Converts a deadline to the shared clock. A later stall may postpone it further. */
   #dueMs({ clock, deadlineMs }: SetTimerEffect): number {
-    return clock === 'now' ? deadlineMs : deadlineMs + this.#clock.lostMs;
+    return clock === 'now' ? deadlineMs : this.#clock.sharedMsOf(deadlineMs);
   }
 
   /**

@@ -13,7 +13,7 @@ for (const [design, profile, electionJitterMs, heartbeatMs, quorumPatience, quor
   ['lease-only', 'vanilla', 1000, 200, 1, undefined],
   ['sofajraft', 'vanilla', 1000, 100, 0.9, 500],
   ['etcd', 'vanilla', 1000, 200, 1, 1000],
-  ['hashicorp', 'vanilla', 1000, 150, 0.5, undefined],
+  ['hashicorp', 'vanilla', 1000, 50, 0.5, undefined],
 ] as const)
   test(`${design} has its own times at a timeout of one second`, (t) => {
     const expected = { design, profile, electionJitterMs, heartbeatMs, quorumPatience, quorumCheckMs };
@@ -57,6 +57,10 @@ for (const [options, message] of [
   [{ profile: 'etcd' }, /`profile`.*for etcd, use `design`/u],
   [{ profile: 'standard', design: 'etcd' }, /`profile`.*when `design` is 'etcd'/u],
   [{ profile: 'vanilla', design: 'standard' }, /`profile`.*when `design` is 'standard'/u],
+  [
+    { design: 'etcd', rules: { heartbeatsIgnoreDisk: true } },
+    /`rules.heartbeatsIgnoreDisk`.*`rules.pauseWhileWriting`/u,
+  ],
   [{ design: 'raft' }, /`design`.*'hashicorp'/u],
   [{ design: 'etcd', rules: { quorumCheck: false } }, /unsafeCombination/u],
   [{ design: 'lease-only', rules: { lease: false, quorumCheck: true } }, /unsafeCombination/u],

@@ -60,6 +60,8 @@ const ruleRows: Readonly<Record<string, Omit<Row, 'set'>>> = {
   slowLeaderHandover: world,
   preVoteRetry: world,
   plainQuorumCheck: world,
+  pauseWhileWriting: { shows: 'disk-stall' },
+  heartbeatsIgnoreDisk: world,
 };
 
 export const rows: Readonly<Record<string, Row>> = {
