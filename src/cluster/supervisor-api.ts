@@ -96,6 +96,8 @@ export interface ClusterStatus {
    * share one clock.
    */
   readonly clockErrorMs: number;
+  /** True if a host's release lacks `pauseWhileWriting` or `heartbeatsIgnoreDisk`, and runs its nodes without that rule. */
+  readonly hasOlderHosts?: boolean | undefined;
 }
 
 /** What a cluster's supervisor posts to the main thread. */

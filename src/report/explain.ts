@@ -9,13 +9,18 @@ import type { CellResult } from '../lab/result/result.js';
 import type { Step } from '../lab/analysis/steps.js';
 import { inMs } from '../base/text/format.js';
 import { say, type Block, type Report } from './blocks.js';
+import { modelCaveat } from './setup/model-caveat.js';
 import { causeWords, markWords, phaseName } from './words.js';
 
 export function explanationReport(measured: CellResult, election: Election): Report {
   return {
     title: electionTitle(measured, election),
     cells: [],
-    blocks: explanationBlocks(election, measured),
+    blocks: explanationBlocks(election, measured).toSpliced(
+      1,
+      0,
+      ...modelCaveat([measured]).map((text) => say(text)),
+    ),
   };
 }
 

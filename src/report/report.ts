@@ -12,6 +12,7 @@ import { endedEarly, failedCases, isMeasured } from './setup/conditions.js';
 import { dynatuneReport } from './experiments/dynatune.js';
 import { figure16Report } from './experiments/figure-16.js';
 import { memberExits } from './findings/member-exits.js';
+import { modelCaveat } from './setup/model-caveat.js';
 import { renderText } from './render/text.js';
 import { stressReport } from './stress/stress.js';
 import { sweepReport } from './sweep/sweep.js';
@@ -32,11 +33,11 @@ export function reportOf(given: Result): Report {
   }
   const { title, blocks } = measuredReport(result);
   const setup = blocks.findLastIndex((block) => block.type === 'heading' && block.text === 'Setup');
-  const coverage = describeCoverage(result).map((text) => say(text));
+  const limits = [...modelCaveat(cells), ...describeCoverage(result)].map((text) => say(text));
   const all = withFindingsFirst(result, [
     ...endedEarly(result),
     ...failedCases(result),
-    ...blocks.toSpliced(setup === -1 ? blocks.length : setup, 0, ...findingNotes(result), ...coverage),
+    ...blocks.toSpliced(setup === -1 ? blocks.length : setup, 0, ...findingNotes(result), ...limits),
     ...memberExits(result),
   ]);
   return { title, cells, result, blocks: fitToScreen(all) };

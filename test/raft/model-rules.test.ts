@@ -1,7 +1,8 @@
-/** The four rules that model other implementations, alone and beside the standard rules. */
+/** The rules that model other implementations, alone and beside the standard rules. */
 import test from 'ava';
 import { designs } from '../../src/base/options/designs.js';
 import { asNodeId } from '../../src/raft/brands.js';
+import { heartbeatWhileWritingLimitMs } from '../../src/raft/extensions/disks.js';
 import { candidate, follower, followerOf, leader, type TestNode } from './harness.js';
 import { at, h, R, T, type Setup } from './setup.js';
 
@@ -257,3 +258,13 @@ test('rule plainQuorumCheck does nothing without the rule quorumCheck', (t) => {
   node.advance(T);
   t.true(node.peer('n2').asksVote().has('voteGranted'));
 });
+
+for (const [rule, limitMs] of [
+  ['pauseWhileWriting', 0],
+  ['heartbeatsIgnoreDisk', Infinity],
+] as const)
+  test(`rule ${rule}: heartbeats and their replies go on for ${limitMs} ms of a write`, (t) => {
+    const setup = { rules: { [rule]: true } };
+    for (const { state, time } of [leader(setup), followerOf('n2', setup)])
+      t.is(heartbeatWhileWritingLimitMs(state, time), limitMs);
+  });

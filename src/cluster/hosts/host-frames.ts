@@ -37,6 +37,8 @@ export type FromHost =
       readonly peerMs: number;
       /** Absent up to 1.0.0, whose hosts refuse the {@link modelOptionsOf} a node. */
       readonly knowsModels?: true;
+      /** Absent up to 1.1.0, whose hosts ignore `pauseWhileWriting` and `heartbeatsIgnoreDisk`. */
+      readonly knowsWriteRules?: true;
     }
   | ({ readonly process: number } & (
       | FromHosted

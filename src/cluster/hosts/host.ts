@@ -266,7 +266,13 @@ class ClusterSession {
     // Frames may still arrive after the session has started to close.
     if (this.#closed !== null) return;
     if (frame.type === 'ping')
-      return this.#send({ type: 'pong', atMs: frame.atMs, peerMs: sharedNowMs(), knowsModels: true });
+      return this.#send({
+        type: 'pong',
+        atMs: frame.atMs,
+        peerMs: sharedNowMs(),
+        knowsModels: true,
+        knowsWriteRules: true,
+      });
     if (frame.type === 'start') return this.#start(frame);
     const child = this.#processes.get(frame.process);
     if (frame.type === 'kill') child?.kill(frame.signal);

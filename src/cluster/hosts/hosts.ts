@@ -57,6 +57,7 @@ interface HostsInit {
 
 export class Hosts implements Hosting {
   readonly channels: SocketChannels = new SocketChannels();
+  hasOlderHosts = false;
   readonly #init: HostsInit;
   readonly #connections: HostConnection[] = [];
   /** The nodes in the order of their round-robin assignment to hosts. */
@@ -90,6 +91,8 @@ export class Hosts implements Hosting {
   createIncarnation(settings: NodeSettings, listener: NodeThreadListener): NodeProcess {
     const connection = this.#connections[this.#nodes.indexOf(settings.id) % this.#connections.length];
     if (connection === undefined) throw new Error('No host is connected');
+    const { pauseWhileWriting, heartbeatsIgnoreDisk } = settings.options.rules;
+    if ((pauseWhileWriting || heartbeatsIgnoreDisk) && !connection.knowsWriteRules) this.hasOlderHosts = true;
     const credentials = this.#credentials.get(settings.id) ?? null;
     // The host overrides `host` with the interface that it listens on.
     return new NodeProcess(settings, listener, connection.fork(settings.options), {
@@ -124,6 +127,7 @@ class HostConnection {
   #pinged: (() => void) | null = null;
   #lost: string;
   #knowsModels = false;
+  knowsWriteRules = false;
 
   private constructor(address: string, socket: WebSocket, wire: Socket) {
     this.name = checkAddress('hosts', address, null).host;
@@ -228,6 +232,7 @@ class HostConnection {
   #receive(frame: FromHost): void {
     if (frame.type === 'pong') {
       this.#knowsModels = frame.knowsModels === true;
+      this.knowsWriteRules = frame.knowsWriteRules === true;
       this.#clock.learn(frame.atMs, frame.peerMs, sharedNowMs());
       this.#pinged?.();
       return;

@@ -56,6 +56,8 @@ export interface Hosting {
   createIncarnation(settings: NodeSettings, listener: NodeThreadListener): NodeProcess;
   /** The maximum error when comparing timestamps of two nodes, in ms. It is 0 if they share one clock. */
   readonly clockErrorMs: number;
+  /** Whether a host runs a node without its rule for writes. */
+  readonly hasOlderHosts?: boolean;
   close(): Promise<void>;
 }
 

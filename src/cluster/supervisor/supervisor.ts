@@ -325,6 +325,7 @@ export class Supervisor {
       router: this.#router.metrics(),
       supervisorThreadId: this.#threadId,
       clockErrorMs: this.#hosting?.clockErrorMs ?? 0,
+      ...(this.#hosting?.hasOlderHosts && { hasOlderHosts: true }),
     };
   }
 

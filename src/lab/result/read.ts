@@ -398,6 +398,7 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   failure: maybe(object({ code: string, message: multiline })),
   suspensionsMs: maybe(listOf(number)),
   hasPreparedData: maybe(boolean),
+  hasOlderHosts: maybe(boolean),
   stability: maybe(object({ durationMs: number, falseElections: number })),
   reusedThreads: maybe(boolean),
   lostLeaders: maybe(number),

@@ -77,6 +77,8 @@ export interface CellResult {
   readonly suspensionsMs?: readonly number[] | undefined;
   /** True if the command was suspended so often that the later suspensions were measured like stalls of the machine. */
   readonly includesSuspensions?: boolean | undefined;
+  /** True if a host of 1.1.0 ran the design without its rule for writes. */
+  readonly hasOlderHosts?: boolean | undefined;
   /** True if the clusters started from copies of the data in `dataDir`. Absent if they started empty. */
   readonly hasPreparedData?: boolean | undefined;
   /**

@@ -92,6 +92,7 @@ export class CellLog {
   readonly runs: Run[] = [];
   readonly throughput: Throughput[] = [];
   hasPreparedData = false;
+  hasOlderHosts = false;
   /** Whether further suspensions count as stalls of the machine, and end no turn. */
   includesSuspensions = false;
   reusedThreads: boolean | undefined;
@@ -249,6 +250,7 @@ export class CellLog {
       ...(faultTiming && { faultTiming }),
       ...(this.droppedTrials > 0 && { droppedTrials: this.droppedTrials }),
       ...(this.#suspensionsMs.length > 0 && { suspensionsMs: [...this.#suspensionsMs] }),
+      ...(this.hasOlderHosts && { hasOlderHosts: true }),
       ...(this.includesSuspensions && { includesSuspensions: true }),
       ...(this.trouble.length > 0 && { trouble: this.trouble }),
       ...(this.#rejectedWrites.count > 0 && { rejectedWrites: this.#rejectedWrites }),

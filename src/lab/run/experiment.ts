@@ -220,6 +220,7 @@ export async function runCells(
           longestFailoverMs: () => log.longestFailoverMs,
           began: (cluster) => {
             abortOnStoreFailure(cluster, broken);
+            if (log.cell.cluster.hosts !== null) void recordOlderHosts(cluster, log);
             onCluster?.(cluster);
           },
           found: (found) => {
@@ -254,6 +255,12 @@ export async function runCells(
   const result = resultSoFar(true);
   if (logs.every((log) => log.failure !== null && log.isEmpty)) throw failureOfAll(logs);
   return result;
+}
+
+async function recordOlderHosts(cluster: Cluster, log: CellLog): Promise<void> {
+  // The turn itself reports a cluster that fails.
+  const status = await cluster.status().catch(() => null);
+  log.hasOlderHosts ||= status?.hasOlderHosts === true;
 }
 
 /** Whether the other cases are worth measuring after this error. Leftovers and unusable options concern them all. */

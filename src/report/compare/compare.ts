@@ -14,6 +14,7 @@ import { clientMethodLabel, type SetupDifference } from './setup-differences.js'
 import { distributionCharts } from './page.js';
 import { describePossibleRegression } from './possible-regression.js';
 import { caseTable, isOnlyDoubled, isUndecided, overviewTable, stallEffect } from './tables.js';
+import { modelCaveat } from '../setup/model-caveat.js';
 import { counted, percent } from '../words.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
 import { haveDifferentDoses } from '../../lab/comparison/older-methods.js';
@@ -63,6 +64,7 @@ export function comparisonReport(
       verdictOf(comparison, maxRegression),
       ...describePossibleRegression(comparison).map((text) => say(text, 'quiet')),
       ...doubled(cells),
+      ...modelCaveat(tables.flatMap(({ a, b }) => [...a, ...b])).map((text) => say(text)),
       ...(files === undefined ? [] : [describeFiles(files)]),
       ...(cells.length > 1
         ? [overviewTable(cells), ...setup, ...onPage(...details)]

@@ -11,10 +11,11 @@ import { casesOutsideLayout, layoutOf } from '../../lab/result/layout.js';
 import type { Calls, CellResult, Result } from '../../lab/result/result.js';
 import { appliesTo, runFigures, samplesOf, valueInRun } from '../../lab/result/run-figures.js';
 import { areExternal } from '../setup/external.js';
+import { modelCaveat } from '../setup/model-caveat.js';
 
 const firstColumn = 'case';
 /** These columns of an election also follow those of the runs, in a result that has both. */
-const lastColumns = ['firstElectedMs', 'campaignMs'];
+const lastColumns = ['firstElectedMs', 'campaignMs', 'caveat'];
 
 /** A missing value is an empty field. */
 type Row = Readonly<Record<string, string | number | boolean | null | undefined>>;
@@ -36,6 +37,7 @@ export function* csvOf(given: Result): Generator<string> {
   // The varied options have columns of their own, but only the label tells two adapters of one name apart.
   const result = areExternal(given.cells) ? withLabels(given) : given;
   const { cells } = result;
+  const hasCaveats = modelCaveat(cells).length > 0;
   const others = casesOutsideLayout(result);
   const [usualRows, otherRows] = [rowsFor(result), rowsFor({ ...result, cells: others })];
   const rowsOf = (
@@ -44,11 +46,13 @@ export function* csvOf(given: Result): Generator<string> {
     select: Piece['select'] = (items) => items.slice(from, from + rowsPerPiece),
   ): Row[] => {
     const { name, varied } = measured.cell;
+    const [caveat] = modelCaveat([measured]);
     const labels = { [firstColumn]: name || `case ${cells.indexOf(measured) + 1}`, ...varied };
     return (others.includes(measured) ? otherRows : usualRows)(measured, { select, from, cells }).map(
       (row) => ({
         ...labels,
         ...row,
+        ...(hasCaveats && { caveat }),
       }),
     );
   };

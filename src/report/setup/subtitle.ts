@@ -9,6 +9,7 @@ import { counted, listed } from '../../base/text/format.js';
 import { isMeasured } from './conditions.js';
 import { areExternal } from './external.js';
 import { describeMachine } from './machine.js';
+import { modelCaveat } from './model-caveat.js';
 import { settingOf } from './settings.js';
 import { faults } from '../../lab/model/faults.js';
 
@@ -39,6 +40,7 @@ export function subtitleOf(
       ),
     ),
     ...describeFindings(planned),
+    ...modelCaveat(cells),
     // The later sentences of a warning give the remedy.
     ...resultFindings({ ...result, cells }).flatMap(({ isSelfContained, reason }) =>
       isSelfContained && reason !== null ? reason.split(/(?<=\.) /u, 1) : [],

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { ExecutionContext } from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
+import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { freePorts } from '../../runtime/network/support.js';
 import { buildReleases, fileOf } from '../../released/builds.js';
 import { releasesSince, type Release } from '../../released/releases.js';
@@ -44,5 +45,15 @@ for (const [name, options] of [
         code: 'startFailed',
         message: new RegExp(`lacks \`${name}\`. Upgrade`, 'u'),
       });
+    },
+  );
+
+for (const design of ['sofajraft', 'etcd', 'hashicorp'] as const)
+  testRequiring('posix', history).serial(
+    `a host of 1.1.0 runs its own model of ${design}, and the result says so`,
+    async (t) => {
+      const cluster = { design, nodes: 3, hosts: [await startHost(t, '1.1.0')] };
+      const { cells } = await runExperiment('bench', [{ fault: 'disk-stall', elections: 1, cluster }]);
+      t.like(cells[0], { hasOlderHosts: true, summary: { electedMs: { count: 1 } } });
     },
   );

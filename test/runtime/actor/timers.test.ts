@@ -269,3 +269,21 @@ test('closed timers leave nothing behind', (t) => {
   loop.advance(100);
   t.is(expiries.length, 0);
 });
+
+test('a pause holds back the timers of the running clock for all but one tick, and counts as no stall', async (t) => {
+  const { loop, clock, timers, expiries, arm } = bench(5);
+  arm('quorumCheck', 20);
+  arm('heartbeat', 30);
+  const paused = timers.pauseDuring(Promise.resolve());
+  loop.advance(100);
+  t.deepEqual(
+    expiries.map(({ timer }) => timer),
+    ['heartbeat'],
+  );
+  await paused;
+  loop.advance(14);
+  t.is(expiries.length, 1);
+  loop.advance(3);
+  t.is(expiries[1]?.timer, 'quorumCheck');
+  t.is(clock.lostMs, 0);
+});

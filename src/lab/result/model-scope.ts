@@ -1,0 +1,134 @@
+/**
+ * The faults and conditions under which each model agrees with its library. `bench/designs.ts` checks this table
+ * against the libraries, and docs/reference/designs.md repeats it. No side effects.
+ */
+import { medianDelayMs, type Delay } from '../../base/options/delay.js';
+import type { Design } from '../../base/options/designs.js';
+import type { Rules } from '../../raft/options.js';
+import { declaredLoads } from '../contention/contentions.js';
+import type { Cell } from '../model/cell.js';
+import { faults, type FaultName } from '../model/faults.js';
+import { delayBetween, pairsOf } from '../model/network.js';
+import { designDefaults } from './case-design.js';
+import type { CellResult } from './result.js';
+
+/** Where one model agrees with its library. Delays are medians, in election timeouts. */
+interface ModelScope {
+  readonly faults: readonly FaultName[];
+  readonly maxNodes: number;
+  readonly maxLinkDelay: number;
+  readonly maxLinkLoss: number;
+  readonly maxStoreDelay: number;
+  /** The kinds of contention, if no client writes. */
+  readonly loads: readonly string[];
+  /** The kinds of contention while clients write. */
+  readonly loadsWithClients: readonly string[];
+}
+
+const silences = ['crash', 'kill', 'hang', 'isolate', 'cut-out'] as const;
+const pauses = ['hog', 'stop', 'freeze'];
+
+/** The scope of each design that models a library. */
+export const modelScopes: Readonly<Partial<Record<Design, ModelScope>>> = {
+  sofajraft: {
+    faults: ['crash', 'kill', 'hang', 'isolate', 'disk-stall'],
+    maxNodes: 5,
+    maxLinkDelay: 0.01,
+    maxLinkLoss: 0,
+    maxStoreDelay: 0.01,
+    loads: [],
+    loadsWithClients: [],
+  },
+  etcd: {
+    faults: [...silences, 'cut-in', 'disk-stall', 'transfer', 'start'],
+    maxNodes: 9,
+    maxLinkDelay: 0.2,
+    maxLinkLoss: 0.2,
+    maxStoreDelay: 0.3,
+    loads: [...pauses, 'disk'],
+    loadsWithClients: [...pauses, 'disk'],
+  },
+  hashicorp: {
+    faults: [...silences, 'disk-stall', 'transfer', 'start'],
+    maxNodes: 9,
+    maxLinkDelay: 0.2,
+    maxLinkLoss: 0.2,
+    maxStoreDelay: 0.02,
+    loads: [...pauses, 'disk'],
+    loadsWithClients: ['disk'],
+  },
+};
+
+type Measured = Pick<CellResult, 'cell' | 'hasOlderHosts'>;
+
+/** Whether a case ran the model of a library outside its scope, so that its figures may not hold for that library. */
+export function isOutsideModel(measured: Measured): boolean {
+  const { cell } = measured;
+  const scope = scopeOf(cell);
+  if (scope === undefined) return false;
+  // The first model of hashicorp/raft also lost leaders to shorter pauses.
+  const wasCorrected =
+    dependsOnDisks(cell) || (cell.cluster.design === 'hashicorp' && loadsOf(cell).length > 0);
+  return (ranOlderModel(measured) && wasCorrected) || measuresOwnCode(cell) || !isWithin(scope, cell);
+}
+
+/** Whether a case ran a library's model as 1.1.0 had it, with electorate's limit on heartbeats during a write. */
+export function ranOlderModel({ cell, hasOlderHosts = false }: Measured): boolean {
+  return scopeOf(cell) !== undefined && (hasOlderHosts || cell.cluster.rules.pauseWhileWriting === undefined);
+}
+
+/** A write of up to this many election timeouts delays no heartbeat noticeably. */
+const fastWrite = 0.02;
+
+/** Whether a case stalls or slows a disk. */
+export function dependsOnDisks(cell: Cell): boolean {
+  return (
+    cell.fault === 'disk-stall' ||
+    loadsOf(cell).includes('disk') ||
+    inTimeouts(cell, cell.storeDelay) > fastWrite
+  );
+}
+
+/** A result file may lack any part of a case, or name the design of a later release. */
+function scopeOf({ cluster }: Cell): ModelScope | undefined {
+  const design = cluster?.rules && cluster.design;
+  return design !== undefined && Object.hasOwn(modelScopes, design) ? modelScopes[design] : undefined;
+}
+
+/** Whether the figures come from electorate's speed, or from features that the design does not have. */
+function measuresOwnCode({ cluster, engine, fault, writes }: Cell): boolean {
+  const { rules } = designDefaults(cluster);
+  return (
+    Boolean(writes) ||
+    // A handover waits for no timeout, so real time shows only the cost of messages and writes.
+    (engine === 'threads' && fault !== null && faults[fault]?.leader === 'givesWay') ||
+    Boolean(cluster.adaptiveTimeout) ||
+    Object.values(cluster.priorities ?? {}).some((priority) => priority !== 0) ||
+    (Object.keys(rules) as (keyof Rules)[]).some((rule) => cluster.rules[rule] === !rules[rule])
+  );
+}
+
+function isWithin(scope: ModelScope, cell: Cell): boolean {
+  const { fault, linkLoss = 0 } = cell;
+  const { voters = [] } = cell.cluster;
+  const loads = cell.clients ? scope.loadsWithClients : scope.loads;
+  return (
+    (fault === null || scope.faults.includes(fault)) &&
+    cell.logs !== 'different' &&
+    voters.length <= scope.maxNodes &&
+    pairsOf(voters).every(
+      ([from, to]) => inTimeouts(cell, delayBetween(cell, from, to)) <= scope.maxLinkDelay,
+    ) &&
+    linkLoss <= scope.maxLinkLoss &&
+    inTimeouts(cell, cell.storeDelay) <= scope.maxStoreDelay &&
+    loadsOf(cell).every((kind) => loads.includes(kind))
+  );
+}
+
+function loadsOf({ contention }: Cell): string[] {
+  return declaredLoads(contention ?? 'none').map(({ kind }) => kind);
+}
+
+function inTimeouts({ cluster }: Cell, delay: Delay | null): number {
+  return delay ? medianDelayMs(delay) / cluster.electionTimeoutMs : 0;
+}

@@ -1,0 +1,44 @@
+/** Says which figures of a model may not hold for its library. Every view of a result calls this. */
+import { counted, listed } from '../../base/text/format.js';
+import { designOf } from '../../base/options/designs.js';
+import { isOutsideModel } from '../../lab/result/model-scope.js';
+import type { CellResult } from '../../lab/result/result.js';
+
+type Measured = Pick<CellResult, 'cell' | 'hasOlderHosts'>;
+
+/** Returns one sentence if some of these cases ran a model outside its scope, and otherwise nothing. */
+export function modelCaveat(cells: readonly Measured[]): string[] {
+  const outside = cells.filter(isOutsideModel);
+  const designs = [...new Set(outside.map(({ cell }) => designOf(cell.cluster)))];
+  if (designs.length === 0) return [];
+  const subjects = designs.map((design) => {
+    const own = cells.filter(({ cell }) => cell.cluster?.design === design);
+    const inside = own.filter((each) => !outside.includes(each));
+    return (
+      design +
+      describeCases(
+        own.filter((each) => outside.includes(each)),
+        inside,
+      )
+    );
+  });
+  return [
+    `The figures of ${listed(subjects)} reflect electorate's messages, storage, handover or CPU cost, and may not hold for the ${designs.length === 1 ? 'library' : 'libraries'}.`,
+  ];
+}
+
+/** With more settings, the sentence only counts the cases. */
+const maxNamed = 4;
+
+/** Names the settings that tell the affected cases of one design from its other cases, if it has any. */
+function describeCases(outside: readonly Measured[], inside: readonly Measured[]): string {
+  if (inside.length === 0) return '';
+  const sound = new Set(inside.flatMap(({ cell }) => cell.name.split(', ')));
+  const settings = outside.map(
+    ({ cell }) => cell.name.split(', ').find((part) => !sound.has(part)) ?? cell.name,
+  );
+  const names = [...new Set(settings)];
+  return names.length > maxNamed || names.includes('')
+    ? ` in ${outside.length} of ${counted(outside.length + inside.length, 'case')}`
+    : ` (${names.join('; ')})`;
+}

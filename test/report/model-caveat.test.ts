@@ -1,0 +1,86 @@
+/** A figure of a model that lies outside its scope says so, wherever it appears. */
+import test from 'ava';
+import { designNames, type Design } from '../../src/base/options/designs.js';
+import { compareCases } from '../../src/lab/comparison/compare.js';
+import { isOutsideModel } from '../../src/lab/result/model-scope.js';
+import type { CellOptions } from '../../src/lab/run/cell-options.js';
+import { checkResult } from '../../src/lab/verdict/check-result.js';
+import { comparisonReport } from '../../src/report/compare/compare.js';
+import { explanationReport } from '../../src/report/explain.js';
+import { csvOf } from '../../src/report/render/csv.js';
+import { reportOf } from '../../src/report/report.js';
+import { modelCaveat } from '../../src/report/setup/model-caveat.js';
+import { subtitleOf } from '../../src/report/setup/subtitle.js';
+import { cellOf, electionOf, resultOf } from './fixture.js';
+
+const caveat = /may not hold for the library/u;
+const election = electionOf(140);
+const caseOf = (design: Design, options: CellOptions = {}) =>
+  cellOf(
+    {
+      elections: options.writes ? undefined : 1,
+      ...options,
+      cluster: { design, electionTimeoutMs: 1000, ...options.cluster },
+    },
+    [election],
+  );
+const fixed = (ms: number) => ({ type: 'fixed', ms }) as const;
+
+for (const [design, options, isOutside] of [
+  ['etcd', { fault: 'remove' }, true],
+  ['etcd', { fault: 'disk-stall' }, false],
+  ['etcd', { fault: 'transfer' }, true],
+  ['etcd', { fault: 'transfer', engine: 'simulation' }, false],
+  ['etcd', { storeDelay: fixed(300) }, false],
+  ['etcd', { linkDelay: fixed(400) }, true],
+  ['etcd', { linkLoss: 0.4 }, true],
+  ['etcd', { logs: 'different' }, true],
+  ['etcd', { contention: 'hog:100/1000@all+burners:1' }, true],
+  ['etcd', { writes: true }, true],
+  ['etcd', { cluster: { nodes: 31 } }, true],
+  ['etcd', { cluster: { rules: { exitNotice: true } } }, true],
+  ['etcd', { cluster: { priorities: { n1: 1 } } }, true],
+  ['etcd', { cluster: { electionTimeoutMs: 'adaptive' } }, true],
+  ['hashicorp', { fault: 'shutdown' }, true],
+  ['hashicorp', { storeDelay: fixed(300) }, true],
+  ['hashicorp', { contention: 'hog:100/1000@all' }, false],
+  ['hashicorp', { contention: 'hog:100/1000@all', clients: 1 }, true],
+  ['standard', { fault: 'remove' }, false],
+  ['lease-only', { fault: 'remove' }, false],
+] as const)
+  test(`${design} with ${JSON.stringify(options)} ${isOutside ? 'gets the' : 'needs no'} caveat of a model`, (t) => {
+    t.is(isOutsideModel(caseOf(design, options)), isOutside);
+  });
+
+test('the comparison of all six designs needs no caveat', (t) => {
+  t.deepEqual(
+    modelCaveat(designNames.map((design) => cellOf({ engine: 'simulation', cluster: { design } }, []))),
+    [],
+  );
+});
+
+test('a host of 1.1.0 adds the caveat to disk figures only', (t) => {
+  t.true(isOutsideModel({ ...caseOf('etcd', { fault: 'disk-stall' }), hasOlderHosts: true }));
+  t.false(isOutsideModel({ ...caseOf('etcd'), hasOlderHosts: true }));
+});
+
+test('the caveat names the affected cases of a sweep', (t) => {
+  const cells = (['crash', 'remove'] as const).map((fault) =>
+    caseOf('etcd', { fault, name: `fault=${fault}` }),
+  );
+  t.regex(modelCaveat(cells).join(''), /^The figures of etcd \(fault=remove\) reflect/u);
+});
+
+test('regression: every view of a removed etcd leader has the caveat, and the verdict does not', (t) => {
+  const measured = caseOf('etcd', { fault: 'remove' });
+  const result = resultOf('bench', [measured]);
+  const views = [
+    reportOf(result).blocks.filter(({ pageOnly }) => !pageOnly),
+    subtitleOf(result),
+    [...csvOf(result)],
+    explanationReport(measured, election),
+    comparisonReport(compareCases([result], [result], 0), 0).blocks,
+  ];
+  for (const view of views) t.regex(JSON.stringify(view), caveat);
+  t.notRegex(JSON.stringify(checkResult(result)), caveat);
+});
