@@ -15,7 +15,6 @@ import { unwritable } from '../lab/result/shape.js';
 import type { CommandSpec } from './command.js';
 import { destinationOf, reserveStreams } from '../report/output/destination.js';
 import { Interrupted, untilInterrupted } from './exit.js';
-import { originOf } from '../report/live/heading.js';
 import { logEvents } from '../report/live/log-events.js';
 import { openBrowser } from '../report/live/open-browser.js';
 import { checkOutput, outputPath } from '../report/output/files.js';
@@ -116,10 +115,7 @@ export const up: CommandSpec = {
     );
     if (html === null) return await watch(cluster, signal);
     using feed = startFeed(cluster);
-    feed.emit({
-      origin: originOf(cluster.options),
-      script: `const cluster = await Cluster.start(${inspect(started)});`,
-    });
+    feed.emit({ script: `const cluster = await Cluster.start(${inspect(started)});` });
     const show = async (until: AbortSignal): Promise<void> => {
       if (recorded !== null) process.stdout.write(`Recording to ${recorded === '-' ? 'stdout' : recorded}\n`);
       if (page !== true) return await watch(cluster, until);

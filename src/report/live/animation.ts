@@ -7,7 +7,7 @@ import { paletteCss, patternDefs } from '../draw/palette.js';
 import { wrap } from '../render/wrap.js';
 import { sceneStyle } from './page.js';
 
-const [width, height, captionHeight] = [640, 400, 46];
+const [width, height, captionHeight] = [640, 400, 64];
 const frameMs = 100;
 
 /** Returns the SVG of the timeline's last election, or null if the timeline has no election. */
@@ -39,9 +39,10 @@ export function animateElection(timeline: ClusterTimeline): string | null {
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height + captionHeight}" role="img" aria-labelledby="title" font-family="system-ui, sans-serif" font-size="15">
 <title id="title">${escapeMarkup(text)}</title>
 <style>${paletteCss}${sceneStyle}
-text { fill: var(--ink); } .time { font-weight: 700; font-variant-numeric: tabular-nums; }</style>
+text { fill: var(--ink); } .time { font-weight: 700; font-variant-numeric: tabular-nums; } .origin { fill: var(--muted); font-size: 12px; }</style>
 <defs>${patternDefs}</defs>
 <rect width="${width}" height="${height + captionHeight}" rx="12" style="fill:var(--panel)"/>
+<text x="110" y="${height + 46}" class="origin">${escapeMarkup(timeline.viewAt(readyMs).origin ?? '')}</text>
 ${[...parts].map(([part, at]) => shownAt(part, at, frames.length)).join('\n')}
 </svg>
 `;

@@ -16,7 +16,7 @@ export interface LogLine {
   readonly election?: WatchedElection;
 }
 
-/** Like events within this time share a line. */
+/** Like events within this time can share a line. */
 const mergeMs = 50;
 const maxLogged = 20_000;
 
@@ -64,7 +64,10 @@ export function isLogged(event: ClusterEvent): boolean {
   return isLinkChange(event) || (hasText(event) && event.type !== 'heartbeatNearMiss');
 }
 
-/** Returns the lines for these events and elections, in time order. */
+/**
+ * Returns the lines for these events and elections, in time order. An event that joins a line moves up to it, so it
+ * joins none above a line that could be its cause.
+ */
 export function condensedLog(
   unsorted: readonly ClusterEvent[],
   elections: readonly WatchedElection[],
@@ -81,11 +84,13 @@ export function condensedLog(
   for (const event of events.flatMap((each) => withoutKnownCut(each, ids))) {
     const text = describe(event);
     if (text === null && !isLinkChange(event)) continue;
-    // Link changes must not move past another line, which may be a `heal()`.
-    if (text !== null) open.delete('links');
     const key = text === null ? 'links' : pluralOf(event);
     let group = key === null ? undefined : open.get(key);
-    if (group === undefined || event.atMs - group.first.atMs > mergeMs) {
+    if (
+      group === undefined ||
+      event.atMs - group.first.atMs > mergeMs ||
+      groups.slice(groups.lastIndexOf(group) + 1).some(({ first }) => mayCause(first, event))
+    ) {
       group = { first: event, text: text ?? '', all: [] };
       groups.push(group);
       if (key !== null) open.set(key, group);
@@ -108,6 +113,11 @@ export function condensedLog(
   ].toSorted((a, b) => a.atMs - b.atMs);
 }
 
+/** The log omits most messages, so it can rule out only that one refusal causes another. */
+function mayCause(earlier: ClusterEvent, later: ClusterEvent): boolean {
+  return earlier.type !== 'voteRefused' || later.type !== 'voteRefused';
+}
+
 /** Returns the text that follows several node ids, or null if each node gets its own line. */
 function pluralOf(event: ClusterEvent): string | null {
   switch (event.type) {
@@ -115,8 +125,6 @@ function pluralOf(event: ClusterEvent): string | null {
       return 'started';
     case 'exitNoticed':
       return `are notified that ${event.leaderId} exited`;
-    case 'suspected':
-      return `time out on ${event.leaderId ?? 'the leader'}`;
     case 'voteRefused':
       return `refuse ${event.candidateId}: ${refusalClause(event.reason, event.followerLeaseLeftMs)}`;
     case 'roundOpened':
@@ -126,17 +134,17 @@ function pluralOf(event: ClusterEvent): string | null {
   }
 }
 
-/** Returns a line with the tally of each term in which several candidates all lost. */
+/** Returns a line with the tally of each term in which several candidates all lost, at its last vote. */
 function splitVotes(events: readonly ClusterEvent[]): LogLine[] {
   const terms = new Map<Term, { votes: Map<NodeId, NodeId>; losers: Set<NodeId>; atMs: number }>();
   for (const event of events) {
     if (!('phase' in event) || event.phase !== 'vote') continue;
     const term = terms.get(event.term) ?? { votes: new Map(), losers: new Set(), atMs: 0 };
     terms.set(event.term, term);
-    if (event.type === 'roundOpened') term.votes.set(event.node, event.node);
-    if (event.type === 'voteGranted') term.votes.set(event.node, event.candidateId);
-    if (event.type !== 'roundLost') continue;
-    term.losers.add(event.node);
+    if (event.type === 'roundLost') term.losers.add(event.node);
+    if ((event.type !== 'roundOpened' && event.type !== 'voteGranted') || term.votes.has(event.node))
+      continue;
+    term.votes.set(event.node, event.type === 'voteGranted' ? event.candidateId : event.node);
     term.atMs = event.atMs;
   }
   return [...terms].flatMap(([term, { votes, losers, atMs }]) => {

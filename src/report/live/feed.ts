@@ -5,7 +5,7 @@ import { explanationMarkup } from '../render/page.js';
 import type { TimelineEvent } from './browser/timeline.js';
 import type { LogLine } from './condensed-log.js';
 import { timeWidth } from './event-text.js';
-import { failureOf } from './heading.js';
+import { failureOf, originOf } from './heading.js';
 import { logEvents } from './log-events.js';
 import { followNodes, pollMs, timeSince } from './node-changes.js';
 import { clockOf } from './watch-elections.js';
@@ -43,6 +43,7 @@ export function startFeed(
   let pending: TimelineEvent[] = [];
   const emit = (event: Partial<TimelineEvent>): void => void pending.push({ atMs: nowMs(), ...event });
   const nodes = followNodes(cluster, (id) => cluster.node(id).status(), clock, since, emit);
+  emit({ atMs: since(-Infinity), origin: originOf(cluster.options) });
   const flush = (): void => {
     const batch = pending;
     pending = [];

@@ -1,5 +1,6 @@
 /** What a recording says before its events: the first failure, and how to repeat the run. No side effects. */
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
+import { designOf } from '../../base/options/designs.js';
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import { eventDescriber } from './event-text.js';
 
@@ -22,6 +23,6 @@ export function failureOf(event: ClusterEvent): string | null {
   return isFailure ? `Failure: ${eventDescriber()(event)}` : null;
 }
 
-export function originOf({ engine = 'threads', seed }: ResolvedClusterOptions): string {
-  return `engine ${engine}, seed ${seed}`;
+export function originOf(options: ResolvedClusterOptions): string {
+  return `design ${designOf(options)}, engine ${options.engine ?? 'threads'}, seed ${options.seed}`;
 }

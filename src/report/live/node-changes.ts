@@ -202,6 +202,7 @@ function changeOf(event: ClusterEvent, since: (atMs: number) => number): Partial
     case 'hung':
       return { state: 'hung' };
     case 'suspected':
+    case 'exitNoticed':
       return { leader: null };
     case 'roundOpened':
       return { role: 'candidate', leader: null, ...(event.phase === 'vote' ? { term: event.term } : {}) };

@@ -14,7 +14,8 @@ const legend = [
   ['granted', message, 'vote granted'],
   ['refused', message, 'vote rejected'],
   ['broken', link, 'broken link'],
-  ['lease', '<path d="M14 1a5 5 0 1 1-5 5" />', 'election timeout remaining'],
+  ['lease', '<path d="M14 1a5 5 0 1 1-5 5" />', 'minimum timeout remaining'],
+  ['timer', '<circle cx="14" cy="6" r="5" />', 'election timer still running'],
   ['disk', '<rect x="3" y="2" width="22" height="8" /><path class="done" d="M3 2h12v8H3z" />', 'disk write'],
   ['committed', '<path d="M10 2h8v8h-8z" />', 'committed entry'],
   ['open', '<path d="M10 2h8v8h-8z" />', 'uncommitted entry'],
@@ -128,6 +129,7 @@ export const sceneStyle: string = `
 .heartbeat, .entries, .answer { stroke: var(--s0); stroke-width: 1.6; fill: var(--s0); } .answer { stroke-dasharray: 3 3; }
 .request { fill: var(--muted); stroke-width: 2; } .granted { fill: var(--good); stroke-width: 3; } .refused { fill: var(--alert); stroke-width: 2.4; }
 .lease { fill: none; stroke: var(--s2); stroke-width: 4; }
+.timer { fill: none; stroke: var(--s2); stroke-width: 3; stroke-dasharray: 2 3; }
 .disk rect { fill: var(--paper); stroke: var(--s5); } .disk .done { fill: var(--s5); }
 .gesture { fill: none; stroke: var(--alert); stroke-width: 3; stroke-dasharray: 6 5; }
 `;

@@ -22,7 +22,7 @@ export interface Recording extends AsyncDisposable {
   elections(): Promise<RecordedElection[]>;
   /**
    * Returns the faults and elections as text of at most 80 columns, with the seconds since the recording began. It
-   * names the engine and the seed, and begins with the first failure, if any.
+   * names the design, the engine and the seed, and begins with the first failure, if any.
    */
   log(): Promise<string>;
   /**

@@ -7,7 +7,7 @@ function textsOf(events: readonly object[]): string[] {
   return condensedLog(stamped, []).map(({ text }) => text);
 }
 
-test('a split vote is logged with its tally', (t) => {
+test('a split vote is logged with its tally, before the losses that it causes', (t) => {
   const vote = { phase: 'vote', term: 2 };
   const texts = textsOf([
     ...['n1', 'n2'].map((node) => ({ ...vote, type: 'roundOpened', node })),
@@ -15,10 +15,27 @@ test('a split vote is logged with its tally', (t) => {
     { ...vote, type: 'voteGranted', node: 'n4', candidateId: 'n2' },
     ...['n1', 'n2'].map((node) => ({ ...vote, type: 'roundLost', node, reason: 'timedOut' })),
   ]);
-  t.deepEqual(
-    [texts[0], texts.at(-1)],
-    ['n1 and n2 campaign in term 2', 'n1 and n2 split the vote of term 2, 2:2'],
-  );
+  t.deepEqual(texts.slice(0, 2), ['n1 and n2 campaign in term 2', 'n1 and n2 split the vote of term 2, 2:2']);
+});
+
+test('regression: a node is not merged into a line above its own earlier step', (t) => {
+  const preVote = { type: 'roundOpened', phase: 'preVote', term: 2 };
+  const refusal = { type: 'voteRefused', phase: 'preVote', term: 2, candidateId: 'n1', reason: 'staleLog' };
+  const texts = textsOf([
+    { ...preVote, node: 'n1' },
+    { ...preVote, node: 'n2' },
+    ...['n3', 'n4'].flatMap((node) => [
+      { ...refusal, node },
+      { ...refusal, node, candidateId: 'n2' },
+    ]),
+    { ...preVote, node: 'n3' },
+  ]);
+  t.deepEqual(texts, [
+    'n1 and n2 start a pre-vote for term 2',
+    'n3 and n4 refuse n1: stale log',
+    'n3 and n4 refuse n2: stale log',
+    'n3 starts a pre-vote for term 2',
+  ]);
 });
 
 test('cuts share a line, unless the links were healed in between', (t) => {

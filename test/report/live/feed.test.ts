@@ -112,6 +112,12 @@ test('only the changes in a status are emitted, and never as an event that recor
   t.like(changes[2]?.change, { role: 'leader', leader: 'n1', committed: 7 });
 });
 
+test('an exit notice ends the wait for the leader', async (t) => {
+  const moments = await storyOf([{ type: 'exitNoticed', leaderId: 'n2', cause: null }], {});
+  const [, noticed] = moments.filter(({ change }) => change !== undefined);
+  t.deepEqual(noticed?.change, { leader: null });
+});
+
 test('nothing is emitted before the nodes exist, although earlier events may arrive later', async (t) => {
   const standing = { type: 'roundOpened', phase: 'vote', term: 2, cause: replyOf('n2', 1), atMs: 90 };
   const [first, ...others] = await storyOf([standing], {});

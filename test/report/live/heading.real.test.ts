@@ -15,7 +15,7 @@ for (const engine of ['simulation', 'threads'] as const) {
     await using folder = await temporaryFolder();
     await using cluster = await Cluster.start<StateMachine<null>>({ ...quick, engine, stateMachine });
     const recording = record(cluster);
-    const origin = `engine ${engine}, seed ${quick.seed}`;
+    const origin = `design standard, engine ${engine}, seed ${quick.seed}`;
     await cluster.crash('n3');
     t.true((await recording.log()).includes(origin));
     t.notRegex(await recording.log(), /Failure/u);

@@ -92,6 +92,22 @@ for (const width of [1400, 390]) {
   );
 }
 
+inBrowser.serial(
+  'regression: the live page names its design, and sorts a late line into its log',
+  async (t) => {
+    await using cluster = await Cluster.start({ ...calm, nodes: 1, design: 'etcd' });
+    using feed = startFeed(cluster);
+    await using served = await servePage(cluster, feed, html);
+    await using shown = await openPage(served.address, { width: 1400 });
+    await shown.page.locator('#origin', { hasText: 'design etcd, engine threads' }).waitFor();
+    feed.emit({ atMs: 2, text: 'the effect' });
+    feed.emit({ atMs: 1, text: 'the cause' });
+    await shown.page.locator('#told', { hasText: 'the cause' }).waitFor();
+    // The newest line is at the top.
+    t.regex((await shown.page.textContent('#told')) ?? '', /the effect.*the cause/u);
+  },
+);
+
 inBrowser.serial('dragging between nodes cuts a link, and drawing a loop around nodes partitions them', (t) =>
   withPage(t, {}, async (page, cluster) => {
     const [from, to] = [await middleOf(page, 'n1'), await middleOf(page, 'n3')];

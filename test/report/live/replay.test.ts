@@ -65,6 +65,30 @@ for (const [detectionMs, campaignMs] of [
   });
 }
 
+test('regression: a ring outlasts the minimum timeout, and ends when its node campaigns', (t) => {
+  const timeline = timelineOf(
+    { atMs: 0, node: 'n1', change: { state: 'down' } },
+    { atMs: 0, node: 'n2', change: { leader: 'n1' }, heardMs: [0] },
+    { atMs: 265, node: 'n2', change: { role: 'candidate' } },
+  );
+  const drawn = [75, 150, 264, 265].map((atMs) => {
+    const { between } = sceneOf(timeline, { atMs, speed: 0, selected: null, marked: new Set() }, 640, 400);
+    return between.join('').match(/timer|(?<=dasharray=")\d+/gu);
+  });
+  t.deepEqual(drawn, [['timer', '50'], ['timer'], ['timer'], null]);
+});
+
+test('a timeline knows the design of each moment, also after it has evicted the event that named it', (t) => {
+  const timeline = new ClusterTimeline(10);
+  timeline.add({ atMs: 0, origin: 'design etcd' });
+  for (let atMs = 1; atMs < 30; atMs += 1) timeline.add({ atMs, node: 'n1', change: atMs % 2 ? {} : null });
+  timeline.add({ atMs: 30, origin: 'design vanilla' });
+  t.deepEqual(
+    [timeline.first, timeline.viewAt(29), timeline.viewAt(30)].map(({ origin }) => origin),
+    ['design etcd', 'design etcd', 'design vanilla'],
+  );
+});
+
 test('a campaign without a winner can be exported', (t) => {
   const timeline = timelineOf({ atMs: 5, node: 'n1', change: { role: 'candidate' } }, { atMs: 50 });
   t.regex(animateElection(timeline) ?? '', /without a winner[^]*node candidate/u);

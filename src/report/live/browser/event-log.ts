@@ -51,8 +51,7 @@ function addEvent(event: TimelineEvent): void {
   }
   timeline.add(event);
   if (event.node !== undefined) used.add(event.node);
-  if (event.text !== undefined) appendLogLine(event);
-  if (event.origin !== undefined) find('origin').textContent = ` · ${event.origin}`;
+  if (event.text !== undefined) insertLogLine(event);
   if (isRecording && event.failure !== undefined)
     find('answer').textContent = headline.failure ??= headlineOf(event.failure);
   if (event.script !== undefined) {
@@ -72,7 +71,7 @@ function addEvent(event: TimelineEvent): void {
   if (clock.mode === 'live') showElection(event);
 }
 
-function appendLogLine(event: TimelineEvent): void {
+function insertLogLine(event: TimelineEvent): void {
   const { atMs, text = '', election } = event;
   const line = document.createElement('li');
   line.dataset['ms'] = String(atMs);
@@ -85,6 +84,9 @@ function appendLogLine(event: TimelineEvent): void {
     replaySlowly();
   });
   line.append(time, ` ${text}`);
-  find('told').prepend(line);
+  // Each node reports over its own port, so a cause can arrive after its effect. The newest line is at the top.
+  let older = find('told').firstElementChild;
+  while (older instanceof HTMLElement && Number(older.dataset['ms']) > atMs) older = older.nextElementSibling;
+  find('told').insertBefore(line, older);
   if (find('told').childElementCount > maxLines) find('told').lastElementChild?.remove();
 }

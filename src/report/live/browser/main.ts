@@ -27,6 +27,7 @@ function loadRecording(): void {
   clock.sync(timeline.lastMs, performance.now(), 0);
   replaySlowly();
   if (prefersReducedMotion) clock.pause();
+  showOrigin();
 }
 
 function followServer(): void {
@@ -60,4 +61,13 @@ function frame(nowMs: number): void {
   showStatusLine();
   showLogPosition();
   showControls();
+  showOrigin();
+}
+
+/** Names the cluster at the playback position, because a benchmark runs several on one timeline. */
+function showOrigin(): void {
+  const { origin } = timeline.viewAt(clock.atMs);
+  const text = origin === undefined ? '' : ` · ${origin}`;
+  // Writing the same text again would clear the user's selection of the seed.
+  if (find('origin').textContent !== text) find('origin').textContent = text;
 }

@@ -174,7 +174,7 @@ function betweenNodes(
       if (message === undefined || (isFast && isReplicationEvent(event))) return '';
       return messageLine(message.kind, message.from, node, message.sentMs, message.arrivedMs);
     }),
-    ...places.map((place) => leaseMarkup(place, cluster.nodes[place.id] as NodeView, timeline, options)),
+    ...places.flatMap((place) => timerMarkup(place, cluster.nodes[place.id] as NodeView, timeline, options)),
     ...(isFast ? [] : near).map(({ node = '', wroteMs, atMs: endMs }) => {
       const place = at.get(node);
       if (place === undefined || wroteMs === undefined || atMs < endMs - wroteMs) return '';
@@ -183,20 +183,30 @@ function betweenNodes(
   ];
 }
 
-/** Draws a follower's election timer as a ring, which drains over time and refills on each heartbeat. */
-function leaseMarkup(
+/**
+ * Draws a follower's election timer as a dashed ring, which stays until the node campaigns. A solid arc on it refills
+ * on each heartbeat, and drains over the minimum timeout. The page cannot know how much longer the timer runs: that
+ * depends on a random draw, the node's rank, its stalls and the phase of a repeating timer.
+ */
+function timerMarkup(
   { id, x, y, radius }: NodePosition,
   view: NodeView,
   timeline: ClusterTimeline,
   { atMs, speed }: SceneOptions,
-): string {
-  if (view.state !== 'up' || view.role !== 'follower') return '';
+): string[] {
+  if (view.state !== 'up' || view.role !== 'follower') return [];
+  const circle = `cx="${x}" cy="${y}" r="${radius + 5}"`;
+  const ring = `<circle class="timer" ${circle}/>`;
   const lastMs = timeline.heartbeatTimes(id, atMs - view.timeoutMs, atMs).at(-1);
-  const left = lastMs === undefined ? 0 : 1 - (atMs - lastMs) / view.timeoutMs;
-  // At full speed, keep the ring full until half of the timeout has passed. Otherwise it would flicker with
+  if (lastMs === undefined || view.leader === null) return [ring];
+  const left = 1 - (atMs - lastMs) / view.timeoutMs;
+  // At full speed, keep the arc full until half of the timeout has passed. Otherwise it would flicker with
   // each heartbeat.
-  const shownShare = speed >= 1 && left > 0.5 ? 1 : Math.max(0, left);
-  return `<circle class="lease" cx="${x}" cy="${y}" r="${radius + 5}" pathLength="100" stroke-dasharray="${(100 * shownShare).toFixed(1)} 100" transform="rotate(-90 ${x} ${y})"/>`;
+  const shownShare = speed >= 1 && left > 0.5 ? 1 : left;
+  return [
+    ring,
+    `<circle class="lease" ${circle} pathLength="100" stroke-dasharray="${(100 * shownShare).toFixed(1)} 100" transform="rotate(-90 ${x} ${y})"/>`,
+  ];
 }
 
 /** Draws a disk write as a progress bar. */

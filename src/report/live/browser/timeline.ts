@@ -32,7 +32,7 @@ export interface TimelineEvent {
   readonly broken?: readonly string[];
   /** The line of JavaScript that reproduces the user's action. */
   readonly script?: string;
-  /** The engine and the seed of the cluster. */
+  /** The design, the engine and the seed of the cluster from this event on. */
   readonly origin?: string;
   /** A failure of the run. The first one is the headline of a recording. */
   readonly failure?: string;
@@ -52,6 +52,7 @@ export interface ClusterView {
   readonly nodes: Readonly<Record<string, NodeView>>;
   readonly broken: readonly string[];
   readonly leader: string | null;
+  readonly origin?: string;
 }
 
 /** The displayed state of one node. */
@@ -66,7 +67,7 @@ export interface NodeView {
   readonly last: number;
   readonly committed: number;
   readonly snapshot: number;
-  /** The node's election timeout. */
+  /** The node's minimum election timeout. */
   readonly timeoutMs: number;
   /** The node's latest period of being unfit to lead, which may have expired. `untilMs` is a time of the timeline. */
   readonly unfit?: { readonly cause: string; readonly untilMs: number } | null;
@@ -210,13 +211,14 @@ function countUpTo<T>(items: readonly T[], atMs: number, timeOf: (item: T) => nu
 }
 
 /** Returns the state after an event. It shares unchanged parts with the previous state, to save memory. */
-function applyEvent(before: ClusterView, event: TimelineEvent): ClusterView {
+function applyEvent(view: ClusterView, event: TimelineEvent): ClusterView {
+  const before = event.origin === undefined ? view : { ...view, origin: event.origin };
   const { node, change, broken = before.broken } = event;
   if (node === undefined || change === undefined)
     return broken === before.broken ? before : { ...before, broken };
   if (change === null) {
     const { [node]: _, ...others } = before.nodes;
-    return { nodes: others, broken, leader: leaderAmong(others) };
+    return { ...before, nodes: others, broken, leader: leaderAmong(others) };
   }
   // Check for an own property, because a node may be named `constructor`.
   const known = (Object.hasOwn(before.nodes, node) ? before.nodes[node] : null) ?? initialNodeView;
@@ -224,7 +226,7 @@ function applyEvent(before: ClusterView, event: TimelineEvent): ClusterView {
   // The log reaches at least the commit index, even if the node has not reported its log length yet.
   const nodes = { ...before.nodes, [node]: { ...now, last: Math.max(now.last, now.committed) } };
   const isUnchanged = now.role === known.role && now.state === known.state && now.term === known.term;
-  return { nodes, broken, leader: isUnchanged ? before.leader : leaderAmong(nodes) };
+  return { ...before, nodes, broken, leader: isUnchanged ? before.leader : leaderAmong(nodes) };
 }
 
 /** Returns the running leader with the highest term, or null if there is none. */
