@@ -54,9 +54,9 @@ const cliOnly = new Set(['page', 'failAbove', 'csv', ...Object.keys(outputTable)
 const systemOption: OptionSpec = {
   type: 'custom',
   default: null,
-  defaultText: 'electorate, with internal instrumentation',
+  defaultText: 'internal instrumentation',
   flag: '--system <name>',
-  about: 'benchmark separate processes as a black box: electorate, etcd, or the path of an adapter module',
+  about: 'measure processes as a black box: electorate, etcd or an adapter module',
 };
 const cellTable: OptionTable = {
   ...without(benchTable, 'writes', 'valueBytes', 'rate', 'runs', 'durationMs'),
@@ -80,11 +80,16 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     description:
       'Repeatedly fails the leader of a warmed-up cluster, and reports the election latency and its phases. ' +
       "The default rules are not the paper's Raft, which is --design vanilla. " +
-      'Options accept lists: --nodes 3,5 benchmarks both sizes, interleaved. --writes measures throughput, with or without a --fault.',
+      'Options accept lists: --nodes 3,5 interleaves both sizes.',
     examples: [
       'bench',
       'bench --nodes 3,5,7 --csv elections.csv --report report.html',
       'bench --contention none,burners:4x --elections 20 --svg charts',
+      '# Default times of etcd, Consul and SOFAJRaft (--engine simulation is faster)',
+      'bench --design etcd --election-timeout 1000 --heartbeat 100',
+      'bench --design hashicorp --election-timeout 5000 --heartbeat 70',
+      'bench --design sofajraft --election-timeout 1000',
+      '# More examples',
       'bench --elections 300 --fail-above p99=200ms',
       'bench --fault hang --duration 2min --json elections.json',
       'bench --engine simulation --election-timeout 50,150,500',
@@ -94,6 +99,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'bench --writes --clients 1,64,1024',
       'bench --writes --rate 5000 --fault crash',
     ],
+    shortExamples: 7,
     glossary: { 'Faults (what --fault does to the leader)': faultGlossary, ...contentionGlossary },
     options: {
       ...benchTable,
@@ -215,8 +221,6 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
   },
 };
 
-const tempFileDefault = 'a temporary file, unless --json or --report is given';
-
 export const measuring: readonly CommandSpec[] = Object.entries(experiments).map(
   ([name, experiment]): CommandSpec => {
     const { options: table, measure, defaultTexts = {} } = experiment;
@@ -227,8 +231,8 @@ export const measuring: readonly CommandSpec[] = Object.entries(experiments).map
       options: { ...table, ...('cluster' in table ? clusterTable : {}), ...outputTable },
       defaultTexts: {
         '--exit-notice': 'off',
-        '--json': tempFileDefault,
-        '--report': tempFileDefault,
+        '--json': 'a temporary file, unless --report is given',
+        '--report': 'a temporary file, unless --json is given',
         ...defaultTexts,
       },
       run: (combinations) =>

@@ -8,8 +8,10 @@ import { renderText } from '../report/render/text.js';
 
 /** The parts of a command's definition that its help shows after the options. */
 export interface HelpSpec {
-  /** Example command lines, without the leading `electorate`. The short help shows the first three. */
+  /** Example command lines, without the leading `electorate`, and comments that begin with `#`. */
   readonly examples: readonly string[];
+  /** How many of those lines the short help shows, by default three. */
+  readonly shortExamples?: number;
   /** Extra help sections that explain option values, keyed by heading. The short help shows only the words. */
   readonly glossary?: Readonly<Record<string, readonly (readonly [word: string, about: string])[]>>;
   /** Sentences that explain the columns of the command's report. */
@@ -17,8 +19,6 @@ export interface HelpSpec {
   /** The common flags, in the order in which the help lists them. Only `--help-all` shows the others. */
   readonly first?: readonly string[];
 }
-
-const shortExamples = 3;
 
 /** Adds `--help-all`, the glossary and the examples to a command that already has its options. */
 export function addHelp(command: Command, spec: HelpSpec): void {
@@ -40,7 +40,11 @@ export function addHelp(command: Command, spec: HelpSpec): void {
   );
 }
 
-function shortEnding({ glossary = {}, legend, examples }: HelpSpec, name: string, others: number): string {
+function shortEnding(
+  { glossary = {}, legend, examples, shortExamples = 3 }: HelpSpec,
+  name: string,
+  others: number,
+): string {
   const lists = Object.entries(glossary).map(([heading, facts]) => {
     const words = new Help().boxWrap(facts.map(([word]) => word).join(', '), 78);
     return `${heading}:\n${words.replaceAll(/^/gmu, '  ')}`;
@@ -67,5 +71,8 @@ function legendText(legend: HelpSpec['legend']): string[] {
 }
 
 function examplesText(examples: readonly string[]): string {
-  return ['Examples:', ...examples.map((line) => `  electorate ${line}`)].join('\n');
+  return [
+    'Examples:',
+    ...examples.map((line) => (line.startsWith('#') ? `  ${line}` : `  electorate ${line}`)),
+  ].join('\n');
 }

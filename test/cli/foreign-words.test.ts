@@ -12,7 +12,7 @@ for (const [line, flag] of [
   ['bench --disk-delay 5', '--store-delay'],
   ['bench --fsync-latency 5', '--store-delay'],
   ['bench --network-delay 5', '--link-delay'],
-  ['advise --design vanilla', '--profile'],
+  ['simulate --design vanilla', '--profile'],
   ['up --servers 3', '--nodes'],
   ['advise --size 3', '--nodes'],
   ['bench --hartbeat 5 --trials 5', '--heartbeat'],

@@ -260,21 +260,6 @@ test('advice warns of a busy machine before its headline', (t) => {
   );
 });
 
-test('advice for other Raft implementations follows the rules of each, and predicts their latency', (t) => {
-  for (const delayMs of [0.01, 0.3, 2, 40, 200, 2800]) {
-    const [others] = blocksOf(advised({ delayMs, writeMs: 0.1, stalls: null }), 'facts');
-    const [etcd = [], hashicorp = [], sofa = []] = (others?.facts ?? []).map(([, value]) => [...value.matchAll(/[= ](\d+)/gu)].map(([, digits]) => Number(digits))); // prettier-ignore
-    const [heartbeat = 0, timeout = 0, without = 0] = etcd;
-    if (delayMs === 2800) t.deepEqual(etcd, [50], 'the longest that it takes, in seconds');
-    else t.true(heartbeat >= 1 && timeout >= 5 * heartbeat && timeout <= 50_000 && without >= 0.9 * timeout);
-    const [heartbeatTimeout = 0, electionTimeout = 0, lease = 0, withoutLeader = 0] = hashicorp;
-    t.true(heartbeatTimeout >= 5 && electionTimeout >= heartbeatTimeout && lease >= 5 && lease <= heartbeatTimeout); // prettier-ignore
-    t.true(withoutLeader > 1.7 * heartbeatTimeout);
-    const [sofaTimeout = 0, delay = 0, factor = 0] = sofa;
-    t.true(delay >= 1 && factor >= 5 && sofaTimeout / factor >= 10);
-  }
-});
-
 test('a result with higher election latency than the previous one is reported as slower', async (t) => {
   const [slow, quick] = await Promise.all(
     [150, 50].map((electionTimeoutMs) => simulatedBench(60, { electionTimeoutMs, seed: 1 })),

@@ -7,7 +7,7 @@ import { isDisturbed } from '../result/machine-stalls.js';
 import { hasLeftLeader, loadsByRun, testsContention } from '../result/loads.js';
 import type { AdviceTrial, CellResult, Costs } from '../result/result.js';
 import { median, summarize } from '../result/statistics.js';
-import { counted } from '../../base/text/format.js';
+import { counted, inMs } from '../../base/text/format.js';
 
 /** Samples of message and write latency, in ms. */
 export interface KnownCosts {
@@ -46,6 +46,7 @@ export function validateAdvice(
     Math.abs(meanError) <= tolerance.mean &&
     (won.length < minElectionsToValidate || Math.abs(p99Error) <= tolerance.p99);
   const reasons = [
+    ...slowWritesIn(tried, assumed.write, tolerance.mean * predicted.meanMs),
     ...stallsIn(tried),
     ...otherCost('A message', assumed.message, tried.costs.message),
     ...otherCost('A write', assumed.write, writesOf(tried.costs)),
@@ -82,15 +83,33 @@ export function whyLoadUnchecked(cells: readonly CellResult[]): string | null {
   return hasLeft ? 'only the first leader of the check had the load' : null;
 }
 
-function falseElectionsIn({ runs, summary: { falseElections } }: CellResult, perHour: number): string[] {
+function falseElectionsIn(watched: CellResult, perHour: number): string[] {
+  const { runs, cell } = watched;
+  const { falseElections } = watched.summary;
   const watchedMs = runs.reduce((sum, { durationMs }) => sum + durationMs, 0);
   const accepted = (perHour * watchedMs) / 3_600_000;
   // Allow three standard deviations of a Poisson count.
   if (falseElections <= accepted + 3 * Math.sqrt(accepted)) return [];
   const count = falseElections === 1 ? '1 false election' : `${falseElections} false elections`;
+  const writeMs = Math.max(0, ...runs.map(({ longestWriteMs = 0 }) => longestWriteMs));
+  const isDisk = writeMs > cell.cluster.electionTimeoutMs && outlastsThreadStalls(writeMs, watched);
   return [
     `With these timeouts the cluster had ${count} in ${Math.round(watchedMs / 1000)} s, but the accepted rate is ${perHour} per hour.`,
+    ...(isDisk ? [`A disk stalled for ${inMs(writeMs)}, which is longer than the election timeout.`] : []),
   ];
+}
+
+/** Names the disk if a write delayed an election by more than `allowedMs`. The median hides such writes. */
+function slowWritesIn(tried: CellResult, assumedMs: readonly number[], allowedMs: number): string[] {
+  if (assumedMs.length === 0) return [];
+  const [usualMs, longestMs] = [median(assumedMs), Math.max(0, ...writesOf(tried.costs))];
+  if (longestMs <= usualMs + allowedMs || !outlastsThreadStalls(longestMs, tried)) return [];
+  return [`The disk delayed elections: a write took up to ${inMs(longestMs)} instead of ${inMs(usualMs)}.`];
+}
+
+/** A write also lasts long if its node is paused, which is not the disk's fault. */
+function outlastsThreadStalls(writeMs: number, { runs }: CellResult): boolean {
+  return runs.every(({ longestStall }) => writeMs > notable * (longestStall?.ms ?? 0));
 }
 
 function stallsIn({ cell, elections }: CellResult): string[] {

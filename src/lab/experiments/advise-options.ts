@@ -8,6 +8,7 @@ import {
   type ResolvedOptions,
 } from '../../base/options/option-table.js';
 import { clusterTable } from '../../base/options/cluster-table.js';
+import { isModel } from '../../base/options/designs.js';
 import { readContention } from '../contention/contentions.js';
 import type { Advice } from '../result/advice.js';
 import type { AdviceTrial } from '../result/result.js';
@@ -20,13 +21,25 @@ const table = {
    */
   nodes: { type: 'count', min: 3, default: 5, flag: '--nodes <count>', about: 'number of voting nodes' },
   /**
-   * The rule profile: `'standard'` has all extensions, and `'vanilla'` follows the Raft paper.
+   * The election design.
+   *
+   * @default 'standard'
+   */
+  design: {
+    type: 'choice',
+    of: ['standard', 'vanilla'],
+    defaultText: 'standard',
+    flag: '--design <name>',
+    about: 'election rules: standard, or vanilla (the Raft paper only)',
+  },
+  /**
+   * Another name for `design`.
    *
    * @default 'standard'
    */
   profile: {
     ...clusterTable.profile,
-    about: 'election rules: standard, or vanilla (the Raft paper only)',
+    about: 'another name for the design',
   } as Omit<typeof clusterTable.profile, 'about'> & { readonly about: string },
   /**
    * The network round-trip time between two nodes, in ms.
@@ -196,8 +209,12 @@ export interface Settings extends ResolvedOptions<typeof table> {
  * @throws {ElectorateError} `invalidOption`
  */
 export function resolveAdviseOptions(options: AdviseOptions): Settings {
+  for (const name of ['design', 'profile'] as const) refuseModel(name, options?.[name]);
   const resolved = resolveOptions(table, options);
-  const { nodes, profile, lostHeartbeats, falseElectionsPerHour, loopLagMs } = resolved;
+  const { nodes, lostHeartbeats, falseElectionsPerHour, loopLagMs } = resolved;
+  const profile = resolved.design ?? resolved.profile;
+  if (options.profile !== undefined && options.profile !== profile)
+    refuseOption('profile', options.profile, `to be left out when \`design\` is '${profile}'`);
   const given = (['roundTripMs', 'flushMs', 'loopLagMs'] as const).filter(
     (name) => resolved[name] !== undefined,
   );
@@ -227,6 +244,8 @@ export function resolveAdviseOptions(options: AdviseOptions): Settings {
   }
   return {
     ...resolved,
+    design: profile,
+    profile,
     wishes: {
       nodes,
       profile,
@@ -240,6 +259,16 @@ export function resolveAdviseOptions(options: AdviseOptions): Settings {
     elections: resolved.elections ?? (engine === 'threads' ? 100 : 2000),
     seed: resolved.seed ?? randomInt(2 ** 32),
   };
+}
+
+/** The formulas do not cover the models, so the error says where a library's settings are. */
+function refuseModel(option: string, design: unknown): void {
+  if (!isModel(design)) return;
+  const hint =
+    design === 'lease-only'
+      ? 'lease-only has no library to configure; test its timeouts with `stress`'
+      : `leave it out: the report lists ${String(design)} under "Settings for other Raft implementations"`;
+  refuseOption(option, design, `to be 'standard' or 'vanilla' (${hint})`);
 }
 
 /**

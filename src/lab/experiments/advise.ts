@@ -2,7 +2,6 @@
  * Recommends timeouts and validates them: measures the machine, computes the advice, predicts its latency,
  * and then measures that latency. Each step is an experiment of one or two cases.
  */
-import { timerSlackMs } from '../../base/time/timer-resolution.js';
 import { readContention } from '../contention/contentions.js';
 import { fixedDelay, type Delay } from '../../base/options/delay.js';
 import { ElectorateError } from '../../base/errors.js';
@@ -11,16 +10,14 @@ import { advise } from '../result/advice.js';
 import { isFaultInduced, isWon } from '../result/election.js';
 import type { CellOptions } from '../run/cell-options.js';
 import { partOf, runExperiment, type ExperimentRun } from '../run/experiment.js';
-import { validateAdvice, writesOf, type KnownCosts } from '../analysis/validate-advice.js';
+import { validateAdvice } from '../analysis/validate-advice.js';
 import type { AdviceTrial, CellResult, Result } from '../result/result.js';
-import type { StallSample } from '../result/stalls.js';
 import { median, summarize } from '../result/statistics.js';
-import { resolveAdviseOptions, type AdviseOptions, type Settings } from './advise-options.js';
+import { resolveAdviseOptions, type AdviseOptions } from './advise-options.js';
+import { costsOf, stallsOf, toleratedStallOf } from './advise-basis.js';
 
 /** Short timeouts speed up the measurement. Message, write and stall times do not depend on them. */
 const quick = { electionTimeoutMs: 80, electionJitterMs: 40, heartbeatMs: 4 };
-/** The shortest stall that a thread can detect by reading its clock every millisecond, if timers are fine. */
-const minStallMs = 3;
 
 /**
  * Recommends election and heartbeat timeouts for this machine, or for the given latencies, and validates them
@@ -79,16 +76,16 @@ export async function adviseTimeouts(options: AdviseOptions = {}, run: Experimen
       : { contention, fault: 'crash', ...runsLasting(elections * Math.max(1000, 1.5 * timeoutMs)) };
 
   // Under contention clients write, as in a stress test, because a slow disk has no effect on an idle cluster.
-  const watched: CellOptions = {
-    contention,
-    durationMs: watchMs,
-    ...(contention === 'none' ? {} : { clients: 2, clientIntervalMs: 20 }),
-  };
+  const clients = contention === 'none' ? {} : { clients: 2, clientIntervalMs: 20 };
+  const watched: CellOptions = { contention, durationMs: watchMs, ...clients };
+  // The few writes of the elections can miss every stall of a disk.
+  const stallsDisk = readContention(contention).generators.some(({ kind }) => kind === 'stalled disk');
+  const timed: CellOptions = { ...crashes(20, quick.electionTimeoutMs), ...(stallsDisk && clients) };
   const here: ClusterOptions = { nodes, ...placement, seed, ...quick };
   const wanted: CellOptions[] = [
     ...(given.includes('roundTripMs') && given.includes('flushMs')
       ? []
-      : [{ name: 'messages and writes', ...crashes(20, quick.electionTimeoutMs), cluster: here }]),
+      : [{ name: 'messages and writes', ...timed, cluster: here }]),
     ...(given.includes('loopLagMs') ? [] : [{ name: 'stalls', ...watched, cluster: here }]),
   ];
   const measured = wanted.length === 0 ? [] : await measure(0, 0.25, ...wanted);
@@ -97,7 +94,7 @@ export async function adviseTimeouts(options: AdviseOptions = {}, run: Experimen
   const costs = costsOf(settings, measured);
   const advice = advise(
     { delayMs: median(costs.message), writeMs: median(costs.write), stalls: stallsOf(measured, settings) },
-    settings.wishes,
+    { ...settings.wishes, toleratedStallMs: toleratedStallOf(measured, settings) },
   );
   const { electionTimeoutMs, electionJitterMs, heartbeatMs, retryJitterMs, successorSlotMs, expected } =
     advice;
@@ -169,32 +166,6 @@ function checkMeasured({ cell, runs, elections }: CellResult): void {
       ? `no leader was elected with an election timeout of ${cell.cluster.electionTimeoutMs} ms`
       : null);
   if (reason !== null) throw new ElectorateError('startFailed', `Could not measure ${what}: ${reason}`);
-}
-
-function costsOf({ roundTripMs, flushMs }: Settings, measured: readonly CellResult[]): KnownCosts {
-  const [costs] = measured.filter(({ cell }) => cell.fault !== null).map((each) => each.costs);
-  return {
-    message: roundTripMs === undefined ? (costs?.message ?? []) : [roundTripMs / 2],
-    write: flushMs === undefined ? writesOf(costs) : [flushMs],
-  };
-}
-
-/**
- * Returns the measured stalls, or null if there was no such measurement. Heartbeats depend only on the
- * leader's thread, so the average over all nodes stands in for it. If a load targets some nodes, their
- * stalls are not averaged with the calm of the others.
- */
-function stallsOf(measured: readonly CellResult[], { nodes, contention }: Settings): StallSample | null {
-  const run = measured.find(({ cell }) => cell.fault === null)?.runs[0];
-  if (run === undefined) return null;
-  const targeted = readContention(contention).generators.map(({ nodes: choice }) =>
-    choice === null || choice === 'all' ? nodes : typeof choice === 'string' ? 1 : choice.length,
-  );
-  return {
-    lengthsMs: run.stallsMs.toSorted((a, b) => a - b),
-    leastMs: minStallMs + timerSlackMs(),
-    watchedMs: run.durationMs * Math.min(nodes, ...targeted),
-  };
 }
 
 /**

@@ -137,6 +137,8 @@ export interface Run {
   readonly stallsMs: readonly number[];
   /** The longest stall and the thread that had it, or null if there was none. */
   readonly longestStall: { readonly thread: string; readonly ms: number } | null;
+  /** The longest disk write in ms, if measured. */
+  readonly longestWriteMs?: number | undefined;
   /**
    * What was seen of a system from outside, in a measured run of a case with `cell.system`. What cannot be seen is then
    * unknown: `withoutLeaderMs`, `nearMisses` and `violations` are NaN (null in JSON), `heartbeatGaps`, `longestStall` and

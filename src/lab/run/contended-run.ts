@@ -243,6 +243,7 @@ export async function runUnderContention(
       ...gapFigures,
       timeouts: timeoutsOf(during),
       ...stallFigures(stalls),
+      longestWriteMs: toMicrosecond(counted.writesMs.max),
       series: seriesOf(charted, {
         stalls,
         writes: counted.writes,

@@ -1,6 +1,7 @@
 /** The `advise` report: the recommended timeouts, a snippet to paste, and the measurements behind them. */
 import { roundUp, type Advice } from '../../lab/result/advice.js';
 import { advisedLoad, minElectionsToValidate, whyLoadUnchecked } from '../../lab/analysis/validate-advice.js';
+import { librarySettings } from '../../lab/result/library-settings.js';
 import type { Result } from '../../lab/result/result.js';
 import { inMs } from '../../base/text/format.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
@@ -43,8 +44,7 @@ export function adviceReport(result: Result): Report {
       verdictOf(advice, result),
       { type: 'paste', text: configSnippet(advice) },
       ...stressNotes(result),
-      { type: 'heading', text: 'Settings for other Raft implementations (latency computed, not measured)' },
-      { type: 'facts', facts: settingsForOtherRafts(advice) },
+      ...otherRafts(advice),
       say(describeCosts(advice, cells), 'quiet'),
       ...onPage(
         { type: 'heading', text: 'Basis of the recommendation' },
@@ -123,40 +123,33 @@ function configSnippet({ basis: { wishes }, ...advice }: Advice): string {
   return ['const cluster = await Cluster.start({', ...lines, '});'].join('\n');
 }
 
-/**
- * The mean election latency of other Raft implementations, in election timeouts, excluding message and write
- * latency. `test/report/other-rafts.test.ts` derives these factors from each implementation's timer rules and
- * cites the sources.
- */
-export const latencyInTimeouts = { etcd: 1, 'hashicorp/raft': 1.85, SOFAJRaft: 1.15 } as const;
-
-/**
- * Translates the recommendation into each implementation's options and limits, with the expected election
- * latency. All of them take whole milliseconds.
- */
-function settingsForOtherRafts({ electionTimeoutMs, electionJitterMs, heartbeatMs, basis }: Advice): Facts {
-  const { costs, wishes } = basis;
-  // hashicorp/raft rejects a timeout below 5 ms, and etcd rejects one below five heartbeat intervals.
-  const timeout = Math.max(5, Math.ceil(electionTimeoutMs));
-  const heartbeat = Math.max(1, Math.min(Math.round(heartbeatMs), Math.floor(timeout / 5)));
-  // SOFAJRaft sends heartbeats at most every 10 ms, and the timeout must still tolerate the same number of
-  // lost heartbeats.
-  const longer = Math.max(timeout, 10 * (wishes.lostHeartbeats + 2));
-  const factor = Math.max(1, Math.min(Math.round(timeout / heartbeatMs), Math.floor(longer / 10)));
-  const jitter = Math.max(1, Math.ceil(electionJitterMs));
-  const expected = (name: keyof typeof latencyInTimeouts, ofMs: number): string => {
-    // Add the pre-vote and vote messages, plus one disk write each on the candidate and the voter.
-    const ms = latencyInTimeouts[name] * ofMs + 5 * costs.delayMs + 2 * costs.writeMs;
-    return `: election latency about ${Number(ms.toPrecision(2))} ms`;
-  };
-  return Object.entries({
-    etcd:
-      timeout > 50_000
-        ? 'does not accept an election timeout above 50 s'
-        : `--heartbeat-interval=${heartbeat} --election-timeout=${timeout}${expected('etcd', timeout)}`,
-    'hashicorp/raft': `HeartbeatTimeout ${timeout} ms, ElectionTimeout ${timeout} ms, LeaderLeaseTimeout ${timeout} ms${expected('hashicorp/raft', timeout)}`,
-    SOFAJRaft: `electionTimeoutMs ${longer}, maxElectionDelayMs ${jitter}, electionHeartbeatFactor ${factor}${expected('SOFAJRaft', longer)}`,
+/** Lists each library's settings, and the commands that measure them with the times on which the advice is based. */
+function otherRafts(advice: Advice): Block[] {
+  const { costs, wishes } = advice.basis;
+  const libraries = librarySettings(advice);
+  const commands = libraries.flatMap(({ model }) => {
+    if (model === null) return [];
+    const flags = Object.entries({
+      design: model.design,
+      'election-timeout': model.electionTimeoutMs,
+      heartbeat: model.heartbeatMs,
+      'election-jitter': model.electionJitterMs,
+      'quorum-patience': model.quorumPatience,
+      engine: 'simulation',
+      nodes: wishes.nodes,
+      'link-delay': Number(costs.delayMs.toFixed(3)),
+      'store-delay': Number(costs.writeMs.toFixed(3)),
+    }).flatMap(([flag, value]) => (value === undefined ? [] : `--${flag} ${value}`));
+    return `electorate bench ${flags.join(' ')}`;
   });
+  return [
+    {
+      type: 'heading',
+      text: 'Settings for other Raft implementations, and commands that measure their models',
+    },
+    { type: 'facts', facts: libraries.map(({ library, settings }) => [library, settings]) },
+    { type: 'paste', text: commands.join('\n') },
+  ];
 }
 
 function describeCosts({ given, basis }: NonNullable<Result['advice']>, cells: Result['cells']): string {
@@ -167,15 +160,20 @@ function describeCosts({ given, basis }: NonNullable<Result['advice']>, cells: R
     stalls === null
       ? `up to ${inMs(basis.wishes.toleratedStallMs)}, given`
       : `${stalls.lengthsMs.length === 0 ? `all below ${inMs(stalls.leastMs)}` : `up to ${inMs(Math.max(...stalls.lengthsMs))}`} in ${Number(((watchedMs ?? stalls.watchedMs / basis.wishes.nodes) / 1000).toFixed(1))} s, measured`;
-  return `Basis: round-trip time ${inMs(2 * delayMs)}, ${origin('roundTripMs')}; disk write ${inMs(writeMs)}, ${origin('flushMs')}; thread stalls ${stalled}.`;
+  const { toleratedStallMs } = basis.wishes;
+  const ofLoad =
+    stalls !== null && toleratedStallMs > 0
+      ? `; the load stalls a node or its disk for up to ${inMs(toleratedStallMs)}`
+      : '';
+  return `Basis: round-trip time ${inMs(2 * delayMs)}, ${origin('roundTripMs')}; disk write ${inMs(writeMs)}, ${origin('flushMs')}; thread stalls ${stalled}${ofLoad}.`;
 }
 
 function reasonsOf(advice: NonNullable<Result['advice']>): Facts {
   const { expected, predicted, electionTimeoutMs, heartbeatMs } = advice;
-  const { costs, wishes, leastTimeoutMs } = advice.basis;
+  const { wishes, leastTimeoutMs } = advice.basis;
   const rate = expected.falseElectionsPerHour;
   const timeout = [
-    `at least ${inMs(leastTimeoutMs)}, to cover 10 × (round trip + disk write)${costs.stalls === null ? ' and the stalls' : ''}`,
+    `at least ${inMs(leastTimeoutMs)}, to cover 10 × (round trip + disk write)${wishes.toleratedStallMs > 0 ? ' and the stalls' : ''}`,
   ];
   if (electionTimeoutMs > roundUp(leastTimeoutMs))
     timeout.push(`raised to ${inMs(electionTimeoutMs)} for the longer stalls that the measured ones predict`);

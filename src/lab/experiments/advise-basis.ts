@@ -1,0 +1,75 @@
+/** Derives the inputs of the advice from the options and the measured steps. No side effects. */
+import { timerSlackMs } from '../../base/time/timer-resolution.js';
+import { writesOf, type KnownCosts } from '../analysis/validate-advice.js';
+import { pauseLengthsMs, readContention } from '../contention/contentions.js';
+import type { CellResult } from '../result/result.js';
+import type { StallSample } from '../result/stalls.js';
+import { median } from '../result/statistics.js';
+import type { Settings } from './advise-options.js';
+
+/** The shortest stall that a thread can detect by reading its clock every millisecond, if timers are fine. */
+const minStallMs = 3;
+/** A write that takes more than this many median writes has met a stall. */
+const stalledWriteFactor = 10;
+
+/** Returns the given or measured times of messages and writes. */
+export function costsOf({ roundTripMs, flushMs }: Settings, measured: readonly CellResult[]): KnownCosts {
+  const [costs] = measured.filter(({ cell }) => cell.fault !== null).map((each) => each.costs);
+  return {
+    message: roundTripMs === undefined ? (costs?.message ?? []) : [roundTripMs / 2],
+    write: flushMs === undefined ? withoutStalls(writesOf(costs)) : [flushMs],
+  };
+}
+
+/**
+ * Drops the writes that met a disk stall. One of them among a few dozen samples would make every simulated disk stall at
+ * random, in a large share of the elections.
+ */
+function withoutStalls(writesMs: readonly number[]): readonly number[] {
+  if (writesMs.length === 0) return writesMs;
+  const maxMs = stalledWriteFactor * median(writesMs);
+  return writesMs.filter((ms) => ms <= maxMs);
+}
+
+/**
+ * Returns the measured stalls, or null if there was no such measurement. Heartbeats depend only on the
+ * leader's thread, so the average over all nodes stands in for it. If a load targets some nodes, their
+ * stalls are not averaged with the calm of the others.
+ */
+export function stallsOf(
+  measured: readonly CellResult[],
+  { nodes, contention }: Settings,
+): StallSample | null {
+  const run = measured.find(({ cell }) => cell.fault === null)?.runs[0];
+  if (run === undefined) return null;
+  const targeted = readContention(contention).generators.map(({ nodes: choice }) =>
+    choice === null || choice === 'all' ? nodes : typeof choice === 'string' ? 1 : choice.length,
+  );
+  return {
+    lengthsMs: run.stallsMs.toSorted((a, b) => a - b),
+    leastMs: minStallMs + timerSlackMs(),
+    watchedMs: run.durationMs * Math.min(nodes, ...targeted),
+  };
+}
+
+/**
+ * Returns the longest stall that must cause no election. The sampled stalls of threads do not suffice under a load: a
+ * stalled disk silences a leader whose thread keeps running, and a rare pause can miss the sample.
+ */
+export function toleratedStallOf(measured: readonly CellResult[], { contention, wishes }: Settings): number {
+  const runs = measured.flatMap((each) => each.runs);
+  const isAccepted = (text: string): boolean =>
+    runs
+      .flatMap(({ loads = [] }) => loads)
+      .some((load) => load.text === text && (load.periodMs ?? 0) * wishes.falseElectionsPerHour > 3_600_000);
+  const stallsMs = readContention(contention)
+    // Neither the main thread nor a follower sends heartbeats.
+    .generators.filter(
+      ({ kind, nodes, text }) => kind !== 'main' && nodes !== 'follower' && !isAccepted(text),
+    )
+    .flatMap(({ text, takes }) => [
+      ...pauseLengthsMs(text),
+      ...(takes === 'disk' ? runs.map(({ longestWriteMs = 0 }) => longestWriteMs) : []),
+    ]);
+  return Math.max(wishes.toleratedStallMs, ...stallsMs);
+}
