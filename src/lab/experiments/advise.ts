@@ -104,8 +104,7 @@ export async function adviseTimeouts(options: AdviseOptions = {}, run: Experimen
     electionTimeoutMs,
     electionJitterMs,
     heartbeatMs,
-    retryJitterMs,
-    successorSlotMs,
+    ...(profile === 'standard' && { retryJitterMs, successorSlotMs }),
     seed,
   };
   const simulated = {
