@@ -16,6 +16,7 @@ import { noteOmittedFaults } from './findings/omitted-faults.js';
 import { counted, digits } from './words.js';
 import { latenciesOf } from '../lab/result/latency.js';
 import { inObservedTime } from '../lab/result/observed-time.js';
+import { hasKeptLeader } from '../lab/result/kept-leader.js';
 
 /** The minimum number of elections for a comparison with a published figure. */
 export const minSamplesToCompare = 30;
@@ -101,6 +102,8 @@ export function unstableCases(cells: readonly CellResult[]): Block[] {
 
 /** Returns the headline of cases in which no election has a latency. */
 export function withoutLatency(cells: readonly CellResult[]): string {
+  if (cells.length > 0 && cells.every(hasKeptLeader))
+    return 'The leader stayed, so there is no election latency.';
   return cells.some(({ summary }) => summary.unelected > 0)
     ? 'No leader was elected.'
     : 'No election latency was measured.';

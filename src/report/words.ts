@@ -62,6 +62,7 @@ export function describeElection(election: Election): string {
   const lost =
     leader === null ? 'no leader' : `${leader} ${fault === null ? 'is suspected' : losses[fault].verb}`;
   const why = blame === null || blame.cause === 'fault' ? '' : ` (${causeWords[blame.cause][1]})`;
+  if (election.keptLeader) return `${lost}, and remains leader`;
   const end = electedMs === null ? outcomeWords[outcome] : `${winner} is elected after ${inMs(electedMs)}`;
   return `${lost}${why}: ${end}`;
 }

@@ -26,7 +26,7 @@ export interface LeaderLoss {
 }
 
 /** The fields of an election that cannot be derived from node events. */
-export type Measured = Pick<Election, 'run' | 'atMs' | 'messages' | 'outageMs' | 'lateMs'>;
+export type Measured = Pick<Election, 'run' | 'atMs' | 'messages' | 'outageMs' | 'lateMs' | 'keptLeader'>;
 
 type Observation = CoreEvent | ActorEvent;
 type Observed<K extends Observation['type']> = Extract<Observation, { type: K }>;
@@ -213,7 +213,7 @@ export class ElectionAnalysis {
    * the old leader won a false election.
    */
   election(
-    { run, atMs, messages, outageMs, lateMs }: Measured,
+    { run, atMs, messages, outageMs, lateMs, keptLeader }: Measured,
     outcome: 'saved' | 'nobody' = 'nobody',
   ): Election {
     const { fault, leader, term } = this.loss;
@@ -250,6 +250,7 @@ export class ElectionAnalysis {
       blame: null,
       timeline: null,
     };
+    if (keptLeader === true && winner === null) return { ...election, keptLeader };
     const unfitDelays = winner === null ? [] : this.#unfitDelays.between(this.loss, winner.term);
     return unfitDelays.length === 0 ? election : { ...election, unfitDelays };
   }

@@ -123,7 +123,9 @@ function outcomeOf({
   electedMs,
   firstElectedMs,
   timeline,
+  keptLeader,
 }: Election): string {
+  if (keptLeader === true) return `${leader} remained leader`;
   // A winner counts only once it commits, and a timeline can go on after the end of the run.
   const last = timeline?.leaders.at(-1);
   if (winner === null && firstElectedMs !== null)

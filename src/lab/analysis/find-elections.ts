@@ -20,6 +20,8 @@ export interface InjectedLeaderFault {
   readonly fault: FaultName;
   readonly leader: NodeId;
   readonly atMs: number;
+  /** When the fault was undone, if the leader had outlasted it. */
+  readonly keptUntilMs?: number;
 }
 
 interface FoundElection {
@@ -46,6 +48,7 @@ interface OpenElection {
   firstCandidate: NodeId | null;
   /** When the leader stepped down because no quorum replied. */
   quorumLostMs: number | null;
+  keptUntilMs?: number | undefined;
   readonly isHandover: boolean;
 }
 
@@ -114,6 +117,7 @@ function findLosses(
   };
 
   for (const [at, event] of run.events.entries()) {
+    if (event.atMs > (open?.keptUntilMs ?? Infinity)) close(at);
     const next = pendingFaults[0];
     if (next !== undefined && next.atMs <= event.atMs) {
       pendingFaults.shift();
@@ -124,6 +128,7 @@ function findLosses(
           open !== null && open.analysis.loss.fault === null && !isDecided(open) ? open : null;
         if (early === null) close(at);
         open = begin({ fault: next.fault, atMs: next.atMs }, early?.from ?? at);
+        open.keptUntilMs = next.keptUntilMs;
         for (const before of run.events.slice(open.from, at)) see(open, before);
       }
     }
@@ -242,6 +247,7 @@ function electionOf(
     messages: null,
     outageMs: served === undefined || !analysis.hasWinner ? null : served.ackedMs - atMs,
     lateMs: {},
+    keptLeader: open.keptUntilMs !== undefined,
   };
   // After an early quorum check, a run can end long before any node campaigns, although the leader is gone.
   const hasResigned = open.quorumLostMs !== null && toleratedShare(run.cluster) < 1;

@@ -6,6 +6,7 @@ import { couldNotTell, isSkipped, loadsByRun, wasJudgedByWaits } from '../result
 import { caseFindings, hasFinding } from '../verdict/findings.js';
 import { reasonSuffix } from '../verdict/words.js';
 import { olderMethodsIn } from './older-methods.js';
+import { hasKeptLeader } from '../result/kept-leader.js';
 
 /** A reason why a case could not be compared, or not completely. */
 export interface CaseProblem {
@@ -23,6 +24,8 @@ export interface CaseProblem {
   readonly text: string;
   /** Set on a note that only the different releases of the two results cause. */
   readonly isDueToUpgrade?: true;
+  /** Set on a note about how a design is meant to behave, of which a script is not warned. */
+  readonly isByDesign?: true;
 }
 
 /** @param what The predicate of the sentence, such as `is missing from the first result`. */
@@ -50,6 +53,7 @@ export function caseProblems(first: readonly CellResult[], second: readonly Cell
     return [
       problemOf(cell, 'unmeasured', `measures ${kindA} in the first result and ${kindB} in the second`),
     ];
+  if ([...first, ...second].some(hasKeptLeader)) return [keptLeaderProblem(first, second)];
   const idle = Object.entries({ first, second }).filter(([, turns]) =>
     turns.every((turn) => hasFinding(turn, 'noEffect')),
   );
@@ -74,6 +78,18 @@ export function newerCaseProblems(
   const side = first.length === 0 ? 'first' : 'second';
   const what = `is not compared, because the release of the ${side} result could not measure it`;
   return [{ ...problemOf(cell, 'note', what), isDueToUpgrade: true }];
+}
+
+/** Keeping a stalled leader fails a comparison only if a baseline that was measured alike replaced its own. */
+function keptLeaderProblem(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem {
+  const { cell } = first[0] as CellResult;
+  const [inFirst, inSecond] = [first.some(hasKeptLeader), second.some(hasKeptLeader)];
+  const where = inFirst && inSecond ? 'both results' : `the ${inFirst ? 'first' : 'second'} result only`;
+  const what = `keeps a leader whose disk hangs in ${where}, so its figures are not compared`;
+  const hasOlderBaseline = olderMethodsIn({ a: first, b: second }).some(({ older }) => first.includes(older));
+  return inFirst || hasOlderBaseline
+    ? { ...problemOf(cell, 'note', what), isByDesign: true }
+    : problemOf(cell, 'weak', what);
 }
 
 function findingProblems(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem[] {

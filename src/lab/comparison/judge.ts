@@ -18,6 +18,7 @@ import type { Samples } from './figure-samples.js';
 import type { ComparedCells, ComparedFigure } from './compared.js';
 import type { Table } from './sample-table.js';
 import { allowanceOfMethods, haveDifferentDoses, noiseOfMethods } from './older-methods.js';
+import { hasKeptLeader } from '../result/kept-leader.js';
 
 /** Too few samples show nothing, but a figure that looks this many times worse must not pass for lack of them. */
 export const suspiciousRatio = 2;
@@ -67,6 +68,8 @@ export function judgeRow(
   const interval =
     difference.interval && ([difference.interval[0] - shift, difference.interval[1] + shift] as const);
   const judged = judge({ figure, statistic, ...difference, interval }, maxRegression);
+  // Such a case ended early, so its figures are no samples. `caseProblems` judges it.
+  if ([...a, ...b].some(hasKeptLeader)) return { ...judged, shown: 'none', decides: false, regressed: false };
   const allowance = allowanceOfMethods({ a, b }, judged);
   if (allowance === Infinity)
     return {

@@ -33,7 +33,7 @@ export function newFindings(first: readonly CellResult[], second: readonly CellR
       weight: caseRules[rule.type].severity?.(turn) ?? 0,
     })),
   );
-  const problem = all.find(({ fails }) => fails.includes('comparison'));
+  const problem = all.find(({ type, fails }) => fails.includes('comparison') || type === 'keptLeader');
   const worstFirst = all.toSorted((a, b) => b.weight - a.weight);
   return all
     .filter(({ type, isShownByFigures, isNote }) => type !== problem?.type && !isShownByFigures && !isNote)

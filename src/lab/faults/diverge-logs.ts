@@ -12,11 +12,14 @@ import type { World } from '../core-simulator/world.js';
 import type { InjectedSettings } from './injected-settings.js';
 import { statusOf, type Settled } from './settle.js';
 import { pause, within } from '../watch/waiting.js';
+import { longestTimeout, type CoreOptions } from '../../raft/options.js';
 
 /**
  * How long an entry may take to reach its intended followers. After that, the leader is assumed to be gone.
  */
-const replicationLimitMs = 10_000;
+function replicationLimitMs(options: CoreOptions): number {
+  return Math.max(10_000, 2 * longestTimeout(options));
+}
 
 /**
  * Proposes entries one at a time, each reaching one follower fewer. Heartbeats still reach all followers.
@@ -60,7 +63,10 @@ export async function divergeLogs(
     // The last entry reaches no quorum, so its proposal never commits and must not be awaited.
     const proposed = commands.commit((command) => cluster.node(leader).propose(command, { signal }), at);
     proposed.catch(() => {});
-    if ((await within(replicationLimitMs, signal, (until) => hasDiverged(at + 1, until))) !== true)
+    if (
+      (await within(replicationLimitMs(cluster.options), signal, (until) => hasDiverged(at + 1, until))) !==
+      true
+    )
       return false;
   }
   return true;
@@ -77,7 +83,7 @@ export function simulateDivergence(world: World, leader: SimulatedNode, random: 
   return followers.slice(0, -1).every((behind, at) => {
     world.setLink(leader.id, behind, { entriesLost: true });
     world.propose(leader.id, at);
-    return world.run(replicationLimitMs, () =>
+    return world.run(replicationLimitMs(leader.state.options), () =>
       followers.every((id, rank) => lengthOf(id) === Math.min(rank, at + 1)),
     );
   });

@@ -9,7 +9,8 @@ import { timedOut } from '../analysis/no-leader.js';
 import type { Cell } from '../model/cell.js';
 import { forgetFailures } from './forget-failures.js';
 import { heartbeatsToLearnLinks, preferredLeader } from '../model/network.js';
-import { pause, within } from '../watch/waiting.js';
+import { electionLimitMs, pause, within } from '../watch/waiting.js';
+import type { CoreOptions } from '../../raft/options.js';
 
 export interface Settled {
   readonly leader: NodeId;
@@ -52,8 +53,8 @@ export async function settle(
   heartbeats: number = heartbeatsToSettle,
   onSteady?: (signal: AbortSignal) => Promise<void>,
 ): Promise<Settled> {
-  const { voters, heartbeatMs, electionTimeoutMs, electionJitterMs } = cluster.options;
-  const limitMs = 10_000 + 50 * (electionTimeoutMs + electionJitterMs);
+  const { voters, heartbeatMs } = cluster.options;
+  const limitMs = settleLimitMs(cluster.options);
   let statuses: readonly NodeStatus[] = [];
   const settled = await within(limitMs, signal, async (limit) => {
     for (let since: ReturnType<typeof findSteadyState> = null; ; await pause(heartbeatMs / 2, limit)) {
@@ -76,6 +77,11 @@ export async function settle(
   if (settled !== null) return { leader: settled.leader, term: settled.term, statuses };
   const what = `The cluster did not settle within ${limitMs} ms: ${describeVoters(voters, statuses)}`;
   throw new ElectorateError('trialTimedOut', what);
+}
+
+/** How long {@link settle} waits. A cluster may need several elections. */
+export function settleLimitMs(options: CoreOptions): number {
+  return 10_000 + 2.5 * electionLimitMs(options, 0);
 }
 
 /**

@@ -67,6 +67,8 @@ export interface Election {
    * - `nobody`: no leader was elected before the time limit or the end of the measurement.
    */
   readonly outcome: 'elected' | 'returned' | 'saved' | 'nobody';
+  /** True if the leader outlasted its fault. */
+  readonly keptLeader?: boolean | undefined;
   /**
    * The first new leader that committed an entry. If there was none, this field, `phases`, `electedMs`,
    * `readyMs` and `knownMs` are null.

@@ -202,6 +202,8 @@ export interface Throughput {
    * until the next leader had replied. Absent without a fault, and in results of earlier releases.
    */
   readonly outageMs?: number | undefined;
+  /** True if the leader outlasted its fault. `outageMs` is then absent. */
+  readonly keptLeader?: boolean | undefined;
   /**
    * The longest time after the warm-up in which an idle thread of the process did not run, in ms. Absent in results of
    * earlier releases.

@@ -89,6 +89,7 @@ export class CellLog {
   readonly cell: Cell;
   readonly #elections: Election[] = [];
   #faultInduced = 0;
+  #keptLeaders = 0;
   readonly runs: Run[] = [];
   readonly throughput: Throughput[] = [];
   hasPreparedData = false;
@@ -126,9 +127,9 @@ export class CellLog {
     this.#timelines = Math.max(20, Math.floor(maxTimelines / cells));
   }
 
-  /** The completed fraction of the requested measurements, from 0 to 1. A case that failed is over. */
+  /** The completed fraction of the requested measurements, from 0 to 1. A case that failed or kept a leader is over. */
   get share(): number {
-    if (this.#failure !== null) return 1;
+    if (this.#failure !== null || this.#keptLeaders > 0 || this.throughput.at(-1)?.keptLeader) return 1;
     const { elections, runs, durationMs } = this.cell;
     // A load that was skipped, or a process that failed, would do the same in every further turn.
     if (elections !== null)
@@ -171,7 +172,8 @@ export class CellLog {
     // The elections of a stress run mean nothing without that run.
     while (this.cell.runs !== null && (this.#elections.at(-1)?.run ?? 0) > this.runs.length) this.#dropLast();
     // Only a turn that ends in order verifies the load, so a benchmark leaves an election for such a turn.
-    while (isLoadedBench(this.cell) && this.runs.length === 0 && this.missing <= 0) this.#dropLast();
+    while (isLoadedBench(this.cell) && this.runs.length === 0 && (this.missing <= 0 || this.#keptLeaders > 0))
+      this.#dropLast();
     const samples = this.#faultInduced + this.runs.length + this.throughput.length;
     this.includesSuspensions = samples === this.#samplesWhenSuspended.at(-maxLostTurns);
     this.#samplesWhenSuspended.push(samples);
@@ -201,6 +203,7 @@ export class CellLog {
   found({ election, costs, timeline }: Found): void {
     const at = this.#elections.push(election) - 1;
     if (isFaultInduced(election)) this.#faultInduced += 1;
+    if (election.keptLeader) this.#keptLeaders += 1;
     if (election.rounds > maxRounds) return;
     const every = Math.ceil((this.cell.elections ?? 0) / maxSampled) || 1;
     if (at % every === 0 && this.#sampled.length < maxSampled) this.#sampled.push(costs());
@@ -274,6 +277,7 @@ export class CellLog {
   #dropLast(): void {
     const last = this.#elections.pop();
     if (last !== undefined && isFaultInduced(last)) this.#faultInduced -= 1;
+    if (last?.keptLeader) this.#keptLeaders -= 1;
     this.#slowest = this.#slowest.filter(({ at }) => at < this.#elections.length);
   }
 

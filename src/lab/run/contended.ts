@@ -29,6 +29,7 @@ import { mayReuseThreads } from './threads.js';
 import { loadPeriodOf } from '../faults/fault-moments.js';
 import { electionLimitMs } from '../watch/waiting.js';
 import { faults } from '../model/faults.js';
+import { settleLimitMs } from '../faults/settle.js';
 
 /**
  * The time that a run may take in addition to its duration, for starting the cluster, stopping the burners
@@ -179,19 +180,23 @@ class RunProcess {
     const analysisMs = analysisShare * (durationMs ?? 0);
     // A trial can wait for an election, a write and a steady state. Each one that ends renews the limit.
     const workMs = durationMs ?? 3 * loadPeriodOf(task.cell) + 4 * electionLimitMs(cluster);
-    const limitMs = workMs + electionLimitMs(cluster) + overheadMs + analysisMs;
+    // The last fault of a run, and that of its recovery, waits for a leader, for a successor and for a leader again.
+    const lastFaultMs = 3 * electionLimitMs(cluster, 0);
+    const limitMs = workMs + settleLimitMs(cluster) + 2 * lastFaultMs + overheadMs + analysisMs;
+    const interruptedMs =
+      reportMs + analysisMs + (task.cell.fault !== null || task.cell.recovery ? lastFaultMs : 0);
     let leftMs = limitMs;
     // Count ticks instead of reading a clock, so that the time after Ctrl-Z does not count.
     const stopTicks = heldInterval(tickMs, () => {
       leftMs -= tickMs;
       if (leftMs <= 0) ended.abort(failed('the child process did not finish in time'));
       // A child that is suspended cannot report. The reply to `measured` throws any error.
-      else if (this.hasBegun && signal.aborted && leftMs <= reportMs + analysisMs - relieveMs)
+      else if (this.hasBegun && signal.aborted && leftMs <= interruptedMs - relieveMs)
         loads.end().catch(() => {});
     });
     const listener = addAbortListener(signal, () => {
       if (!this.hasBegun) return ended.abort(signal.reason);
-      leftMs = reportMs + analysisMs;
+      leftMs = interruptedMs;
       this.#send({ type: 'interrupt' });
     });
     const messages = on(this.#child, 'message', { signal: ended.signal, close: ['close'] });

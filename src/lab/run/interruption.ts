@@ -21,13 +21,14 @@ export class Interruption implements Disposable {
   #cancelTimer: Cancel | undefined;
   #isKept = false;
 
-  constructor(interrupted: AbortSignal) {
+  /** @param electionMs How much longer the run may take for the election after its fault. */
+  constructor(interrupted: AbortSignal, electionMs: number = 0) {
     this.interrupted = interrupted;
     this.#listener = addAbortListener(interrupted, () => {
       const reason: unknown = interrupted.reason;
       const isBroken = reason instanceof ElectorateError && reason.code === 'storeFailed';
       if (this.#isKept && !isBroken)
-        this.#cancelTimer = heldTimeout(graceMs, () => this.#discard.abort(reason));
+        this.#cancelTimer = heldTimeout(graceMs + electionMs, () => this.#discard.abort(reason));
       else this.#discard.abort(reason);
     });
   }

@@ -11,17 +11,18 @@ import type { FaultName } from '../model/faults.js';
 import type { InjectedLeaderFault } from '../analysis/find-elections.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
 import { isLeading, targetOf } from '../faults/settle.js';
-import { pause, pausePrecisely, pauseUnless, within } from '../watch/waiting.js';
+import { electionLimitMs, pause, pausePrecisely, pauseUnless, within } from '../watch/waiting.js';
 import { injectors } from '../faults/injectors.js';
 import { drawPhaseWaitMs } from '../model/timer-phases.js';
+import { keepsLeader } from '../faults/kept-leader.js';
 
 const everyMs = 1_000;
 /** The minimum duration of each fault. */
 const minFaultMs = 500;
 /** The time that the last target gets to rejoin, if the moments of two faults are close. */
 const minRestMs = 150;
-/** How long to wait for the next leader. */
-const electionTimeLimitMs = 10_000;
+/** The shortest wait for the next leader. It is below that of a benchmark, because it extends a run. */
+const minElectionLimitMs = 10_000;
 
 interface FaultSchedule {
   readonly forMs: number;
@@ -41,6 +42,7 @@ interface FaultSchedule {
 /**
  * Injects faults for `forMs`, each at a random phase of the heartbeat interval, and skips a round if there is
  * no leader. Resolves when all faults are undone and there is a leader, or the wait for one has timed out.
+ * A leader that outlasts its fault ends the faults.
  * @throws The signal's reason.
  */
 export async function injectLeaderFaults(
@@ -54,15 +56,16 @@ export async function injectLeaderFaults(
   const moments = new FaultMoments({ contention }, seed, everyMs);
   using settings = new InjectedSettings(cluster);
   const injected: InjectedLeaderFault[] = [];
+  const limitMs = electionLimitMs(cluster.options, minElectionLimitMs);
   const leaderAfter = (afterTerm: number): Promise<Leader | null> =>
-    within(electionTimeLimitMs, signal, (limit) => cluster.waitForLeader({ afterTerm, signal: limit }));
+    within(limitMs, signal, (limit) => cluster.waitForLeader({ afterTerm, signal: limit }));
   const endMs = sharedNowMs() + forMs;
   const pauseUntil = (atMs: number): Promise<void> =>
     pauseUnless(interrupted, Math.min(atMs, endMs) - sharedNowMs(), signal);
   const isWorking = async (leader: Leader): Promise<boolean> => {
     if (awaitProgress === undefined) return true;
     const hasProgress = await within(
-      Math.max(1, Math.min(electionTimeLimitMs, endMs - sharedNowMs())),
+      Math.max(1, Math.min(limitMs, endMs - sharedNowMs())),
       AbortSignal.any([signal, interrupted]),
       async (limit) => {
         await awaitProgress(leader.id, limit);
@@ -103,8 +106,14 @@ export async function injectLeaderFaults(
       continue;
     }
     const { atMs, end } = await inject({ cluster, leader: target.id, settings, commands });
-    injected.push({ fault, leader: target.id, atMs });
-    await pause(minFaultMs, signal);
+    const earliestEndMs = sharedNowMs() + minFaultMs;
+    const isKept = await keepsLeader(cluster, fault, target, signal);
+    injected.push({ fault, leader: target.id, atMs, ...(isKept && { keptUntilMs: sharedNowMs() }) });
+    if (isKept) {
+      await end();
+      break;
+    }
+    await pause(earliestEndMs - sharedNowMs(), signal);
     // Wait for a successor before undoing the fault. Otherwise the old leader would continue, and there
     // would be no election.
     await leaderAfter(target.term);

@@ -37,6 +37,7 @@ import { runUntil, WorldLog, type ObservedElection } from './world-log.js';
 import { faults } from '../model/faults.js';
 import { injectors } from '../faults/injectors.js';
 import { drawPhaseWaitMs } from '../model/timer-phases.js';
+import { hasOutlasted, mayKeepLeader } from '../faults/kept-leader.js';
 
 /** The time from a thread's exit until its peers are notified: a port's `close` event plus one message. */
 const exitNoticeDelayMs = 0.3;
@@ -45,18 +46,26 @@ const foreverMs = 1e9;
 /** A case is abandoned if this many elections in a row, from its start, elect no leader. */
 const hopelessAfter = 20;
 
+interface SimulatedElection {
+  readonly election: Election;
+  readonly trouble: readonly Trouble[];
+}
+
 /** Simulates the election of each seed. `run` is the number of the first. */
-export const electionJob: Job<
-  { readonly cell: Cell; readonly run: number },
-  number,
-  { readonly election: Election; readonly trouble: readonly Trouble[] }
-> = {
+export const electionJob: Job<{ readonly cell: Cell; readonly run: number }, number, SimulatedElection> = {
   name: 'elections',
   prepare: ({ cell, run }) => {
     const simulate = simulationOf(cell);
     return (seed, at) => {
-      const { analysis, log, messages, outageMs } = simulate(seed, new WorldLog(false));
-      const measured = { run: run + at, atMs: analysis.loss.atMs, messages, outageMs, lateMs: {} };
+      const { analysis, log, messages, outageMs, keptLeader } = simulate(seed, new WorldLog(false));
+      const measured = {
+        run: run + at,
+        atMs: analysis.loss.atMs,
+        messages,
+        outageMs,
+        keptLeader,
+        lateMs: {},
+      };
       return { election: analysis.election(measured), trouble: log.trouble };
     };
   },
@@ -73,10 +82,11 @@ export async function simulateElections(cell: Cell, task: Task, pool: Simulation
   // Each election without a winner is simulated up to its time limit. Figure 16, which has different logs,
   // measures how often that happens.
   const first = seeds.slice(0, hopelessAfter);
-  const isHopeless =
-    cell.logs === 'equal' &&
-    seeds.length > first.length &&
-    !first.some((seed) => simulate(seed, new WorldLog(false)).analysis.hasWinner);
+  const hasLeader = (seed: number): boolean => {
+    const { analysis, keptLeader } = simulate(seed, new WorldLog(false));
+    return analysis.hasWinner || keptLeader;
+  };
+  const isHopeless = cell.logs === 'equal' && seeds.length > first.length && !first.some(hasLeader);
   let stability: ReturnType<typeof simulateStability>;
   task.deferStability?.(
     () =>
@@ -86,8 +96,10 @@ export async function simulateElections(cell: Cell, task: Task, pool: Simulation
         new TroubleWatch(task.recordTrouble),
       )),
   );
-  const work = { setting: { cell, run: task.run }, inputs: isHopeless ? first : seeds };
-  await pool.run(electionJob, work, task.signal, ({ election, trouble }, seed) => {
+  let hasKeptLeader = false;
+  const report = ({ election, trouble }: SimulatedElection, seed: number): void => {
+    if (hasKeptLeader) return;
+    hasKeptLeader = election.keptLeader === true;
     for (const each of trouble) task.recordTrouble(each);
     task.found({
       election,
@@ -100,7 +112,15 @@ export async function simulateElections(cell: Cell, task: Task, pool: Simulation
         return timelineOf(again.analysis.loss, again.log.events);
       },
     });
-  });
+  };
+  const inputs = isHopeless ? first : seeds;
+  // A leader that outlasts its fault ends the case, so batches that double in size waste little work after it.
+  let size = mayKeepLeader(cell.fault, cell.cluster) ? 1 : inputs.length;
+  for (let at = 0; at < inputs.length; at += size, size *= 2) {
+    const work = { setting: { cell, run: task.run + at }, inputs: inputs.slice(at, at + size) };
+    await pool.run(electionJob, work, task.signal, report);
+    if (hasKeptLeader) return;
+  }
   if (!isHopeless) return;
   const what = `None of the first ${hopelessAfter} simulated elections had a winner within ${electionLimitMs(cell.cluster)} ms`;
   task.giveUp(timedOut(cell, what));
@@ -183,8 +203,10 @@ function simulateLoss(cell: Cell, seed: number, log: WorldLog): ObservedElection
   const atMs = inject(world, leader.id, clients ?? world) ?? world.nowMs;
   const loss: LeaderLoss = { fault, leader: leader.id, term, atMs, survivors };
   if (!leader.up) clients?.ended(leader.id);
-  const election = log.finish(clients ?? world, cell, loss);
-  if (clients === null) return election;
+  const isKept = (): boolean =>
+    mayKeepLeader(fault, cluster) && hasOutlasted(world, { id: leader.id, term }, atMs);
+  const election = log.finish(clients ?? world, cell, loss, isKept);
+  if (clients === null || election.keptLeader) return election;
   runUntil(clients, cell, () => clients?.first(loss.atMs, term) !== null);
   const served = clients.first(loss.atMs, term);
   return { ...election, outageMs: served === null ? null : served.ackedMs - loss.atMs };

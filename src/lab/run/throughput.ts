@@ -24,6 +24,7 @@ import { builtInMap } from './data-folders.js';
 import { finishTurn, optionsToStart, startMeasured } from './threads.js';
 import { electionLimitMs, pauseUnless, within } from '../watch/waiting.js';
 import { injectors } from '../faults/injectors.js';
+import { keepsLeader } from '../faults/kept-leader.js';
 
 /** The warm-up time, during which V8 still compiles the hot paths. */
 const warmUpMs = 1000;
@@ -43,7 +44,10 @@ export async function measureThroughput(cell: Cell, task: Task): Promise<void> {
   const { cluster } = started;
   using settings = new InjectedSettings(cluster);
   began(cluster);
-  using interruption = new Interruption(signal);
+  using interruption = new Interruption(
+    signal,
+    cell.fault === null ? 0 : electionLimitMs(cluster.options, 0),
+  );
   const limitMs = 4 * (warmUpMs + (cell.durationMs ?? 0)) + 2 * electionLimitMs(cluster.options);
   // Requests get no abort signal, because that would slow them down. Pending ones end when the cluster stops.
   const measured = await within(limitMs, interruption.signal, (limit) =>
@@ -89,7 +93,7 @@ async function measure(
   interruption.keepRun();
   await monitor.longestMs();
   let isWritten = interruption.shorten(after(durationMs));
-  const loseLeader = async (): Promise<Pick<Throughput, 'outageMs'>> => {
+  const loseLeader = async (): Promise<Pick<Throughput, 'outageMs' | 'keptLeader'>> => {
     if (fault === null) return {};
     isWritten = () => false;
     // An interrupted run gets its fault at once, because the report describes every run as having one.
@@ -101,6 +105,12 @@ async function measure(
     const { atMs, end } = await inject({ cluster, leader: leader.id, settings, commands: new Commands() });
     // Keep writing for half the duration after the fault, however long the injection took.
     isWritten = interruption.shorten(after(durationMs / 2));
+    if (await keepsLeader(cluster, fault, leader, signal)) {
+      isWritten = () => true;
+      await end();
+      await writing;
+      return { keptLeader: true };
+    }
     await writing;
     await end();
     return { outageMs: outage.longestMs(atMs) };

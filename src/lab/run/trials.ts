@@ -32,6 +32,7 @@ import type { Task } from './cell-log.js';
 import { defaultFault } from '../model/faults.js';
 import { injectors } from '../faults/injectors.js';
 import { drawPhaseWaitMs } from '../model/timer-phases.js';
+import { keepsLeader } from '../faults/kept-leader.js';
 
 export type TrialTask = Pick<
   Task,
@@ -70,7 +71,8 @@ const maxMissedFaults = 10;
 const lastPollMs = 20;
 
 /**
- * Measures the task's elections, and reports the false elections between them.
+ * Measures the task's elections, and reports the false elections between them. A leader that outlasts its fault ends
+ * the trials.
  * @throws {ElectorateError} `trialTimedOut` if the cluster does not settle. Also throws the reason of a signal.
  */
 export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredCluster): Promise<void> {
@@ -110,6 +112,7 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
     const wasInjected = missedLeader === null;
     // A script may act on the cluster in `onElection`, so the next trial must not overtake that call.
     await task.delivered?.();
+    if (missedLeader === 'kept') return;
     heartbeatPhase = nextHeartbeatPhase(heartbeatPhase);
     // If the leader had just been replaced, the fault caused no election and is repeated.
     if (wasInjected) found += 1;
@@ -161,7 +164,8 @@ function reportFalseElections(
 
 /**
  * Injects the fault into the leader of a stable cluster, measures the election and undoes the fault.
- * @returns Null after a measurement. If the leader was replaced before its fault, it returns that leader.
+ * @returns Null after an election, and `kept` if the leader outlasted its fault. If the leader was replaced before its
+ * fault, it returns that leader.
  * @throws {ElectorateError} `trialTimedOut`. Also throws the signal's reason.
  */
 async function loseLeader(
@@ -169,7 +173,7 @@ async function loseLeader(
   task: TrialTask,
   context: Trial,
   settled: Settled,
-): Promise<Leader | null> {
+): Promise<Leader | 'kept' | null> {
   const { cluster, settings, commands, monitor, beganMs, random, recording, heartbeatPhase, moments } =
     context;
   const { signal } = task;
@@ -221,14 +225,18 @@ async function loseLeader(
   const loss: LeaderLoss = { fault: cell.fault, leader, term, atMs, survivors };
   // A timeout that the leader survived during the wait is no part of this election.
   const sinceMs = (momentMs ?? -Infinity) - heartbeatMs;
-  const analysis = await follow(loss, recorder, cluster, signal, sinceMs);
+  const keptLeader = await keepsLeader(cluster, cell.fault, target, signal);
+  const analysis = keptLeader
+    ? analyse(loss, recorder.since(sinceMs))
+    : await follow(loss, recorder, cluster, signal, sinceMs);
   const host = await monitor.longestMs();
   const after = await cluster.status();
-  const served = analysis.wasTooLate
-    ? null
-    : await within(electionLimitMs(cluster.options), signal, async (limit) =>
-        clients?.first(atMs, term, limit),
-      );
+  const served =
+    analysis.wasTooLate || keptLeader
+      ? null
+      : await within(electionLimitMs(cluster.options), signal, async (limit) =>
+          clients?.first(atMs, term, limit),
+        );
   clients?.[Symbol.dispose]();
   const survivor = longestStallMs(
     [...latest, ...settled.statuses],
@@ -243,6 +251,7 @@ async function loseLeader(
     atMs: atMs - beganMs,
     messages: messagesOf(after) - messagesOf(before),
     outageMs: served === null || served === undefined ? null : served.ackedMs - atMs,
+    keptLeader,
     lateMs: {
       survivor: toMicrosecond(survivor),
       router: toMicrosecond(after.router.maxLagMs),
@@ -251,7 +260,7 @@ async function loseLeader(
       ...clocksOf(after),
     },
   });
-  return null;
+  return keptLeader ? 'kept' : null;
 }
 
 /**

@@ -20,6 +20,7 @@ export interface ObservedElection {
   /** The number of messages sent from the loss of the leader until all nodes knew the new one. */
   readonly messages: number;
   readonly outageMs: number | null;
+  readonly keptLeader: boolean;
 }
 
 /**
@@ -99,14 +100,20 @@ export class WorldLog {
   /**
    * Runs the election to its end and analyses it.
    * @param running The world, or the clients that drive it.
+   * @param isKept Whether the leader has outlasted its fault, which ends the wait for an election.
    */
-  finish(running: Pick<World, 'run'>, cell: Cell, loss: LeaderLoss): ObservedElection {
+  finish(
+    running: Pick<World, 'run'>,
+    cell: Cell,
+    loss: LeaderLoss,
+    isKept?: () => boolean,
+  ): ObservedElection {
     const analysis = new ElectionAnalysis(loss);
     for (const [event, stamp] of this.#seen) analysis.see(event, stamp);
     this.#analysis = analysis;
-    runUntil(running, cell, () => analysis.isOver);
+    runUntil(running, cell, () => analysis.isOver || isKept?.() === true);
     const messages = this.#sentMs.reduce((count, atMs) => count + Number(atMs >= loss.atMs), 0);
-    return { analysis, log: this, messages, outageMs: null };
+    return { analysis, log: this, messages, outageMs: null, keptLeader: isKept?.() === true };
   }
 }
 

@@ -4,6 +4,11 @@ import { failedWritesOf } from '../result/system-figures.js';
 import { measuredFaults } from '../result/latency.js';
 import type { CellResult } from '../result/result.js';
 import type { Run } from '../result/run.js';
+import { longestTimeout } from '../../raft/options.js';
+import type { Cell } from '../model/cell.js';
+import type { Election } from '../result/election.js';
+import { unforcedElections } from '../result/false-elections.js';
+import { keptTimeouts } from '../result/kept-leader.js';
 
 /** The client's lateness matters from these times on, if it is also half of the latency. A busy machine causes less. */
 const minLateMs = { p50Ms: 10, p99Ms: 100 } as const;
@@ -12,19 +17,30 @@ const minLateMs = { p50Ms: 10, p99Ms: 100 } as const;
 const minPauseMs = 100;
 
 /** Detects a cluster that had stopped serving at the end of a run. An older result shows that only if no write succeeded. */
-export function whyClusterStoppedServing({ cell, runs, trouble = [] }: CellResult): string | null {
-  const { clients } =
-    runs.find(
-      (run) => run.stoppedServing === true || (run.clients?.acknowledged === 0 && run.clients.sent > 0),
-    ) ?? {};
-  if (cell.system !== undefined || clients?.method === undefined) return null;
+export function whyClusterStoppedServing(measured: CellResult): string | null {
+  const { cell, runs, trouble = [] } = measured;
+  const stopped = runs.find(
+    (run) => run.stoppedServing === true || (run.clients?.acknowledged === 0 && run.clients.sent > 0),
+  );
+  const clients = stopped?.clients;
+  if (cell.system !== undefined || stopped === undefined || clients?.method === undefined) return null;
   const hint = cell.clientCommands === undefined ? '' : '. If `apply` is slow, raise `clientIntervalMs`';
-  const cause = trouble.some((each) => each.class === 'halt') ? ', after a state machine had halted' : hint;
+  const cause = trouble.some((each) => each.class === 'halt')
+    ? ', after a state machine had halted'
+    : (blameElections(measured, [stopped]) ?? hint);
   return `a run acknowledged ${clients.acknowledged.toLocaleString('en')} of ${counted(clients.sent, 'write')}, and none in the ${clients.method.deadlineMs / 1000} s after its end${cause}`;
 }
 
+/** Counts the failed writes, and gives their cause or else a remedy. */
+export function whyWritesFailed(measured: CellResult): string | null {
+  const count = describeFailedWrites(measured);
+  if (count === null) return null;
+  const load = measured.cell.contention === 'none' ? '' : 'a lighter load or ';
+  return count + (blameElections(measured, measured.runs) ?? `. Try ${load}a longer \`--client-interval\``);
+}
+
 /** Counts the writes that missed their deadline. A client without `method` did not retry, and lost writes in sound runs. */
-export function describeFailedWrites({ runs }: Pick<CellResult, 'runs'>): string | null {
+function describeFailedWrites({ runs }: Pick<CellResult, 'runs'>): string | null {
   const all = runs.flatMap(({ clients }) => clients ?? []);
   const sent = all.reduce((sum, clients) => sum + clients.sent, 0);
   const failed = failedWritesOf(runs) ?? 0;
@@ -42,7 +58,8 @@ export function whyMostWritesFailed(measured: CellResult): string | null {
     )
     .toSorted((a, b) => failedShareOf(b) - failedShareOf(a));
   if (worst === undefined) return null;
-  return `${describeFailedWrites({ runs: [worst] })}. To send fewer, raise \`--client-interval\` (\`clientIntervalMs\`)`;
+  const remedy = '. To send fewer, raise `--client-interval` (`clientIntervalMs`)';
+  return `${describeFailedWrites({ runs: [worst] })}${blameElections(measured, [worst]) ?? remedy}`;
 }
 
 /** Returns the fraction of a run's writes that were never acknowledged. */
@@ -50,16 +67,43 @@ export function failedShareOf({ clients }: Run): number {
   return clients && clients.sent > 0 ? 1 - clients.acknowledged / clients.sent : 0;
 }
 
-/**
- * The new leader of a system may wait for the old lease before it serves, so that failover ends with its first write.
- * In a cluster, only a backlog delays the first write that long.
- */
 function hasLongFailover(measured: CellResult, run: number, deadlineMs: number): boolean {
-  const isSystem = measured.cell.system !== undefined;
   return measuredFaults(measured).some(
-    (fault) =>
-      fault.run === run && Math.max(fault.electedMs ?? 0, isSystem ? (fault.outageMs ?? 0) : 0) > deadlineMs,
+    (fault) => fault.run === run && failoverMs(measured.cell, fault) >= deadlineMs,
   );
+}
+
+/** Returns a clause that names the longest election of these runs, if it outlasted the deadline of their failed writes. */
+function blameElections(measured: CellResult, runs: readonly Run[]): string | null {
+  const { cell } = measured;
+  const deadlinesMs = new Map(
+    runs
+      .filter((run) => failedShareOf(run) > 0)
+      .map(({ run, clients }) => [run, clients?.method?.deadlineMs]),
+  );
+  const [longest] = [...measuredFaults(measured), ...unforcedElections(measured).underLoad]
+    .filter((each) => failoverMs(cell, each) >= (deadlinesMs.get(each.run) ?? Infinity))
+    .toSorted((a, b) => failoverMs(cell, b) - failoverMs(cell, a));
+  if (longest === undefined) return null;
+  if (longest.keptLeader) return ", because the leader's disk hung for longer";
+  const subject =
+    cell.system !== undefined
+      ? 'a failover'
+      : longest.fault === null
+        ? 'a false election and its timeout'
+        : 'an election';
+  return `, because ${subject} took ${(failoverMs(cell, longest) / 1000).toFixed(1)} s`;
+}
+
+/**
+ * Returns how long an election kept the writes waiting. The new leader of a system may wait for the old lease before it
+ * serves, so that failover ends with its first write. In a cluster, only a backlog delays the first write that long.
+ */
+function failoverMs({ system, cluster }: Cell, { fault, electedMs, outageMs, keptLeader }: Election): number {
+  if (system !== undefined) return Math.max(electedMs ?? 0, outageMs ?? 0);
+  if (keptLeader) return keptTimeouts * longestTimeout(cluster);
+  // The latency of a false election counts from the end of the timeout.
+  return electedMs === null ? 0 : electedMs + (fault === null ? cluster.electionTimeoutMs : 0);
 }
 
 /** Counts the attempts to write that ended in an error, and gives the commonest error. */

@@ -22,13 +22,13 @@ import {
 } from '../result/loads.js';
 import type { CellResult, Result } from '../result/result.js';
 import {
-  describeFailedWrites,
   describeLateClient,
   describePauses,
   describeRetries,
   failedShareOf,
   whyClusterStoppedServing,
   whyMostWritesFailed,
+  whyWritesFailed,
 } from './client-findings.js';
 import { driftOf } from './drift.js';
 import type { CaseFindingType, FindingRule, ResultFindingType } from './finding-types.js';
@@ -62,6 +62,7 @@ import {
 } from './trouble-findings.js';
 import { unansweredFailovers } from './unanswered.js';
 import { discountsOwnPauses } from '../result/tolerance.js';
+import { countLeaderless, hasKeptLeader, keptTimeouts } from '../result/kept-leader.js';
 
 /** The order matters: a failed check names the first finding that fails it, and the first `stress` outcome counts. */
 export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>>> = {
@@ -191,10 +192,19 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     stress: 'ineffective',
     warns: true,
   },
+  // This fails a comparison only if the second side alone has it: see `caseProblems`.
+  keptLeader: {
+    what: 'kept its leader',
+    find: (measured) =>
+      hasKeptLeader(measured) &&
+      `this design keeps a leader whose disk hangs, so the case ended after ${keptTimeouts} election timeouts`,
+    fails: ['limits', 'ranking'],
+    stress: 'broke',
+  },
   // A comparison has figures for the next three, so that a result can improve on a baseline that has them.
   noLeader: {
     what: 'elected no leader after any fault',
-    find: ({ summary }) => summary.unelected > 0 && summary.electedMs === null,
+    find: (measured) => countLeaderless(measured) > 0 && measured.summary.electedMs === null,
     fails: ['limits'],
     stress: 'broke',
     isError: true,
@@ -202,7 +212,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   unelected: {
     what: 'had a fault without a new leader',
-    find: ({ summary }) => summary.unelected > 0,
+    find: (measured) => countLeaderless(measured) > 0,
     fails: [],
     stress: 'broke',
     isError: true,
@@ -259,9 +269,14 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   partial: {
     what: 'did not complete its runs',
-    find: ({ cell, runs, failure }) =>
-      runs.length > 0 &&
-      (failure !== undefined || completedRuns(runs).length < Math.max(runs.length, cell.runs ?? 0)),
+    find: (measured) => {
+      const { cell, runs, failure } = measured;
+      const planned = hasKeptLeader(measured) ? 0 : (cell.runs ?? 0);
+      return (
+        runs.length > 0 &&
+        (failure !== undefined || completedRuns(runs).length < Math.max(runs.length, planned))
+      );
+    },
     fails: [],
     stress: 'unmeasured',
     isShownByFigures: true,
@@ -357,12 +372,11 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   failedWrites: {
     what: 'had writes that failed',
-    find: (measured) => whyMostWritesFailed(measured) === null && describeFailedWrites(measured),
+    find: (measured) => whyMostWritesFailed(measured) === null && whyWritesFailed(measured),
     fails: [],
     impliedBy: ['stoppedServing', 'clusterStoppedServing'],
     mayExplainFailure: true,
     severity: ({ runs }) => Math.max(...runs.map(failedShareOf)),
-    remedy: 'Try a lighter load or a longer `--client-interval`.',
   },
   rejectedWrites: {
     what: 'had writes that its state machine rejected',
@@ -465,7 +479,8 @@ export const resultRules: Readonly<Record<ResultFindingType, FindingRule<Result>
           each.cell.fault !== null &&
           each.cell.writes === null &&
           each.summary.electedMs === null &&
-          !isSkipped(each),
+          !isSkipped(each) &&
+          !hasKeptLeader(each),
       ),
     fails: ['command'],
     isShownByFigures: true,

@@ -17,6 +17,7 @@ export type CaseFindingType =
   | 'mostWritesFailed'
   | 'allRejected'
   | 'notTested'
+  | 'keptLeader'
   | 'noLeader'
   | 'unelected'
   | 'noWrite'

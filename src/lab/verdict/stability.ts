@@ -4,6 +4,7 @@ import { whyNoLeader } from '../analysis/no-leader.js';
 import { isLoadedBench } from '../model/cell.js';
 import { stressRunsOf } from '../result/loads.js';
 import type { CellResult } from '../result/result.js';
+import { countLeaderless } from '../result/kept-leader.js';
 
 /** Counts the false elections or, of an external system, the losses that were seen. A recovery is left out. */
 export function lostLeadersOf(measured: CellResult): number {
@@ -43,9 +44,12 @@ export function describeOlderInterruptions({ cell, runs, lostLeaders }: CellResu
 }
 
 /** Says why the options of a case explain its missing or lost leaders, or returns null. */
-export function describeUnworkableTiming({ cell, summary, failure }: CellResult): string | null {
+export function describeUnworkableTiming(measured: CellResult): string | null {
+  const { cell, summary, failure } = measured;
   const hasLostLeaders =
     cell.contention === null && summary.falseElections + (summary.marks.leaderLost ?? 0) > 0;
   // The message of a failure has the reason already.
-  return (summary.unelected > 0 || hasLostLeaders) && failure === undefined ? whyNoLeader(cell) : null;
+  return (countLeaderless(measured) > 0 || hasLostLeaders) && failure === undefined
+    ? whyNoLeader(cell)
+    : null;
 }

@@ -7,7 +7,7 @@ import { timeLimit } from '../../base/pending-calls.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { passed } from '../contention/running-load.js';
 import { ElectorateError } from '../../base/errors.js';
-import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
+import { longestTimeout, type CoreOptions } from '../../raft/options.js';
 
 /**
  * Waits at least `ms`, with the resolution of the event loop's timers.
@@ -87,10 +87,23 @@ export function abortOnStoreFailure(cluster: Cluster, measurement: AbortControll
   });
 }
 
+/** A huge quorum patience or vote timeout means never, and must not make a measurement wait for ever. */
+const maxOtherWaitsMs = 600_000;
+
 /**
  * The time after which an election counts as failed. A limit is needed because, without jitter, the same
  * candidates can split the vote forever.
+ * @param minMs The limit for short timeouts, which a load can delay by many times their length.
  */
-export function electionLimitMs({ electionTimeoutMs, electionJitterMs }: ResolvedClusterOptions): number {
-  return Math.max(60_000, 20 * (electionTimeoutMs + electionJitterMs));
+export function electionLimitMs(options: CoreOptions, minMs: number = 60_000): number {
+  const { electionTimeoutMs, electionJitterMs, quorumPatience, quorumCheckMs = 0, voteTimeoutMs } = options;
+  // These times can be set far above the election timeout.
+  const stepDownMs = quorumPatience * longestTimeout(options) + quorumCheckMs;
+  const roundMs =
+    Math.max(longestTimeout(options), voteTimeoutMs ?? 0) + options.successorSlotMs + options.retryJitterMs;
+  return Math.max(
+    minMs,
+    20 * (electionTimeoutMs + electionJitterMs),
+    Math.min(maxOtherWaitsMs, 2 * stepDownMs + 4 * roundMs),
+  );
 }

@@ -18,6 +18,7 @@ import { trendCharts } from '../sweep/trends.js';
 import { counted, digits } from '../words.js';
 import { faults } from '../../lab/model/faults.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
+import { hasKeptLeader } from '../../lab/result/kept-leader.js';
 
 const kinds = ['writes', 'reads'] as const;
 type Kind = (typeof kinds)[number];
@@ -38,7 +39,11 @@ export function throughputReport(result: Result, planned: readonly CellResult[])
   const cells = result.cells.filter(({ throughput }) => throughput.length > 0);
   const sweep = compareSweep(cells, sweepGridOf(planned), writeThroughput);
   const prefixOf = (each: CellResult): string => (cells.length > 1 ? `${nameOf(each)}: ` : '');
-  const subtitle = [describeOutage(cells), describeExitNotice(cells), ...describeFailedLeaders(cells)]
+  const subtitle = [
+    describeOutage(cells.filter((each) => !hasKeptLeader(each))),
+    describeExitNotice(cells),
+    ...describeFailedLeaders(cells),
+  ]
     .join(' ')
     .trim();
   const remarks = cells.flatMap((each) => describeOverload(each).map((text) => say(prefixOf(each) + text)));
@@ -159,7 +164,11 @@ function throughputTrends(cells: readonly CellResult[], cores: number): Block[] 
 
 /** Summarises the write outages. Without a fault, or in results of earlier releases, the longest gap stands in. */
 function outagesOf(runs: readonly Throughput[]): Summary {
-  return summarize(runs.map(({ outageMs, writes }) => outageMs ?? writes.longestGapMs));
+  return summarize(
+    runs.map(({ outageMs, writes, keptLeader }) =>
+      keptLeader ? Infinity : (outageMs ?? writes.longestGapMs),
+    ),
+  );
 }
 
 /** Words the write outage after the injected faults, or returns an empty string. */

@@ -5,6 +5,7 @@ import type { CellResult } from '../../lab/result/result.js';
 import { awaitsWrites } from '../../lab/verdict/unanswered.js';
 import { counted } from '../../base/text/format.js';
 import { isChart, type Block } from '../blocks.js';
+import { hasKeptLeader } from '../../lab/result/kept-leader.js';
 
 /** A time from a fault, by its name in the summary of a case. */
 type FaultTime = keyof typeof omissionWords;
@@ -32,7 +33,9 @@ export function noteOmittedFaults(
     cells.length === 1 || affected.length > maxNamedCases
       ? ''
       : ` (${affected.map(({ name, omitted }) => `${name}: ${omitted}`).join('; ')})`;
-  const sentence = `Left out${time === 'outageMs' ? ' of the write outage' : ''}: ${total('omitted').toLocaleString('en')} of ${counted(total('all'), 'fault')}, ${omissionWords[time]}${byCase}.`;
+  const lack =
+    time === 'electedMs' && cells.some(hasKeptLeader) ? 'without a new leader' : omissionWords[time];
+  const sentence = `Left out${time === 'outageMs' ? ' of the write outage' : ''}: ${total('omitted').toLocaleString('en')} of ${counted(total('all'), 'fault')}, ${lack}${byCase}.`;
   return blocks.map((block) =>
     block.type === 'table' || isChart(block)
       ? { ...block, note: `${block.note ?? ''} ${sentence}`.trim() }

@@ -24,6 +24,7 @@ import { largestGrowth } from './phase-growth.js';
 import { phraseOf, valuesOf } from './swept-options.js';
 import { formatTails } from './tail-figures.js';
 import { isTailExceededBy, type TailDifference } from '../../lab/result/tails.js';
+import { hasKeptLeader } from '../../lab/result/kept-leader.js';
 
 /** Returns the headline for the first comparison of a sweep, and a sentence for each other one. */
 export function sweepHeadline(sweep: ComparedSweep): Block[] {
@@ -50,9 +51,11 @@ export function describeDefects({ cells }: ComparedSweep): string {
   const elections = unstable.reduce((sum, each) => sum + countFalseElections(each), 0);
   // Polling can miss a system's change of leader.
   const bound = cells.some(({ cell }) => cell.system) ? 'at least ' : '';
-  const excluded = cells.filter(isExcluded).length;
+  const kept = cells.filter(hasKeptLeader).length;
+  const excluded = cells.filter(isExcluded).length - kept;
   return (
     (elections === 0 ? '' : `; ${bound}${counted(elections, lossNoun(cells))}${inObservedTime(unstable)}`) +
+    (kept === 0 ? '' : `; the leader stays in ${counted(kept, 'case')}`) +
     (excluded === 0
       ? ''
       : `; ${counted(excluded, 'unsound case')} ${excluded === 1 ? 'is' : 'are'} not compared`)

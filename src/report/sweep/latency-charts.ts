@@ -8,6 +8,7 @@ import { cellCurves, formatLatency, rangesChart } from '../shared.js';
 import { counted, digits } from '../words.js';
 import { latencyPhases } from './phase-growth.js';
 import { caseColours, trendCharts } from './trends.js';
+import { hasKeptLeader } from '../../lab/result/kept-leader.js';
 
 /** Returns the distributions, the ranges, the line charts and the phases. */
 export function latencyCharts(cells: readonly CellResult[], cores: number): Block[] {
@@ -25,14 +26,16 @@ function latencyTrends(cells: readonly CellResult[], cores: number): Block[] {
   const lost =
     unelected === 0
       ? ''
-      : ` ∞ marks faults without a leader. The cases had ${counted(unelected, 'such fault')}.`;
+      : ` ∞ marks faults without a ${cells.some(hasKeptLeader) ? 'new ' : ''}leader. The cases had ${counted(unelected, 'such fault')}.`;
   const chartsOf = (
     name: string,
     summaryOf: typeof latencySummary,
     samplesOf: (measured: CellResult) => readonly number[],
     note: string,
   ): Block[] => {
-    const hasP99 = cells.every((each) => (summaryOf(each)?.count ?? Infinity) >= minSamplesForP99);
+    const hasP99 = cells.every(
+      (each) => hasKeptLeader(each) || (summaryOf(each)?.count ?? Infinity) >= minSamplesForP99,
+    );
     return trendCharts(cells, cores, {
       name,
       unit: 'ms',

@@ -15,7 +15,8 @@ import { formatRatio, type SweepFigure } from './medians.js';
 import type { Column } from './option-columns.js';
 import { isOfCampaign, leadingEffectOf, type ComparedSweep } from './pairs.js';
 import { sweepTable } from './tables.js';
-import { tailStatisticOf } from './tail-figures.js';
+import { fewestFaults, tailStatisticOf } from './tail-figures.js';
+import { countLeaderless } from '../../lab/result/kept-leader.js';
 
 /** The figure of a sweep that injects faults. */
 export const electionLatency: SweepFigure = {
@@ -52,7 +53,7 @@ export function latencyTable(sweep: ComparedSweep): Block[] {
     comparisons: [comparison],
   } = sweep;
   const latencies = new Map(cells.map((each) => [each, latencySummary(each)]));
-  const fewest = Math.min(...cells.flatMap((each) => latencies.get(each)?.count ?? []));
+  const fewest = fewestFaults(cells);
   if (comparison === undefined || fewest === Infinity) return [];
   const statistics = [...percentilesOf(fewest), 'max' as const, 'mean' as const].map((name): Column => [
     name,
@@ -69,7 +70,7 @@ export function latencyTable(sweep: ComparedSweep): Block[] {
     ['write outage', ({ summary }) => digits(summary.outageMs?.p50)],
     // The runs of a stress test hold as many elections as fit in their time.
     ['elections', (each) => (each.cell.runs === null ? '' : digits(latencies.get(each)?.count))],
-    ['no leader', ({ summary }) => String(summary.unelected || '')],
+    ['no leader', (each) => String(countLeaderless(each) || '')],
   ];
   const waits = cells.flatMap(({ cell, summary }) => (summary.phases ? firstPhaseName(cell.fault) : []));
   const wait = [...new Set(waits)].join(' or ');

@@ -19,6 +19,8 @@ import { compareSweep } from './pairs.js';
 import { differencesTable } from './tables.js';
 import { caseColours } from './trends.js';
 import { jitterNote } from './jitter-note.js';
+import { hasFinding } from '../../lab/verdict/findings.js';
+import { hasKeptLeader } from '../../lab/result/kept-leader.js';
 
 /** With more cases, each gets only its tables and timelines, because drawing their charts would take minutes. */
 const maxChartedCases = 60;
@@ -55,7 +57,7 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
         const { name } = of.cell;
         return {
           type: 'fold',
-          label: `${name}: ${latency === null ? 'no fault injected' : formatLatency(latency)}`,
+          label: `${name}: ${latency === null ? 'no fault injected' : hasKeptLeader(of) ? 'kept its leader' : formatLatency(latency)}`,
           blocks: [...caseDetails(of), ...loadEvidence(of)].flatMap((block): Block[] => {
             if (!isChart(block)) return [block];
             // The scatter plot of all elections would multiply the size of the page.
@@ -80,9 +82,7 @@ function chartOfCase(chart: Chart, name: string, colour: number | undefined): Ch
 }
 
 function casesWithoutLeader(cells: readonly CellResult[]): Block[] {
-  const names = cells
-    .filter(({ summary }) => summary.electedMs === null && summary.unelected > 0)
-    .map(({ cell }) => `"${cell.name}"`);
+  const names = cells.filter((each) => hasFinding(each, 'noLeader')).map(({ cell }) => `"${cell.name}"`);
   return names.length === 0 || names.length === cells.length
     ? []
     : caseAlert(cells, ['noLeader'], `No leader was elected with ${listed(names)}.`);

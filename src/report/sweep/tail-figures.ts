@@ -5,11 +5,18 @@ import type { CellResult } from '../../lab/result/result.js';
 import type { TailDifference } from '../../lab/result/tails.js';
 import { percentilesOf } from '../shared.js';
 import { digits } from '../words.js';
+import { hasKeptLeader } from '../../lab/result/kept-leader.js';
+
+/** Returns the smallest sample size. The single fault of a case that kept its leader costs the others no percentile. */
+export function fewestFaults(cells: readonly CellResult[]): number {
+  return Math.min(
+    ...cells.filter((each) => !hasKeptLeader(each)).flatMap((each) => latencySummary(each)?.count ?? []),
+  );
+}
 
 /** Returns the highest percentile that all cases support, or the maximum if that is the p50. */
 export function tailStatisticOf(cells: readonly CellResult[]): 'p90' | 'p99' | 'max' {
-  const fewest = Math.min(...cells.flatMap((each) => latencySummary(each)?.count ?? []));
-  return percentilesOf(fewest).findLast((name) => name !== 'p50') ?? 'max';
+  return percentilesOf(fewestFaults(cells)).findLast((name) => name !== 'p50') ?? 'max';
 }
 
 /** Formats both tails as in `p99 596 against 241 ms`, or as shares if that statistic does not show the difference. */

@@ -19,7 +19,15 @@ import { reportOf } from '../../../src/report/report.js';
 import type { TroubleClass } from '../../../src/runtime/supervision/event-classes.js';
 import { clientsOf, needlessOf, throughputOf } from '../../report/fixture.js';
 import { watchWarnings } from '../warnings.js';
-import { kinds, leaderless, resultWith, withElections, withRuns, withSystemRuns } from './kinds.js';
+import {
+  kinds,
+  leaderless,
+  resultWith,
+  withElections,
+  withKeptLeader,
+  withRuns,
+  withSystemRuns,
+} from './kinds.js';
 
 /**
  * One column per kind, in the order of `kinds`. An outcome has a letter for each effect: the Exit code is 1, no Limit
@@ -35,6 +43,7 @@ skipped               runs    runs    runs    LCW     LCWS    LCWS    runs    LC
 runFailed             runs    runs    runs    ELCWR   ELCWRS  ELCWRS  runs    ELCWR   ELCWRS  ELCWRS
 stoppedServing        runs    runs    runs    system  system  system  runs    LCWR    LCWRS   LCWRS
 notTested             runs    runs    runs    LCWR    LCWRS   LCWRS   runs    LCWR    LCWRS   LCWRS
+keptLeader            LCR     LCR     LCR     LCR     faults  LCRS    inside  inside  inside  inside
 noLeader              ELC     ELC     faults  ELC     faults  LCS     ELC     ELC     faults  LCS
 unelected             ok      ok      faults  ok      faults  S       ok      ok      faults  S
 noWrite               C       C       faults  C       faults  wait    C       C       faults  CS
@@ -261,6 +270,7 @@ const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | 
         : withSystemRuns(of, { notTested: reason }),
     /not tested.*planted/u,
   ],
+  keptLeader: [withKeptLeader, /this design keeps a leader whose disk hangs/u],
   noLeader: [(of) => withElections(of, leaderless), /No leader was elected/u],
   unelected: [(of) => withElections(of, leaderless, 5), /After 1 of 6 injected faults/u],
   noWrite: [(of) => withElections(of, { outageMs: null }), /no write was acknowledged after [56] of 6/u],

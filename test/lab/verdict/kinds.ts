@@ -62,6 +62,18 @@ export function withElections(of: CellResult, changes: Partial<Election>, from =
   return { ...of, elections: of.elections.map((each, at) => (at < from ? each : { ...each, ...changes })) };
 }
 
+/** Ends the case at its first fault, a stall of the disk that the leader outlasted. */
+export function withKeptLeader(of: CellResult): CellResult {
+  const fault = 'disk-stall';
+  return {
+    ...of,
+    cell: { ...of.cell, fault },
+    elections: withElections(of, { ...leaderless, fault, keptLeader: true }).elections.slice(0, 1),
+    runs: of.runs.slice(0, 1),
+    throughput: of.throughput.map((run) => ({ ...run, keptLeader: true })),
+  };
+}
+
 /** Changes the runs from the position `from` on. */
 export function withRuns(of: CellResult, changes: Partial<Run>, from = 0): CellResult {
   return { ...of, runs: of.runs.map((each, at) => (at < from ? each : { ...each, ...changes })) };
