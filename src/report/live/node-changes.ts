@@ -6,6 +6,7 @@ import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import { ActiveFaults, linkEventTypes } from '../../runtime/client/active-faults.js';
 import { isOfNode } from '../../lab/watch/recorder.js';
 import type { NodeId } from '../../raft/brands.js';
+import { isVoter } from '../../raft/configuration.js';
 import { initialNodeView, type TimelineEvent, type NodeView } from './browser/timeline.js';
 
 /** Rounds to 0.01 ms, which is enough to order two replies that arrive almost together. */
@@ -235,6 +236,7 @@ function viewOf(status: NodeStatus): Omit<NodeView, 'state'> {
     committed: status.commitIndex,
     snapshot: status.snapshotIndex,
     timeoutMs: status.electionTimeoutMs,
+    isVoter: isVoter(status.configuration, status.id),
   };
 }
 

@@ -3,6 +3,7 @@ import { appendFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { messageOf } from '../../base/errors.js';
 import { maxRecordingBytes } from '../../base/limits.js';
 import {
+  boolean,
   multiline,
   listOf,
   maybe,
@@ -117,6 +118,7 @@ const change: Shape<Partial<NodeView>> = object<Partial<NodeView>>({
   committed: maybe(number),
   snapshot: maybe(number),
   timeoutMs: maybe(number),
+  isVoter: maybe(boolean),
   unfit: maybe(orNull(object({ cause: string, untilMs: number }))),
 });
 

@@ -76,6 +76,25 @@ for (const design of designNames) {
   }
 }
 
+test.serial('a learner has no election timer, and therefore no ring', async (t) => {
+  await using folder = await temporaryFolder();
+  const file = join(folder.path, 'run.html');
+  await using cluster = await Cluster.start({ engine: 'simulation', seed: 1, nodes: 3, learners: ['n4'] });
+  await cluster.settle();
+  const recording = record(cluster);
+  await cluster.sleep(100);
+  await recording.save(file);
+  const timeline = new ClusterTimeline();
+  for (const event of await readRecording(file)) timeline.add(event);
+  const { between, nodes } = sceneOf(
+    timeline,
+    { atMs: 50, speed: 0, selected: null, marked: new Set() },
+    640,
+    400,
+  );
+  t.deepEqual([nodes.length, between.filter((part) => part.includes('"timer"')).length], [4, 2]);
+});
+
 /** A cause precedes its effect in time, so the merged log must list the steps as the unmerged one does. */
 function checkOrder(t: ExecutionContext, events: readonly ClusterEvent[]): void {
   const describe = eventDescriber();

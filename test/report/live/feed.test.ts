@@ -36,6 +36,7 @@ async function storyOf(
           status: async () =>
             ({
               peers: [],
+              configuration: { voters: [], oldVoters: null },
               strain: { heartbeatGaps: [] },
               lastContactMs: null,
               ...current,

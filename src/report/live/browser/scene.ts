@@ -194,7 +194,7 @@ function timerMarkup(
   timeline: ClusterTimeline,
   { atMs, speed }: SceneOptions,
 ): string[] {
-  if (view.state !== 'up' || view.role !== 'follower') return [];
+  if (view.state !== 'up' || view.role !== 'follower' || view.isVoter === false) return [];
   const circle = `cx="${x}" cy="${y}" r="${radius + 5}"`;
   const ring = `<circle class="timer" ${circle}/>`;
   const lastMs = timeline.heartbeatTimes(id, atMs - view.timeoutMs, atMs).at(-1);
