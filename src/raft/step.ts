@@ -23,7 +23,28 @@
  * | Leaders: success, or retry further back | `handleAppendEntriesReply` | `leader.ts` |
  * | Leaders: advance the commit index | `advanceCommit` | `replicator.ts` |
  *
- * The design `sofajraft` (docs/designs.md) models SOFAJRaft, whose names map as follows:
+ * The design `lease-only` (docs/designs.md) models the description of an election in C++, whose steps map as
+ * follows. docs/reference/designs.md lists where the model departs from it.
+ *
+ * | Description | Code | File |
+ * | --- | --- | --- |
+ * | `mtx_`, the lock of the handlers | one turn at a time, `MailboxLoop` | `runtime/actor/mailbox-loop.ts` |
+ * | A node starts as a follower | `handleStart` | `election.ts` |
+ * | The election timer fires | `handleElectionTimeout`, `openPreVote` | `election.ts`, `roles.ts` |
+ * | The lease lasts until `election_timeout_` is set | `isLeaseHeldByTimer` | `follower-lease.ts` |
+ * | A leader with an active majority refuses | `claimsQuorum` | `votes.ts` |
+ * | Pre-vote request and response | `handlePreVoteRequest`, `handlePreVoteReply` | `votes.ts`, `election.ts` |
+ * | The pre-vote timer is ignored | `handlePreVoteTimeout`, which retries | `election.ts` |
+ * | A node becomes a candidate, and requests votes | `becomeCandidate` | `roles.ts` |
+ * | Vote request and response | `handleVoteRequest`, `handleVoteReply` | `votes.ts`, `election.ts` |
+ * | A response must match the saved term to count | `countVoteReply` | `election.ts` |
+ * | The vote times out, and the election timer restarts | `handleVoteTimeout`, `loseVote` | `election.ts` |
+ * | Step down | `adoptTerm`, `becomeFollower` | `roles.ts` |
+ * | A candidate becomes the leader | `becomeLeader` | `roles.ts` |
+ * | The heartbeat timer fires | `handleHeartbeatTimeout` | `leader.ts` |
+ * | Heartbeat request, with `leader_commit_index` | `handleAppendEntries`, `followLeaderCommit` | `follower.ts` |
+ *
+ * The design `sofajraft` models SOFAJRaft, whose names map as follows:
  *
  * | SOFAJRaft | Code | File |
  * | --- | --- | --- |
