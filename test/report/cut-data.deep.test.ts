@@ -127,7 +127,7 @@ const answers: Readonly<Record<string, readonly string[]>> = {
     'Nothing was measured.',
     'No false elections with no load injected.',
     'No false elections under burners:4x.',
-    '2 false elections in 2.7 minutes, 1 of them under hog:100/500@leader.',
+    '2 false elections in 80 s, 1 each under hog:100/500@leader and under disk:20.',
   ],
   ablate: [
     'Nothing was measured.',

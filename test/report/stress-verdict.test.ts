@@ -391,3 +391,28 @@ test('regression: a pause of all nodes confirms no timeout, and the report names
   for (const load of ['hog:400/2000@leader', 'hog:400/2000@all', 'main:400/2000'])
     t.notRegex(textOf(sweep({ [load]: quiet })), /together/u);
 });
+
+/** The cases of one load, with one design for each sketch. */
+function designs(load: string, ...sketches: Sketch[]): CellResult[] {
+  return sketches.map((sketch, at) =>
+    caseOf(load, sketch, { profile: ['standard', 'vanilla', 'lease-only'][at] ?? '' }),
+  );
+}
+
+function twoSweeps(...sketches: Sketch[]): CellResult[] {
+  return ['standard', 'vanilla'].flatMap((design) => sweep({ [pause]: sketches }, { profile: design }));
+}
+
+// prettier-ignore
+for (const [title, cells, expected] of [
+  ['designs', [...designs('none', {}, {}), ...designs(pause, broke, broke)], /^2 false elections in 40 s, 1 in each of 2 cases under stop/u],
+  ['loads', [caseOf('none'), caseOf('disk:5', broke), caseOf('pool:4', broke)], /^2 false elections in 40 s, 1 each under disk:5 and under pool:4/u],
+  ['stable variants', twoSweeps(broke, {}), /^The shortest stable timeout.* is 200 ms \(/u],
+  ['unstable variants', twoSweeps(broke, broke), /a timeout of 200 ms still had 2 false elections in 40 s/u],
+  ['winners', designs(pause, writes(20), writes(20), writes(900)), /^Clients did [^(]*standard and [^(]*vanilla/u],
+  ['losers', designs(pause, writes(20), writes(900), writes(900)), /^Clients did best [^(]*standard \([^)]*\)\./u],
+  ['causes', [caseOf(pause, { elections: [needlessOf('suspended'), needlessOf('throttled')] })], /Main causes .* and .* \(1 of 2 each\)/u],
+] as const)
+  test(`regression: the report singles out none of two equal ${title}`, (t) => {
+    t.regex(textOf(cells), expected);
+  });

@@ -83,7 +83,7 @@ function chartOf({ name, of, runs }: Contended, { run, series, timeouts, duratio
     {
       type: 'run',
       title: `Over time: ${name}`,
-      note: `${which}Each step is ${inMs(series.stepMs)} long, and shows its worst node and the slowest write acknowledged in it. The report's table also counts writes that failed or ended after the run.`,
+      note: `${which}Each step is ${inMs(series.stepMs)} long, and shows its worst node and the slowest write acknowledged in it. The report's table also counts failed writes, and writes and elections after the run.`,
       ...(elections.length > 0 && { hint: 'Select a triangle for the details of its election.' }),
       cases: [of.cell.name],
       x: 's into the run',

@@ -10,6 +10,7 @@ import {
 } from './cases.js';
 import { serviceOf, type Service } from './clients.js';
 import { describeValue, timeoutOption, type Grid } from './grid.js';
+import { listed } from '../../base/text/format.js';
 
 /** One combination of the swept cluster options. */
 export interface Setting {
@@ -61,6 +62,27 @@ export function settingsOf(
 export function systemSetting(name: string, cases: readonly Contended[]): Setting {
   const isComplete = cases.length > 0 && cases.every(isTested);
   return { name, variant: '', timeoutMs: null, cases, others: [], isComplete, service: serviceOf(cases) };
+}
+
+/** Joins a setting with those of its timeout that are as stable, so that a headline singles out none of them. */
+export function withEquals(choice: Setting, all: readonly Setting[], stable: readonly Setting[]): Setting {
+  const peers = all.filter(({ timeoutMs }) => timeoutMs === choice.timeoutMs);
+  const outcomeOf = (each: Setting): string | number | null =>
+    failureOf(each) ?? (falseElectionsOf(each.cases) || missingMarginOf(each));
+  const equals = peers.filter(
+    (each) => stable.includes(each) === stable.includes(choice) && outcomeOf(each) === outcomeOf(choice),
+  );
+  if (equals.length === 1) return choice;
+  const variant = equals.length === peers.length ? '' : listed(equals.map((each) => each.variant));
+  const cases = equals.flatMap((each) => each.cases);
+  return {
+    ...choice,
+    name: `${choice.timeoutMs} ms${variant && ` with ${variant}`}`,
+    variant,
+    cases,
+    others: equals.flatMap((each) => each.others),
+    service: serviceOf(cases),
+  };
 }
 
 /** Says why a setting is not stable, as a predicate, or returns null. */

@@ -39,6 +39,7 @@ import { differencesTable } from '../sweep/tables.js';
 import { causeWords, counted, outcomeWords, percent } from '../words.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
 import { jitterNote } from '../sweep/jitter-note.js';
+import { listed } from '../../base/text/format.js';
 
 /** The number of false elections, or of write errors, that the report explains in words. */
 const maxExplained = 3;
@@ -191,10 +192,15 @@ function causeNote(cells: readonly Contended[]): Block[] {
     .flatMap(({ suspicions }) => suspicions)
     .filter(({ outcome }) => outcome !== 'saved');
   const [cause] = causesOf(elections);
-  const count = elections.filter(({ blame }) => blame?.cause === cause).length;
+  const countOf = (wanted: BlameCause): number =>
+    elections.filter(({ blame }) => blame?.cause === wanted).length;
   const byHost = cells.reduce((sum, { of }) => sum + of.summary.byHost, 0);
   if (cause === undefined) return [];
-  const main = `Main cause of the false elections: ${causeWords[cause][1]} (${count} of ${elections.length}).`;
+  const equals = causesOf(elections).filter(
+    (each) => each === cause || (each !== 'unknown' && countOf(each) === countOf(cause)),
+  );
+  const [noun, each] = equals.length === 1 ? ['cause', ''] : ['causes', ' each'];
+  const main = `Main ${noun} of the false elections: ${listed(equals.map((one) => causeWords[one][1]))} (${countOf(cause)} of ${elections.length}${each}).`;
   return [say(byHost === 0 ? main : `${main} Machine stalls caused ${byHost} of ${elections.length}.`)];
 }
 

@@ -31,6 +31,7 @@ import {
   missingMarginOf,
   settingsOf,
   systemSetting,
+  withEquals,
   type Setting,
 } from './settings.js';
 import { thresholdOf } from './threshold.js';
@@ -239,7 +240,7 @@ function sweepVerdict(all: readonly Contended[], grid: Grid, isComplete: boolean
   if (choice === undefined)
     return clientVerdict(settings, settings, places) ?? { ...countVerdict(all), notes: tieNote(settings) };
   const verdict = clientVerdict(settings, [choice], places) ?? {
-    wordings: timeoutWordings(choice, places),
+    wordings: timeoutWordings(withEquals(choice, fixed, stable), places),
     notes:
       stable.length === 0
         ? []
@@ -274,7 +275,7 @@ function timeoutWordings(choice: Setting, places: readonly string[]): string[] {
       : `No timeout is confirmed${place}: a timeout of ${name} ${instability}`;
   const figures =
     (instability ?? complaint) === null ? ` (${figuresOf(choice.cases)})` : clientsOf(choice.cases);
-  const names = [choice.name, `${choice.timeoutMs} ms${choice.variant === '' ? '' : ' in one variant'}`];
+  const names = [choice.name, `${choice.timeoutMs} ms${choice.variant === '' ? '' : ' in some variants'}`];
   return [figures, ''].flatMap((end) =>
     names.flatMap((name) => places.map((place) => `${claim(name, place)}${end}.`)),
   );
@@ -329,19 +330,50 @@ function clientVerdict(
     better.find((each) => !better.some(({ service }) => servesBetter(service, each.service))) ?? better[0];
   const rival = best && beatenBy(best);
   if (best === undefined || rival === undefined || rival.service === null) return null;
-  const figures = figuresOf(best.cases);
+  const winners = better.filter((each) => areEqual(each, best) && servesBetter(each.service, rival.service));
+  const [name, cases] = [listed(winners.map((each) => each.name)), winners.flatMap((each) => each.cases)];
+  const isOnlyLoser = !rivals.some(
+    (each) =>
+      each !== rival && each.isComplete && areEqual(each, rival) && servesBetter(best.service, each.service),
+  );
+  const figures = figuresOf(cases);
   const others = `${formatCount(rival.cases)}, ${inMs(rival.service.delayMs)}, ${formatShare(rival.service)} %`;
   return {
     wordings: [
-      ...places.map(
+      ...(isOnlyLoser ? places : []).map(
         (place) =>
-          `Clients did better${place} with ${best.name} (${figures}) than with ${rival.name} (${others}).`,
+          `Clients did better${place} with ${name} (${figures}) than with ${rival.name} (${others}).`,
       ),
-      ...places.map((place) => `Clients did best${place} with ${best.name} (${figures}).`),
-      `Clients did best with one of ${settings.length} settings (${figures}).`,
+      ...places.map((place) => `Clients did best${place} with ${name} (${figures}).`),
+      `Clients did best with ${winners.length === 1 ? 'one' : winners.length} of ${settings.length} settings (${figures}).`,
     ],
-    held: falseElectionsOf(best.cases) === 0 ? best.cases : [],
+    held: falseElectionsOf(cases) === 0 ? cases : [],
   };
+}
+
+/** Whether two settings had equally many false elections, and neither served clients clearly better. */
+function areEqual(a: Setting, b: Setting): boolean {
+  return (
+    falseElectionsOf(a.cases) === falseElectionsOf(b.cases) &&
+    !servesBetter(a.service, b.service) &&
+    !servesBetter(b.service, a.service)
+  );
+}
+
+/** Says which of these cases had the most false elections, in wordings from the most detailed to the shortest. */
+function worstPlaces(hit: readonly Contended[]): string[] {
+  const most = Math.max(...hit.map(({ falseElections }) => falseElections));
+  const worst = hit.filter(({ falseElections }) => falseElections === most);
+  const places = listed(
+    worst.map(({ contention, name }) =>
+      contention === 'none' ? `${loadPhrase('none')}${name === 'none' ? '' : ` (${name})`}` : `under ${name}`,
+    ),
+  );
+  if (worst.length === 1) return [hit.length === 1 ? places : `${most} of them ${places}`];
+  const number = `${most} in each of ${worst.length} cases`;
+  const [load = '', ...others] = contentionsOf(worst);
+  if (others.length === 0) return [`${number} ${loadPhrase(load)}`, number];
+  return worst.some(({ name }) => name.includes(',')) ? [number] : [`${most} each ${places}`, number];
 }
 
 /** Sums up cases between which there is nothing to choose. */
@@ -356,19 +388,13 @@ function countVerdict(cases: readonly Contended[]): Verdict {
   );
   const word = (...claims: string[]): string[] =>
     claims.flatMap((claim) => caveats.map((caveat) => `${claim}${caveat}.`));
-  const [worst] = cases.toSorted((a, b) => falseElectionsOf([b]) - falseElectionsOf([a]));
-  const all = falseElectionsOf(cases);
-  if (all > 0 && worst !== undefined) {
-    const most = falseElectionsOf([worst]);
-    const place =
-      worst.contention === 'none'
-        ? `${loadPhrase('none')}${worst.name === 'none' ? '' : ` (${worst.name})`}`
-        : `under ${worst.name}`;
-    const total = describeCount(cases, most === all ? [worst] : cases).replace(/^at/u, 'At');
+  const hit = cases.filter(({ falseElections }) => falseElections > 0);
+  if (hit.length > 0) {
+    const total = describeCount(cases, hit).replace(/^at/u, 'At');
     const clients = clientsOf(cases, withoutControls(cases).length > 1 ? 'worst of all cases: ' : '');
     return {
       wordings: word(
-        `${total}, ${most === all ? '' : `${most} of them `}${place}${clients}`,
+        ...worstPlaces(hit).map((place) => `${total}, ${place}${clients}`),
         `${total}${clients}`,
       ),
     };
