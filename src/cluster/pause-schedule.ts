@@ -29,6 +29,29 @@ interface Schedule<Target> {
   readonly targets: readonly (() => Target | null)[];
 }
 
+/** A pause that has begun. */
+export interface BegunPause<Target> {
+  readonly target: Target;
+  /** The position of the target among those that take turns. */
+  readonly turn: number;
+  /** When the pause was due, in ms since the load began. */
+  readonly dueMs: number;
+  readonly fromMs: number;
+  /** When the pause ends if it lasts its planned length. */
+  readonly untilMs: number;
+  readonly isOver: boolean;
+}
+
+/** A running schedule. */
+export interface ScheduledPauses<Target> {
+  /** Returns the recent pauses of each target, also after `end`. */
+  pauses(): BegunPause<Target>[];
+  end(): Promise<void>;
+}
+
+/** The number of recent pauses that are kept for each target. Only those around the end of a run are needed. */
+export const keptPauses = 256;
+
 /**
  * A postponed pause is tried this often per period. If it began with the next leader's election instead, it would
  * prolong every failover that it had waited for.
@@ -43,14 +66,17 @@ const attemptsPerPeriod = 10;
 export function schedulePauses<Target>(
   schedule: Schedule<Target>,
   pause: (target: Target, signal: AbortSignal) => void | Promise<void>,
-): { end(): Promise<void> } {
+): ScheduledPauses<Target> {
   const { cycle, loop, targets } = schedule;
   const originMs = loop.nowMs();
   const elapsedMs = (): number => loop.nowMs() - originMs;
+  const logs: BegunPause<Target>[][] = [];
   const run = async (find: () => Target | null, turn: number, signal: AbortSignal): Promise<void> => {
     const starts = startsOf(schedule, turn);
     let [dueMs, nextMs] = [starts.next().value, starts.next().value];
     let earliestMs = 0;
+    const log: BegunPause<Target>[] = [];
+    logs.push(log);
     while (await passedOn(loop, Math.max(dueMs, earliestMs) - elapsedMs(), signal)) {
       while (nextMs <= elapsedMs()) [dueMs, nextMs] = [nextMs, starts.next().value];
       const target = find();
@@ -59,7 +85,14 @@ export function schedulePauses<Target>(
         earliestMs = Math.min(nextMs, retryMs);
         if (retryMs < nextMs) continue;
       } else {
-        await pause(target, signal);
+        const fromMs = loop.nowMs();
+        const begun = { target, turn, dueMs, fromMs, untilMs: fromMs + cycle.forMs, isOver: false };
+        if (log.push(begun) > keptPauses) log.shift();
+        try {
+          await pause(target, signal);
+        } finally {
+          begun.isOver = true;
+        }
         earliestMs = elapsedMs() + minRestShare * (nextMs - dueMs - cycle.forMs);
       }
       [dueMs, nextMs] = [nextMs, starts.next().value];
@@ -71,6 +104,7 @@ export function schedulePauses<Target>(
   });
   const outcomes = Promise.allSettled(runs.map(({ done }) => done));
   return {
+    pauses: () => logs.flat(),
     async end() {
       for (const { ended } of runs) ended.abort();
       for (const outcome of await outcomes) if (outcome.status === 'rejected') throw outcome.reason;

@@ -85,7 +85,6 @@ for (let ms = 20; ms <= untilMs; ms += 20) {
   emit({ type: 'elected', node: n1 });
   await setImmediate();
 }
-watch.stop();
 const keptMb = (await usedMb()) - beforeMb;
 
 const counted = await watch.end();

@@ -5,7 +5,13 @@
 import type { EventLoop } from '../../base/time/event-loop.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { NodeSupervisor } from '../../runtime/supervision/node-supervisor.js';
-import { passedOn, schedulePauses, type DutyCycle } from '../pause-schedule.js';
+import {
+  passedOn,
+  schedulePauses,
+  type BegunPause,
+  type DutyCycle,
+  type ScheduledPauses,
+} from '../pause-schedule.js';
 import type { SupervisorObservation } from '../../runtime/supervision/events.js';
 
 /** One periodic load. */
@@ -30,7 +36,7 @@ export class NodePauses {
   leader: NodeId | null = null;
   readonly #loop: EventLoop;
   readonly #nodes: ReadonlyMap<NodeId, NodeSupervisor>;
-  readonly #loads: ReturnType<typeof schedulePauses>[] = [];
+  readonly #loads: ScheduledPauses<readonly NodeId[]>[] = [];
   readonly #current = new Set<Pause>();
 
   constructor(loop: EventLoop, nodes: ReadonlyMap<NodeId, NodeSupervisor>) {
@@ -50,6 +56,11 @@ export class NodePauses {
       (ids, signal) => this.#pause({ plan, ids, untilMs: this.#loop.nowMs() + cycle.forMs }, signal),
     );
     return this.#loads.push(load) - 1;
+  }
+
+  /** Returns the recent pauses of a load. */
+  recent(load: number): BegunPause<readonly NodeId[]>[] {
+    return this.#loads[load]?.pauses() ?? [];
   }
 
   /** Ends a load and its current disk stalls. A block that has begun cannot be cut short. */

@@ -241,6 +241,10 @@ export class Supervisor {
     this.#pauses.leader = leader;
   }
 
+  recentPauses(load: number): ReturnType<NodePauses['recent']> {
+    return this.#pauses.recent(load);
+  }
+
   async endPauses(load: number): Promise<void> {
     await this.#pauses.end(load);
   }

@@ -12,8 +12,9 @@ import type { Blame, Election } from '../result/election.js';
 import type { FaultName } from '../model/faults.js';
 import { isOfNode, type KeptEvent } from '../watch/recorder.js';
 import { timelineOf } from './timeline.js';
-import { lastUntil, type WatchedRun } from '../watch/watched-run.js';
+import { lastUntil, timeoutAt, type WatchedRun } from '../watch/watched-run.js';
 import { toleratedShare } from '../result/tolerance.js';
+import type { Silence } from '../contention/last-pauses.js';
 
 /** A fault that was injected into a leader. */
 export interface InjectedLeaderFault {
@@ -287,6 +288,17 @@ function blameOf(
   const sinceMs = lastUntil(run, untilMs, isBeginning)?.atMs ?? run.measured.fromMs;
   const silentMs = untilMs - sinceMs;
   return blameFor(run, { node: node ?? leader, leaderId: leader, atMs: untilMs, silentMs });
+}
+
+/** Returns the silence that led to an election. Without a follower's timeout, it is taken to be one timeout long. */
+export function silenceBefore(
+  run: WatchedRun,
+  { analysis: { loss }, events: [first] }: FoundElection,
+): Silence {
+  const untilMs = loss.atMs;
+  return first?.type === 'suspected'
+    ? { fromMs: untilMs - first.sharedSilentMs, untilMs, leader: loss.leader }
+    : { fromMs: untilMs - timeoutAt(run, untilMs), untilMs, leader: null };
 }
 
 /** Adds the timeline to an election. Only elections that are shown in detail need one. */

@@ -7,6 +7,7 @@ import type { Run } from '../result/run.js';
 import { summarize } from '../result/statistics.js';
 import type { InjectedLeaderFault } from './find-elections.js';
 import { eventsOf, timeoutAt, type WatchedRun } from '../watch/watched-run.js';
+import type { Silence } from '../contention/last-pauses.js';
 
 /** What the followers reported about their leader's messages. */
 export interface Heartbeats {
@@ -22,23 +23,30 @@ export interface OnTime {
 }
 
 /** The end of a gap that nearly reached the timeout. */
-export type NearMiss = Pick<LateHeartbeat, 'atMs' | 'term'>;
+export type NearMiss = Pick<LateHeartbeat, 'atMs' | 'term' | 'gapMs'>;
 
 /** A gap that was longer than the heartbeat interval. */
 export interface LongGap extends LateHeartbeat {
   readonly timedOut: boolean;
 }
 
-/** Returns the figures of a run's heartbeat gaps, and the long gaps among them. */
+/**
+ * Returns the figures of a run's heartbeat gaps, and the long gaps among them.
+ * @param isOfRun Selects among the gaps that ended in the measured period.
+ */
 export function heartbeatGapsOf(
   run: WatchedRun,
   { onTime, late, nearMisses }: Heartbeats,
   injected: readonly InjectedLeaderFault[],
+  isOfRun: (gap: Silence) => boolean = () => true,
 ): Pick<Run, 'heartbeatGaps' | 'timedOutGaps' | 'nearMisses'> & { readonly long: Iterable<LongGap> } {
   const { measured, cluster } = run;
   const faultsMs = faultsByTerm(run, injected);
-  const counts = ({ atMs, term }: Pick<LateHeartbeat, 'atMs' | 'term'>): boolean =>
-    atMs >= measured.fromMs && atMs <= Math.min(measured.untilMs, faultsMs.get(term) ?? Infinity);
+  const leaders = new Map<number, string>(eventsOf(run, 'elected').map(({ term, node }) => [term, node]));
+  const counts = ({ atMs, term, gapMs, sharedGapMs = gapMs }: NearMiss & Partial<LateHeartbeat>): boolean =>
+    atMs >= measured.fromMs &&
+    atMs <= Math.min(measured.untilMs, faultsMs.get(term) ?? Infinity) &&
+    isOfRun({ fromMs: atMs - sharedGapMs, untilMs: atMs, leader: leaders.get(term) ?? null });
   const timedOut = timedOutGaps(run).filter(counts);
   const long = {
     *[Symbol.iterator](): Iterator<LongGap> {

@@ -51,7 +51,7 @@ export function seriesOf(
   }
   const gapsBy = (length: 'gapMs' | 'sharedGapMs'): (number | null)[] =>
     steps
-      .max(pointsOf(gaps, (gap) => Math.max(gap[length], gap.gapMs)))
+      .max(pointsOf(gaps, measured, (gap) => Math.max(gap[length], gap.gapMs)))
       .map((ms, at) => ms ?? (leader[at] === null || nodes.length < 2 ? null : cluster.heartbeatMs));
   return {
     stepMs: steps.stepMs,
@@ -64,7 +64,7 @@ export function seriesOf(
     },
     gapMs: gapsBy('gapMs'),
     sharedGapMs: gapsBy('sharedGapMs'),
-    timedOutMs: steps.max(pointsOf(gaps, ({ timedOut, gapMs }) => (timedOut ? gapMs : null))),
+    timedOutMs: steps.max(pointsOf(gaps, measured, ({ timedOut, gapMs }) => (timedOut ? gapMs : null))),
     clientMs: clientMsOf(steps, { acknowledged, waits }),
     leader,
   };
@@ -118,10 +118,15 @@ function clientMsOf(
 
 type Point = readonly [atMs: number, value: number];
 
-function* pointsOf(gaps: Iterable<LongGap>, valueOf: (gap: LongGap) => number | null): Iterable<Point> {
+/** A gap that ended after the run appears in its last step. */
+function* pointsOf(
+  gaps: Iterable<LongGap>,
+  { untilMs }: Span,
+  valueOf: (gap: LongGap) => number | null,
+): Iterable<Point> {
   for (const gap of gaps) {
     const value = valueOf(gap);
-    if (value !== null) yield [gap.atMs, value];
+    if (value !== null) yield [Math.min(gap.atMs, untilMs), value];
   }
 }
 

@@ -87,7 +87,7 @@ export class ScheduledClient implements Disposable {
   /** Ends the schedule, sends the writes that are overdue, and waits until each is acknowledged or has failed. */
   async end(): Promise<ClientReport> {
     this.#untilMs = this.#loop.nowMs();
-    const { waits, ...outages } = this.#waits.end(this.#untilMs);
+    this.#waits.endSchedule(this.#untilMs);
     const atEnd = this.#latencies.figures();
     await new Promise<void>((resolve) => {
       this.#onDrained = resolve;
@@ -95,6 +95,7 @@ export class ScheduledClient implements Disposable {
       this.#tick();
     });
     this[Symbol.dispose]();
+    const { waits, ...outages } = this.#waits.end(this.#loop.nowMs());
     const method = { name: 'scheduled', deadlineMs: writeDeadlineMs };
     const { latency: lateness } = this.#lateness.figures();
     const writes = this.#latencies.figures();

@@ -8,6 +8,7 @@ import { specOf } from './figures.js';
 import type { Table } from './sample-table.js';
 import { shiftByPauses, shiftInCycle, unspreadIn, untimedIn } from './timing-shift.js';
 import { completedRuns } from '../result/loads.js';
+import { cutShortIn, shiftByLastPause } from './last-pause-shift.js';
 
 type Sides = Pick<Table, 'a' | 'b'>;
 type Turns = Table['rows'][number]['turns'];
@@ -53,6 +54,14 @@ const olderMethods: readonly OlderMethod[] = [
     allowance: (compared, _, older) => byTiming(compared, () => shiftByPauses(older)),
     mayMissLoad: true,
     note: timingNote("avoid the load's pauses"),
+  },
+  // Up to 1.1.0, `stress` ignored what a pause caused after the end of the run.
+  {
+    findIn: cutShortIn,
+    allowance: shiftByLastPause,
+    mayMissLoad: true,
+    note: (side) =>
+      `was measured by another method in the ${side} result, whose older release could miss the last pause of a run. A difference that this pause can explain counts as no regression: measure that result again`,
   },
   // Up to 0.5.0, the client of `stress` kept no schedule. `client-shift.ts` estimates the effect on each sample.
   {

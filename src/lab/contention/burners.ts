@@ -109,7 +109,8 @@ export async function startNeighbours(
   return neighbours;
 }
 
-async function prepareNeighbours(
+/** Like {@link startNeighbours}, but the processes stay idle until `begin`. */
+export async function prepareNeighbours(
   count: number,
   load: NeighbourLoad,
   priority: Priority,

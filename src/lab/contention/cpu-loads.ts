@@ -50,6 +50,7 @@ export function cpuLoad(
   const watched = (load: BusyLoad): RunningLoad => {
     const [judgeUse, judgeBusy] = [watchCpuUse(load, cores), watchBusyCpus(load, ownCpus())];
     return {
+      pauses: load.pauses,
       end: () => {
         [cpuUse, busyCpus, deaths] = [judgeUse(), judgeBusy(), load.deaths];
         return load.end();

@@ -31,6 +31,7 @@ import { suspend } from './suspend.js';
 import { fillThreadPool, type PoolLoad } from './thread-pool.js';
 import { repeat, type RunningLoad } from './running-load.js';
 import { burners, cpuLoad, failureOf, neighbourLoad } from './cpu-loads.js';
+import { burnInRealTime } from './realtime.js';
 
 interface Kind extends Traits {
   /** One example of each syntax. */
@@ -82,10 +83,8 @@ export const contentions: Readonly<Record<string, Kind>> = {
     perNode: { kind: 'stop', target: 'current-leader', isDefault: false },
     read: (level) => {
       const cycle = dutyCycleOf(untargeted(level));
-      const { forMs, everyMs, random } = cycle;
-      if (random) refuse(level, 'to have a fixed period, without ~');
-      const others = (count: number): Promise<BusyLoad> =>
-        startNeighbours(count, { type: 'burn', forMs, restMs: everyMs - forMs }, 'realtime');
+      if (cycle.random) refuse(level, 'to have a fixed period, without ~');
+      const others = (count: number): Promise<BusyLoad> => burnInRealTime(count, cycle);
       const text = `realtime:${dutyCycleText(cycle)}`;
       return neighbourLoad({ kind: 'realtime', text }, level, () => others(level.cores), {
         refusal: async () =>
@@ -242,11 +241,16 @@ export const contentions: Readonly<Record<string, Kind>> = {
         nodes: null,
         takes: 'processor',
         begin: async ({ seed }) =>
-          repeat(cycle, seed, () => {
-            const fromMs = sharedNowMs();
-            spin(cycle.forMs);
-            blockedMs += sharedNowMs() - fromMs;
-          }),
+          repeat(
+            cycle,
+            seed,
+            () => {
+              const fromMs = sharedNowMs();
+              spin(cycle.forMs);
+              blockedMs += sharedNowMs() - fromMs;
+            },
+            [],
+          ),
         evaluate: ({ durationMs }) => ({
           exerted: blockedMs >= minShare * minBusyMs(cycle, durationMs),
           evidence: `the main thread was blocked for ${inMs(blockedMs)} of ${inMs(durationMs)}`,

@@ -90,7 +90,7 @@ export interface LoadContext {
 }
 
 /** A load that is applied from outside the cluster's process. Dispose of it after that process has exited. */
-export interface ExternalLoad extends AsyncDisposable {
+export interface ExternalLoad extends AsyncDisposable, Pick<RunningLoad, 'pauses'> {
   begin(seed: number): void;
   /** Stops the load, and resolves with the evidence once the process runs normally again. */
   end(): Promise<Evidence>;

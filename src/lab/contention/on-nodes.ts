@@ -28,6 +28,7 @@ export async function pauseNodes(
   const plan: PausePlan = { type, cycle, seed, turns: followsLeader ? 'current-leader' : groups };
   const load = await client.call((supervisor) => supervisor.beginPauses(plan));
   return {
+    pauses: () => client.call((supervisor) => supervisor.recentPauses(load)),
     end: async () =>
       void (await Promise.all([followed?.end(), client.call((supervisor) => supervisor.endPauses(load))])),
   };

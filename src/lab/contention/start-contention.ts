@@ -8,8 +8,10 @@ import { chosenNodes } from './level.js';
 import type { Pressure, Evidence } from './pressure.js';
 import type { CommandSource } from './proposals.js';
 import { endAll, type RunningLoad } from './running-load.js';
+import { pausesOf, type LoadPause } from './last-pauses.js';
 
 interface RunningContention extends RunningLoad {
+  readonly pauses: () => Promise<LoadPause[]>;
   /** Returns the evidence for each part of the contention. */
   evaluate(pressure: Pressure): readonly (Evidence & { readonly text: string })[];
 }
@@ -29,28 +31,30 @@ export async function startContention(
   }: { readonly leader: NodeId; readonly seed: number; readonly commands: CommandSource },
 ): Promise<RunningContention> {
   const running: RunningLoad[] = [];
+  const begun: { text: string; load: RunningLoad }[] = [];
   try {
     for (const generator of generators) {
       if (!('begin' in generator)) continue;
       const choice = generator.nodes ?? 'all';
       const followsLeader = choice === 'current-leader';
       const nodes = chosenNodes(choice, leader, cluster.nodeIds);
-      running.push(
-        await generator.begin({
-          cluster,
-          commands,
-          nodes,
-          leader,
-          followsLeader,
-          seed: seedOf(seed, generator.text),
-        }),
-      );
+      const load = await generator.begin({
+        cluster,
+        commands,
+        nodes,
+        leader,
+        followsLeader,
+        seed: seedOf(seed, generator.text),
+      });
+      running.push(load);
+      begun.push({ text: generator.text, load });
     }
   } catch (error) {
     await endAll(running);
     throw error;
   }
   return {
+    pauses: () => pausesOf(begun),
     end: async () => {
       const failure = (await endAll(running)).find(({ status }) => status === 'rejected');
       if (failure?.status === 'rejected') throw failure.reason;

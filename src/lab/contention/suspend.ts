@@ -85,6 +85,7 @@ export function suspend(kind: keyof typeof suspenders, level: Level): LoadGenera
             pausesMs.push(sharedNowMs() - fromMs);
           });
         },
+        pauses: async () => (await running?.pauses?.()) ?? [],
         end: async () => {
           const durationMs = sharedNowMs() - beganMs;
           await running?.end();

@@ -404,6 +404,7 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   stability: maybe(object({ durationMs: number, falseElections: number })),
   reusedThreads: maybe(boolean),
   lostLeaders: maybe(number),
+  lastPause: maybe(oneOf(['judged'] as const)),
   loadSchedule: maybe(oneOf(['wholeRun'] as const)),
   faultTiming: maybe(oneOf(['spread', 'afterFirstPause'] as const)),
   droppedTrials: maybe(number),

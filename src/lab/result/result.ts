@@ -108,6 +108,8 @@ export interface CellResult {
    * whose loads began anew at each new leader.
    */
   readonly loadSchedule?: 'wholeRun' | undefined;
+  /** Says that effects of a pause counted even after the run. Only loaded stress tests after 1.1.0 have it. */
+  readonly lastPause?: 'judged' | undefined;
   /**
    * The number of trials that are no samples, because the leader changed before their fault. Absent if there was none,
    * and in results of earlier releases.

@@ -24,7 +24,7 @@ export interface Run {
    * periods in which it throttled this run. Null without a quota. Absent in results of earlier releases.
    */
   readonly commandQuota?: { readonly cpus: number; readonly throttled: number } | null | undefined;
-  /** When the contention ended, in ms since the run began. Later elections measure recovery. */
+  /** When the contention and its effects ended, in ms since the run began. Later elections measure recovery. */
   readonly relievedMs: number;
   /**
    * The total time in which no leader could reach a quorum, in ms. It counts from an injected fault, or from the first

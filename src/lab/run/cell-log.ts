@@ -250,6 +250,8 @@ export class CellLog {
       ...(stability && { stability }),
       ...(this.lostLeaders !== undefined && { lostLeaders: this.lostLeaders }),
       ...((contention ?? 'none') !== 'none' && { loadSchedule: 'wholeRun' as const }),
+      ...((contention ?? 'none') !== 'none' &&
+        this.cell.durationMs !== null && { lastPause: 'judged' as const }),
       ...(faultTiming && { faultTiming }),
       ...(this.droppedTrials > 0 && { droppedTrials: this.droppedTrials }),
       ...(this.#suspensionsMs.length > 0 && { suspensionsMs: [...this.#suspensionsMs] }),

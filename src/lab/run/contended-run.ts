@@ -7,11 +7,11 @@ import { cpus } from 'node:os';
 import { PackedList } from '../../base/packed-list.js';
 import { nodeEventLoop, sharedNowMs } from '../../base/time/clock.js';
 import { realSleep } from '../../base/time/real-timers.js';
-import { Cluster } from '../../cluster/cluster.js';
+import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import { Commands } from '../client/commands.js';
 import type { NodeProcesses } from '../contention/containers/node-containers.js';
 import { followProcesses } from '../contention/containers/follow-processes.js';
-import { needsProcesses, readContention, pauseLengthsMs } from '../contention/contentions.js';
+import { declaredLoads, needsProcesses, readContention, pauseLengthsMs } from '../contention/contentions.js';
 import { startContention } from '../contention/start-contention.js';
 import type { Evidence, NodePause } from '../contention/pressure.js';
 import { StallMonitor } from '../contention/stall-monitor.js';
@@ -20,9 +20,14 @@ import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import { ClusterWriter } from '../client/cluster-writer.js';
 import { ScheduledClient } from '../client/scheduled-client.js';
 import { toMicrosecond, type Election } from '../result/election.js';
-import { findElections, withTimeline, type InjectedLeaderFault } from '../analysis/find-elections.js';
+import {
+  findElections,
+  silenceBefore,
+  withTimeline,
+  type InjectedLeaderFault,
+} from '../analysis/find-elections.js';
 import { leadershipsOf, withoutLeaderMs } from '../analysis/leaderless.js';
-import { abortOnStoreFailure, pauseUnless } from '../watch/waiting.js';
+import { abortOnStoreFailure, electionLimitMs, pauseUnless } from '../watch/waiting.js';
 import { Recorder } from '../watch/recorder.js';
 import { isLoadedBench, type Cell } from '../model/cell.js';
 import { loadFigures } from '../result/loads.js';
@@ -41,6 +46,8 @@ import { mayReuseThreads, optionsToStart, startMeasured } from './threads.js';
 import { timeoutAt, type WatchedRun } from '../watch/watched-run.js';
 import { defaultFault } from '../model/faults.js';
 import { recoveryMs } from '../result/observed-time.js';
+import { LastPauses, type LoadPause, type Silence } from '../contention/last-pauses.js';
+import { awaitOpenGaps } from './open-gaps.js';
 
 export interface ContendedTask {
   readonly cell: Cell;
@@ -83,6 +90,8 @@ export interface ParentProcess extends Pick<Task, 'recordTrouble' | 'recordWrite
   found(found: SentElection): void;
   /** Called with each trial that is no sample, because the leader changed before its fault. */
   readonly dropped: () => void;
+  /** Returns the recent pauses of the external contention. */
+  pauses(): Promise<readonly LoadPause[]>;
   /** Resolves when the external contention has ended, with the evidence of its effect. */
   relieve(): Promise<{
     readonly evidence: readonly (Evidence & { readonly text: string })[];
@@ -98,6 +107,8 @@ const maxStalls = 1_000;
 const hangDelayMs = 100;
 /** After Ctrl-C, the load stays on for the open writes only this long, so that the command ends soon. */
 const interruptGraceMs = 500;
+/** After the load, an open election gets at least this long, because the machine itself may be busy. */
+const minLastElectionMs = 1_000;
 
 /**
  * Performs one run. The measurement starts once the cluster is stable and before the contention starts, so
@@ -184,12 +195,37 @@ export async function runUnderContention(
   const untilMs = sharedNowMs();
   // The open writes finish under the load, or they would look too fast.
   const draining = client?.end();
-  await Promise.race([draining, graceAfter(interrupted)]);
+  const readPauses = async (): Promise<LoadPause[]> => [
+    ...(await exerted.pauses()),
+    ...(await parent.pauses()),
+  ];
+  // A benchmark judges only its trials, and a fault without a new leader must not get one from the end of the load.
+  const isFinal = trials !== null || (fault !== null && clientOf(cluster).nodes.current === null);
+  const last = isFinal ? null : new LastPauses(readPauses, untilMs, schedule.forMs);
+  const stopped = AbortSignal.any([interrupted, signal]);
+  const roundMs =
+    timeoutAt({ cluster: cluster.options, events: [...recorder.events] }, untilMs) +
+    cluster.options.electionJitterMs;
+  // A steady load, such as a quota, has no schedule that tells when its last stall ends.
+  const isSteady = declaredLoads(contention.text).some(({ periodMs }) => periodMs === undefined);
+  await Promise.all([
+    Promise.race([draining, graceAfter(interrupted)]),
+    last?.awaitEnd(stopped),
+    last && isSteady ? awaitOpenGaps(cluster, roundMs, stopped) : null,
+  ]);
   const { samples: packed, ...system } = await threads.end();
-  watch.stop();
   await exerted.end();
   await followed?.end();
   const outside = await parent.relieve();
+  const blockMs = Math.max(
+    0,
+    ...contention.generators.flatMap(({ kind, text }) => (kind === 'hog' ? pauseLengthsMs(text) : [])),
+  );
+  if (last !== null) {
+    await last.update();
+    await awaitOpenGaps(cluster, blockMs + electionLimitMs(cluster.options, minLastElectionMs), stopped);
+  }
+  const isOfRun = (silence: Silence): boolean => last?.includes(silence) ?? silence.untilMs <= untilMs;
   const counted = await watch.end();
   const served = await draining;
   const relievedMs = sharedNowMs();
@@ -198,11 +234,13 @@ export async function runUnderContention(
     ? await injectLeaderFaults(cluster, fault ?? defaultFault, { ...schedule, forMs: recoveryMs })
     : [];
 
-  const shown = [...exerted.evaluate({ ...system, ...counted }), ...outside.evidence];
+  const shown = [...exerted.evaluate({ ...system, ...counted }), ...outside.evidence].map(
+    (each) => last?.verify(each) ?? each,
+  );
   const samples = new PackedList(packed);
   const seen: WatchedRun = {
     cluster: cluster.options,
-    measured: { fromMs, untilMs: recovers ? sharedNowMs() : untilMs },
+    measured: { fromMs, untilMs: recovers || !isFinal ? sharedNowMs() : untilMs },
     events: [...recorder.events],
     slices: slicesOf(samples),
     suspensions: suspensionsOf(samples),
@@ -212,11 +250,11 @@ export async function runUnderContention(
   };
   const acknowledged = client && writer.firstWrites;
   const found = findElections(seen, [...injected, ...recovered], { run: number, acknowledged })
-    // Drop elections that began while the contention was ending. They belong neither to the contention nor to
-    // the recovery.
-    .filter(({ analysis: { loss } }) => loss.atMs <= untilMs || loss.atMs >= relievedMs);
+    // An election that a pause after the run caused belongs neither to the run nor to the recovery.
+    .filter((each) => (each.analysis.loss.atMs < relievedMs ? isOfRun(silenceBefore(seen, each)) : recovers));
+  const judged = { ...seen, measured: { fromMs, untilMs: isFinal ? untilMs : relievedMs } };
   const during = { ...seen, measured: { fromMs, untilMs } };
-  const { long: gaps, ...gapFigures } = heartbeatGapsOf(during, counted.heartbeats, injected);
+  const { long: gaps, ...gapFigures } = heartbeatGapsOf(judged, counted.heartbeats, injected, isOfRun);
   const stalls = new PackedList<NodeSpan>();
   for (const stall of counted.stalls)
     if (stall.fromMs < untilMs && !isInjected(stall, injected)) stalls.push(stall);
@@ -234,8 +272,10 @@ export async function runUnderContention(
       durationMs: toMicrosecond(untilMs - fromMs),
       ...loadFigures(contention, shown, { ids: cluster.nodeIds, first: leader, periods }),
       relievedMs: toMicrosecond(relievedMs - fromMs),
-      withoutLeaderMs: toMicrosecond(withoutLeaderMs(during)),
-      handovers: found.filter(({ isHandover, analysis }) => isHandover && analysis.loss.atMs <= untilMs)
+      withoutLeaderMs: toMicrosecond(
+        withoutLeaderMs(judged, (span) => span.fromMs <= untilMs || isOfRun(span)),
+      ),
+      handovers: found.filter(({ isHandover, analysis }) => isHandover && analysis.loss.atMs < relievedMs)
         .length,
       violations,
       clients: served?.figures ?? null,
@@ -253,10 +293,7 @@ export async function runUnderContention(
       }),
     },
   };
-  const blocksMs = contention.generators.flatMap(({ kind, text }) =>
-    kind === 'hog' ? pauseLengthsMs(text) : [],
-  );
-  await started.checkNodes(interrupted, cell.clientCommands && commands, Math.max(0, ...blocksMs));
+  await started.checkNodes(interrupted, cell.clientCommands && commands, blockMs);
   return report;
 }
 

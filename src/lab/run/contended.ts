@@ -13,7 +13,7 @@ import { killTree } from '../../base/process/process-tree.js';
 import { warn } from '../../base/warn.js';
 import { makeProcessFolder } from '../../runtime/data-dir/process-folder.js';
 import { whyUnavailable } from '../contention/availability.js';
-import { readContention, type Contention } from '../contention/contentions.js';
+import { pauseLengthsMs, readContention, type Contention } from '../contention/contentions.js';
 import { ExternalLoads, leftoversOf } from '../contention/containers/external-loads.js';
 import { Watchdog } from '../../cluster/watchdog.js';
 import { ElectorateError, messageOf } from '../../base/errors.js';
@@ -182,7 +182,10 @@ class RunProcess {
     const workMs = durationMs ?? 3 * loadPeriodOf(task.cell) + 4 * electionLimitMs(cluster);
     // The last fault of a run, and that of its recovery, waits for a leader, for a successor and for a leader again.
     const lastFaultMs = 3 * electionLimitMs(cluster, 0);
-    const limitMs = workMs + settleLimitMs(cluster) + 2 * lastFaultMs + overheadMs + analysisMs;
+    // The last pause and its election can outlast the run, and a later block cannot be cut short.
+    const lastPauseMs =
+      2 * Math.max(0, ...pauseLengthsMs(task.cell.contention ?? 'none')) + electionLimitMs(cluster, 0);
+    const limitMs = workMs + lastPauseMs + settleLimitMs(cluster) + 2 * lastFaultMs + overheadMs + analysisMs;
     const interruptedMs =
       reportMs + analysisMs + (task.cell.fault !== null || task.cell.recovery ? lastFaultMs : 0);
     let leftMs = limitMs;
@@ -225,6 +228,7 @@ class RunProcess {
           loads.begin();
           this.#send({ type: 'exerted' });
         } else if (message.type === 'began') this.hasBegun = !signal.aborted;
+        else if (message.type === 'listPauses') this.#send({ type: 'pauses', pauses: await loads.pauses() });
         else if (message.type === 'measured') {
           // The final check of the nodes follows. It counts running time, which passes more slowly on a busy machine.
           if (!signal.aborted) leftMs += 2 * cluster.stateMachineTimeoutMs;

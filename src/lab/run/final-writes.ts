@@ -15,7 +15,9 @@ import type { Trouble } from '../result/trouble.js';
 /** A short list is repeated, because a lost state may show only after several commands. */
 const minWrites = 10;
 /** A slow state machine can be minutes behind, and a stuck one never catches up. */
-const limitMs = 10_000;
+const minLimitMs = 10_000;
+/** The limit also covers this many of the longest election timeouts, for a restart wait and an election. */
+const limitTimeouts = 5;
 /** A batch that the time limit interrupts stays in the queue of a slow state machine. */
 const maxBatchSize = 50;
 
@@ -29,6 +31,8 @@ export async function sendFinalWrites(
   commands: Commands,
   interrupted: AbortSignal,
 ): Promise<Trouble[]> {
+  const { electionTimeoutMs, electionJitterMs } = cluster.options;
+  const limitMs = Math.max(minLimitMs, limitTimeouts * (electionTimeoutMs + electionJitterMs));
   const expired = new AbortController();
   const cancel = runningTimeout(limitMs, () => expired.abort(), clientOf(cluster).engine.platform);
   // The default timeout of `settle` would count a suspension.

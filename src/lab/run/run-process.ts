@@ -16,6 +16,7 @@ import {
   type ParentProcess,
   type SentElection,
 } from './contended-run.js';
+import type { LoadPause } from '../contention/last-pauses.js';
 
 /** A message from the parent to the child. All but `run` and `interrupt` are replies. */
 export type ToRun =
@@ -24,6 +25,7 @@ export type ToRun =
   | { readonly type: 'interrupt' }
   /** The external contention has started. */
   | { readonly type: 'exerted' }
+  | { readonly type: 'pauses'; readonly pauses: readonly LoadPause[] }
   /** The external contention has ended. */
   | { readonly type: 'relieved'; readonly outside: Awaited<ReturnType<ParentProcess['relieve']>> };
 
@@ -43,6 +45,8 @@ export type FromRun =
   | { readonly type: 'warning'; readonly text: string }
   | { readonly type: 'writes'; readonly writes: RejectedWrites; readonly unsent: number }
   | { readonly type: 'snapshot'; readonly use: SnapshotUse }
+  /** Requests the recent pauses of the external contention. */
+  | { readonly type: 'listPauses' }
   /**
    * The duration has passed and the in-process contention has ended, so the parent can end the external one.
    */
@@ -85,6 +89,10 @@ export async function serveRun(): Promise<void> {
     recordWrites: (writes, unsent) => send({ type: 'writes', writes, unsent }),
     recordSnapshot: (use) => send({ type: 'snapshot', use }),
     warn: (text) => send({ type: 'warning', text }),
+    pauses: async () => {
+      send({ type: 'listPauses' });
+      return (await receive('pauses')).pauses;
+    },
     relieve: async () => {
       send({ type: 'measured' });
       return (await receive('relieved')).outside;

@@ -85,22 +85,17 @@ export class RunWatch {
     await Promise.all(this.#pendingPolls.values());
   }
 
-  /** Stops counting events and polling. */
-  stop(): void {
-    this.#unsubscribe();
-    clearInterval(this.#timer);
-  }
-
   /**
    * Polls the nodes one last time and returns the totals. Call it after the contention has ended, so that the
    * nodes can reply.
    */
   async end(): Promise<Counted> {
-    this.stop();
+    clearInterval(this.#timer);
     const limit = setTimeout(() => this.#ended.abort(), lastPollTimeoutMs);
     await Promise.all(this.#pendingPolls.values());
     await this.pollNow();
     clearTimeout(limit);
+    this.#unsubscribe();
     const dropped = [...this.#tallies.values()].flatMap((tally) => [...tally.dropped.values()]);
     return {
       stalls: this.#stalls,
@@ -135,7 +130,7 @@ export class RunWatch {
         this.#longestWriteMs = Math.max(this.#longestWriteMs, event.durationMs);
         return;
       case 'heartbeatNearMiss':
-        this.#nearMisses.push({ atMs: event.atMs, term: event.term });
+        this.#nearMisses.push({ atMs: event.atMs, term: event.term, gapMs: event.gapMs });
         return;
       case 'elected':
         // An injected fault may crash the new leader before the next poll, with the gaps that it saw as a

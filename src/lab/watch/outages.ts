@@ -32,6 +32,7 @@ export class Waits {
   #outageMs = 0;
   /** When the current wait began, or the next one will. */
   #fromMs: number;
+  #untilMs = Infinity;
 
   /** @param nextDueMs Returns when the first write at or after a time is due, whether or not it is sent by then. */
   constructor(firstDueMs: number, nextDueMs: (atMs: number) => number) {
@@ -42,13 +43,18 @@ export class Waits {
   /** Records an acknowledgement. The times must not decrease. */
   acknowledge(atMs: number): void {
     const waitMs = atMs - this.#fromMs;
-    if (waitMs <= 0) return;
+    if (waitMs <= 0 || this.#fromMs >= this.#untilMs) return;
     this.#longest.add({ fromMs: this.#fromMs, untilMs: atMs });
     if (waitMs > minOutageMs) {
       this.#outages += 1;
       this.#outageMs += waitMs;
     }
     this.#fromMs = this.#nextDueMs(atMs);
+  }
+
+  /** Records that no write is due from this time on. A wait that has begun goes on. */
+  endSchedule(atMs: number): void {
+    this.#untilMs = atMs;
   }
 
   /** Ends the current wait as an acknowledgement would, and sums up all waits. */

@@ -112,7 +112,7 @@ export function verdictOf(
   const excused = all.filter((figure) => isExcusedByTiming(figure, maxRegression));
   if (excused.length > 0)
     return say(
-      describeChange(excused, 0, ", but the older release's timing of faults can explain that"),
+      describeChange(excused, 0, ", but the older release's timing of faults or pauses can explain that"),
       'answer',
     );
   const [worse = [], better = []] = ['worse', 'better'].map((side) =>

@@ -12,7 +12,7 @@ import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
 import type { ActorEvent, NodeEvent } from './node-events.js';
 
 /** How long deferrable events are held back, in ms. Most elections finish sooner once they have started. */
-const batchDelayMs = 3;
+export const batchDelayMs = 3;
 
 /**
  * Events within an election round, and events of each write. `Cluster` and `Replica` must not depend on

@@ -98,7 +98,7 @@ for (const [what, fail] of Object.entries(failures))
     const client = new ScheduledClient(write, load, 1, loop);
     await run(loop, 200);
     const { latency, ...figures } = await figuresOf(client, loop);
-    t.like(figures, { sent: 20, acknowledged: 0, outageMs: 200 });
+    t.like(figures, { sent: 20, acknowledged: 0, outageMs: 10_200 });
     t.true(isAbout(latency?.p50Ms, writeDeadlineMs));
     t.is([...signals].filter(({ aborted }) => aborted).length, 20);
     t.is(loop.waiting, 0);

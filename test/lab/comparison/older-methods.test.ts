@@ -193,3 +193,33 @@ for (const [title, a, b, outcome] of [
   test(`faults over a service's cycle, with ${title}: ${outcome}`, (t) => {
     t.is(outcomeOf(a, b), outcome);
   });
+
+/** Returns twenty runs of a stress test, each with this many false elections. */
+function stressed(contention: string, durationMs: number, perRun: number): CellResult {
+  const runs = Array.from({ length: 20 }, (_, at) =>
+    runOf({ run: at + 1, durationMs, relievedMs: durationMs }),
+  );
+  const elections = runs.flatMap(({ run }) =>
+    Array.from({ length: perRun }, () => ({ ...needlessOf('suspended'), run })),
+  );
+  return {
+    ...cellOf({ contention, durationMs, fault: null, runs: 20 }, elections, runs),
+    loadSchedule: 'wholeRun',
+  };
+}
+
+for (const [load, durationMs, perRun, outcome] of [
+  [following, 10_000, 1, 'held note'],
+  [following, 10_700, 1, 'held note'],
+  [following, 10_000, 2, 'regressed note'],
+  [following, 10_300, 1, 'regressed'],
+  ['hog:400/~1000@n1', 10_300, 1, 'held note'],
+  ['disk:300/1000@all', 10_300, 1, 'held note'],
+  ['burners:1', 10_000, 1, 'regressed'],
+] as const)
+  test(`an older baseline of ${durationMs} ms under ${load}, and ${perRun} more false elections per run: ${outcome}`, (t) => {
+    const before = stressed(load, durationMs, 0);
+    const now = { ...stressed(load, durationMs, perRun), lastPause: 'judged' } as const;
+    t.is(outcomeOf(before, now), outcome);
+    t.is(outcomeOf({ ...before, lastPause: 'judged' }, now), 'regressed');
+  });

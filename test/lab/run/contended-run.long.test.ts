@@ -20,6 +20,7 @@ const idleParent = {
   recordTrouble: () => {},
   recordWrites: () => {},
   began: () => {},
+  pauses: async () => [],
   relieve: async () => ({ evidence: [], pauses: [] }),
 };
 

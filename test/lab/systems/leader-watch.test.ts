@@ -30,7 +30,7 @@ async function watched(steps: string): Promise<{ interruptions: number; leaders:
         await Promise.resolve();
       }
   }
-  return { interruptions: watch.interruptions, leaders: leaders.join(' '), polls };
+  return { interruptions: watch.interruptions.length, leaders: leaders.join(' '), polls };
 }
 
 for (const [title, steps, expected] of [

@@ -71,10 +71,13 @@ export function stopOn(nodes: NodeChoice, cycle: DutyCycle): ContainerLoad {
     beginIn: async (containers, { seed }) => {
       const current: (NodeContainer | null)[] = [...containers];
       const targets = containers.map((_, at) => () => current[at] ?? null);
+      const { end, pauses } = schedulePauses(
+        { cycle, seed, loop: heldEventLoop, targets },
+        (container, signal) => container.suspend(forMs, signal),
+      );
       return {
-        ...schedulePauses({ cycle, seed, loop: heldEventLoop, targets }, (container, signal) =>
-          container.suspend(forMs, signal),
-        ),
+        end,
+        pauses: async () => Array.from(pauses(), (each) => ({ ...each, target: [each.target.id] })),
         moveTo: (container) => void (current[0] = container),
       };
     },

@@ -5,6 +5,7 @@ import type { Watchdog } from '../../../cluster/watchdog.js';
 import type { ExternalLoad, LoadGenerator } from '../load-generator.js';
 import type { Evidence } from '../pressure.js';
 import { NodeContainers } from './node-containers.js';
+import { pausesOf, type LoadPause } from '../last-pauses.js';
 
 /** The external loads of one run. Call `end` before the processes exit, and dispose of the loads afterwards. */
 export class ExternalLoads implements AsyncDisposable {
@@ -39,6 +40,14 @@ export class ExternalLoads implements AsyncDisposable {
   /** Starts the loads on all nodes together. The first update of `containers` starts the others. */
   begin(): void {
     for (const { text, held } of this.#shared) held.begin(seedOf(this.#seed, text));
+  }
+
+  /** Returns the recent pauses of the periodic loads, also after their end. */
+  pauses(): Promise<LoadPause[]> {
+    return pausesOf([
+      ...this.containers.begun,
+      ...this.#shared.map(({ text, held }) => ({ text, load: held })),
+    ]);
   }
 
   /** Ends all loads once, and returns the evidence of each. */

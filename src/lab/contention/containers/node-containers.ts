@@ -32,6 +32,8 @@ interface Part {
 
 /** The containers of one run. Call `end` before disposing of them. */
 export class NodeContainers implements AsyncDisposable {
+  /** The loads that have been started, including those that have ended. */
+  readonly begun: { readonly text: string; readonly load: MovableLoad }[] = [];
   readonly #parts: readonly Part[];
   readonly #watchdog: Watchdog;
   readonly #seed: number;
@@ -179,6 +181,8 @@ export class NodeContainers implements AsyncDisposable {
     const containers = ids.map((id) => this.#containerOf(id)).filter((container) => !targets.has(container));
     if (containers.length === 0) return;
     for (const container of containers) targets.add(container);
-    running.push(await generator.beginIn(containers, { prepared, seed: seedOf(this.#seed, generator.text) }));
+    const load = await generator.beginIn(containers, { prepared, seed: seedOf(this.#seed, generator.text) });
+    running.push(load);
+    this.begun.push({ text: generator.text, load });
   }
 }

@@ -21,7 +21,8 @@ interface Polled {
  * newly claims it. A missing reply proves neither, so the count is a lower bound.
  */
 export class LeaderWatch implements Disposable {
-  interruptions = 0;
+  /** When each interruption was seen, and the member that lost its leadership or exited. */
+  readonly interruptions: { readonly id: NodeId; readonly atMs: number }[] = [];
   readonly #group: Polled;
   readonly #loop: EventLoop;
   readonly #past: (Span & { readonly leader: NodeId | null })[] = [];
@@ -64,7 +65,7 @@ export class LeaderWatch implements Disposable {
   /** Counts the exit of a member, unless it follows a loss of leadership that is accounted for. */
   exited(id: NodeId): void {
     if (id === this.#current.leader) this.#follow(null);
-    else if (!this.#deposed.has(id)) this.interruptions += 1;
+    else if (!this.#deposed.has(id)) this.interruptions.push({ id, atMs: this.#loop.nowMs() });
     this.#deposed.delete(id);
     this.#claimants.delete(id);
   }
@@ -104,7 +105,8 @@ export class LeaderWatch implements Disposable {
   #follow(leader: NodeId | null): void {
     const former = this.#current.leader;
     if (leader === former) return;
-    if (former !== null && former !== this.#faulted) this.interruptions += 1;
+    if (former !== null && former !== this.#faulted)
+      this.interruptions.push({ id: former, atMs: this.#loop.nowMs() });
     if (former !== null) this.#deposed.add(former);
     const nowMs = this.#loop.nowMs();
     this.#past.push({ ...this.#current, untilMs: nowMs });

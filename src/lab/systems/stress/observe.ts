@@ -5,7 +5,7 @@ import { sharedNowMs } from '../../../base/time/clock.js';
 import { heldEventLoop } from '../../../base/time/held-timers.js';
 import type { Span } from '../../watch/spans.js';
 import { ScheduledClient, writeDeadlineMs, type ClientReport } from '../../client/scheduled-client.js';
-import { pause } from '../../watch/waiting.js';
+import { electionLimitMs, pause } from '../../watch/waiting.js';
 import { isLoadedBench } from '../../model/cell.js';
 import { watchWithheldCpu } from '../../result/machine.js';
 import type { Run, SystemRun } from '../../result/run.js';
@@ -18,11 +18,15 @@ import { benchmarkUnderLoad, injectFaults, type RunningGroup } from './faults.js
 import { LeaderWatch, pollMs } from './leader-watch.js';
 import type { MemberTimes } from './member-times.js';
 import { MemberWriter } from './member-writer.js';
+import { LastPauses, type LoadPause } from '../../contention/last-pauses.js';
 
 interface LoadedGroup extends RunningGroup {
   readonly beginLoad: (leader: NodeId) => Promise<void>;
   /** Makes the loads follow a new leader. A failure aborts the processes' signal. */
   readonly moveLoad: (leader: NodeId | null) => Promise<void>;
+  readonly readPauses: () => Promise<readonly LoadPause[]>;
+  /** Ends the loads. */
+  readonly relieve: () => Promise<unknown>;
 }
 
 export interface Observation
@@ -34,10 +38,22 @@ export interface Observation
   readonly failovers: readonly Found[];
   /** Why the group of a benchmark did not settle, or null. */
   readonly unsettled: ElectorateError | null;
+  /** Absent if the group did not start. */
+  readonly lastPauses?: LastPauses;
+}
+
+/** A pause that is shorter than this share of the election timeout costs no leader. */
+const harmlessShare = 0.25;
+
+/** The system's own count of leaderships, and when it arrived. */
+interface Reading {
+  readonly atMs: number;
+  readonly count: number | null;
 }
 
 /**
- * Begins the load, and returns when the run's writes have ended under it, or at once when the task's signal aborts.
+ * Begins the load, and returns when the run's writes and pauses have ended under it, or at once when the task's signal
+ * aborts.
  * @throws The abort reason of the processes' signal, unless the task was interrupted under the load.
  */
 export async function observe(loaded: LoadedGroup, leader: NodeId): Promise<Observation> {
@@ -81,20 +97,55 @@ export async function observe(loaded: LoadedGroup, leader: NodeId): Promise<Obse
 
   const untilMs = sharedNowMs();
   const [used, commandQuota] = [times.take(), withheld().cpuQuota];
-  const [leaderships, polled] = [watch.leaderships(untilMs), watch.interruptions];
-  processes.onExit = () => {};
+  const leaderships = watch.leaderships(untilMs);
+  // A benchmark judges only its trials.
+  const lastPauses = new LastPauses(
+    isLoadedBench(cell) ? async () => [] : loaded.readPauses,
+    untilMs,
+    cell.durationMs ?? 0,
+  );
+  const readCount = async (): Promise<Reading> => ({
+    count: await countLeaderships(loaded).catch(() => null),
+    atMs: sharedNowMs(),
+  });
+  const pausesEnded = lastPauses.awaitEnd(signal);
+  // A later pause can delay this reply, which is no reason to keep the load on.
+  const firstReading = pausesEnded.then(readCount);
   const draining = client?.end() ?? null;
   // A last write shows whether the system still serves, even if the run has no client.
   const prober = new GroupObserver(group, pollMs);
   const ending = await Promise.all([
-    countLeaderships(loaded),
+    pausesEnded,
     inTime(signal, (limit) => prober.firstWrite(ids, limit), writeDeadlineMs),
     scoped(signal, async () => await draining),
   ]).catch(unlessInterrupted);
   // Ctrl-C also ends the members, so their open writes have not failed because of the load.
   if (ending === null) client?.cutShort();
-  const [countAfter = null, probedMs] = ending ?? [];
-  const counted = countBefore === null || countAfter === null ? null : countAfter - countBefore;
+  const [, probedMs] = ending ?? [];
+  const hasStopped = probedMs === null && ackedMs < untilMs;
+  const wasPaused = lastPauses.own.length > 0;
+  const relievedMs = sharedNowMs();
+  const final =
+    wasPaused && ending !== null && !hasStopped
+      ? await awaitLastElection(loaded).then(readCount).catch(unlessInterrupted)
+      : null;
+  const first = await firstReading;
+  if (!task.signal.aborted) signal.throwIfAborted();
+  processes.onExit = () => {};
+  await lastPauses.update();
+  const silentMs = cell.cluster.electionTimeoutMs + pollMs;
+  const later = watch.interruptions.filter(({ id, atMs }) =>
+    wasPaused ? !lastPauses.includes({ fromMs: atMs - silentMs, untilMs: atMs, leader: id }) : atMs > untilMs,
+  );
+  const polled = watch.interruptions.length - later.length;
+  // The system's count does not say which pause cost a leadership, so the final one is of no use after a later pause.
+  const isUndisturbed = lastPauses.later.every(
+    (each) =>
+      Math.min(each.untilMs, relievedMs) - each.fromMs < harmlessShare * cell.cluster.electionTimeoutMs,
+  );
+  const after = isUndisturbed && final !== null && final.count !== null ? final : first;
+  const counted = countBefore === null || after.count === null ? null : after.count - countBefore;
+  const excess = later.filter(({ atMs }) => atMs <= after.atMs).length;
   const exact = counted !== null && counted >= 0;
   const lastError = prober.lastProblem === 'none' ? '' : ` (${prober.lastProblem})`;
   return {
@@ -105,15 +156,29 @@ export async function observe(loaded: LoadedGroup, leader: NodeId): Promise<Obse
     served: await draining,
     failovers,
     unsettled,
+    lastPauses,
     // Only the polls see a leadership that ended without a successor.
-    interruptions: { count: Math.max(polled, counted ?? 0), exact },
-    stoppedServing:
-      probedMs === null && ackedMs < untilMs
-        ? plainText(
-            `${group.writes === 'none' ? 'no member led' : 'no write was acknowledged'} in ${writeDeadlineMs / 1000} s${lastError}`,
-          )
-        : null,
+    interruptions: { count: Math.max(polled, (counted ?? 0) - excess), exact },
+    stoppedServing: hasStopped
+      ? plainText(
+          `${group.writes === 'none' ? 'no member led' : 'no write was acknowledged'} in ${writeDeadlineMs / 1000} s${lastError}`,
+        )
+      : null,
   };
+}
+
+/** Ends the load, and waits until an election that its last pause caused is over and the polls have seen it. */
+async function awaitLastElection({
+  cell: { cluster },
+  group,
+  processes: { signal },
+  relieve,
+}: LoadedGroup): Promise<void> {
+  await relieve();
+  const prober = new GroupObserver(group, pollMs);
+  await inTime(signal, (limit) => prober.firstWrite(cluster.voters, limit), electionLimitMs(cluster));
+  // One round of polls finds that the leader is gone, and the next finds its successor.
+  await pause(2 * pollMs, signal);
 }
 
 /** Returns what is known of a group that has been trying to start since `fromMs`. */

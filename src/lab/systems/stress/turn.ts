@@ -25,6 +25,7 @@ import { MemberTimes } from './member-times.js';
 import { observe, unstarted, type Observation } from './observe.js';
 import { whyRunMissed } from './run-reach.js';
 import { runOf } from './run-figures.js';
+import { pausesOf, type LoadPause } from '../../contention/last-pauses.js';
 
 /** The pause between two attempts to reach a member that is starting. */
 const startPollMs = 100;
@@ -45,7 +46,7 @@ export async function stressTurn(turn: SystemTurn): Promise<void> {
   await using watchdog = await Watchdog.start();
   await using loads = new ExternalLoads(contention.generators, watchdog, task.seed);
   const { containers } = loads;
-  const neighbours: RunningLoad[] = [];
+  const neighbours: { text: string; load: RunningLoad }[] = [];
   const broken = new AbortController();
   using loopback = new Loopback();
   await using processes = new Processes(
@@ -64,15 +65,22 @@ export async function stressTurn(turn: SystemTurn): Promise<void> {
       .catch((error: unknown) => broken.abort(error));
   const beginLoad = async (leader: NodeId): Promise<void> => {
     for (const generator of contention.generators)
-      if ('beginOutside' in generator) neighbours.push(await generator.beginOutside(processes.folder));
+      if ('beginOutside' in generator)
+        neighbours.push({ text: generator.text, load: await generator.beginOutside(processes.folder) });
     await moveLoad(leader);
     loads.begin();
   };
 
-  const endLoads = async (): ReturnType<ExternalLoads['end']> => {
+  const readPauses = async (): Promise<LoadPause[]> => [
+    ...(await pausesOf(neighbours)),
+    ...(await loads.pauses()),
+  ];
+  let relieved: ReturnType<ExternalLoads['end']> | undefined;
+  const relieve = (): ReturnType<ExternalLoads['end']> =>
+    (relieved ??= endAll(neighbours.map(({ load }) => load)).then(() => loads.end()));
+  const endLoads = (): ReturnType<ExternalLoads['end']> => {
     processes.ignoreExits();
-    await endAll(neighbours.splice(0));
-    return await loads.end();
+    return relieve();
   };
   const unlessInterrupted = (error: unknown): null => {
     if (!task.signal.aborted) throw error;
@@ -97,9 +105,12 @@ export async function stressTurn(turn: SystemTurn): Promise<void> {
     const hasStarted = typeof leader === 'string';
     const startMs = hasStarted ? toMicrosecond(servedMs - spawnedMs) : null;
     const seen = hasStarted
-      ? await observe({ ...started, cycleWaits, times, isSuspended, beginLoad, moveLoad }, asNodeId(leader))
+      ? await observe(
+          { ...started, cycleWaits, times, isSuspended, beginLoad, moveLoad, readPauses, relieve },
+          asNodeId(leader),
+        )
       : unstarted(spawnedMs, times, `it did not start (${leader.message.split('\n', 1)[0]})`);
-    const evidence = await endLoads();
+    const evidence = (await endLoads()).map((each) => seen.lastPauses?.verify(each) ?? each);
     await decideClaims(started).catch(unlessInterrupted);
     const { severalLeaders } = group.claims;
     const missed = hasStarted
