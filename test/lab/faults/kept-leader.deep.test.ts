@@ -50,7 +50,7 @@ test.serial('a case measures all its elections unless it has the rule and its le
 test.serial('leaders that message loss deposes give elections, until the first one lasts', async (t) => {
   const lossy = stalled(
     { design: 'vanilla', heartbeatMs: 50, rules: { heartbeatsIgnoreDisk: true } },
-    { linkLoss: 0.3, elections: 500 },
+    { linkLoss: 0.45, elections: 500 },
   );
   const { cells } = await runExperiment('bench', [lossy]);
   const elections = cells[0]?.elections ?? [];
