@@ -82,7 +82,7 @@ function blameElections(measured: CellResult, runs: readonly Run[]): string | nu
       .map(({ run, clients }) => [run, clients?.method?.deadlineMs]),
   );
   const [longest] = [...measuredFaults(measured), ...unforcedElections(measured).underLoad]
-    .filter((each) => failoverMs(cell, each) >= (deadlinesMs.get(each.run) ?? Infinity))
+    .filter((each) => outlasts(cell, each, deadlinesMs.get(each.run) ?? Infinity))
     .toSorted((a, b) => failoverMs(cell, b) - failoverMs(cell, a));
   if (longest === undefined) return null;
   if (longest.keptLeader) return ", because the leader's disk hung for longer";
@@ -92,7 +92,15 @@ function blameElections(measured: CellResult, runs: readonly Run[]): string | nu
       : longest.fault === null
         ? 'a false election and its timeout'
         : 'an election';
-  return `, because ${subject} took ${(failoverMs(cell, longest) / 1000).toFixed(1)} s`;
+  const ms = failoverMs(cell, longest);
+  const rest = ms < (deadlinesMs.get(longest.run) ?? 0) ? ' of that' : '';
+  return `, because ${subject} took ${(ms / 1000).toFixed(1)} s${rest}`;
+}
+
+/** An election that takes most of the deadline also counts, if the first write after it was too late. */
+function outlasts(cell: Cell, election: Election, deadlineMs: number): boolean {
+  const ms = failoverMs(cell, election);
+  return ms >= deadlineMs || (ms > deadlineMs / 2 && (election.outageMs ?? 0) >= deadlineMs);
 }
 
 /**

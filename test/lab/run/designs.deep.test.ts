@@ -26,6 +26,8 @@ for (const design of models)
       const measured = latencies(design, { fault, elections: 20 });
       if (design === 'lease-only' && fault === 'cut-in')
         await t.throwsAsync(measured, { code: 'invalidOption', message: /never step down/u });
+      else if (fault === 'disk-stall' && (design === 'sofajraft' || design === 'hashicorp'))
+        t.deepEqual(await measured, []);
       else t.is((await measured).length, 20);
     });
 

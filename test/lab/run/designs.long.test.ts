@@ -5,6 +5,8 @@ import { measure } from './measure.js';
 
 for (const [row, design] of (['lease-only', 'sofajraft', 'etcd', 'hashicorp'] as const).entries()) {
   for (const [column, fault] of faultNames.entries()) {
+    // `kept-leader.long.test.ts` covers the designs that keep such a leader.
+    if (fault === 'disk-stall' && (design === 'sofajraft' || design === 'hashicorp')) continue;
     const routing = (row + column) % 2 === 0 ? 'direct' : 'supervisor';
     // A process that starts on a busy machine can delay the others by more than hashicorp's patience of T/2.
     const place =

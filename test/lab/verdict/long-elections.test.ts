@@ -41,6 +41,11 @@ for (const [name, of, ending] of [
     withElections(kinds.systemFaultStress, { outageMs: 15_000 }),
     'a failover took 15.0 s',
   ],
+  [
+    'an election just below the deadline',
+    withElections(kinds.faultStress, { electedMs: 9900, outageMs: 10_200 }),
+    'an election took 9.9 s of that',
+  ],
   ['a long false election', falseElection, 'a false election and its timeout took 12.0 s'],
   ['a kept leader', slowKept, "the leader's disk hung for longer"],
 ] as const)
