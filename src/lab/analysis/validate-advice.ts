@@ -45,8 +45,9 @@ export function validateAdvice(
   const isAccurate =
     Math.abs(meanError) <= tolerance.mean &&
     (won.length < minElectionsToValidate || Math.abs(p99Error) <= tolerance.p99);
+  const isSlower = meanError > tolerance.mean || p99Error > tolerance.p99;
   const reasons = [
-    ...slowWritesIn(tried, assumed.write, tolerance.mean * predicted.meanMs),
+    ...(isSlower ? slowWritesIn(tried, assumed.write, tolerance.mean * predicted.meanMs) : []),
     ...stallsIn(tried),
     ...otherCost('A message', assumed.message, tried.costs.message),
     ...otherCost('A write', assumed.write, writesOf(tried.costs)),
@@ -62,9 +63,9 @@ export function validateAdvice(
   };
 }
 
-/** Returns the contention for which advice was requested, or undefined. */
+/** Returns the contention for which advice was requested, or undefined. The first step may have only a part of it. */
 export function advisedLoad(cells: readonly CellResult[]): string | undefined {
-  return cells.map(({ cell }) => cell.contention ?? 'none').find((text) => text !== 'none');
+  return cells.map(({ cell }) => cell.contention ?? 'none').findLast((text) => text !== 'none');
 }
 
 /** Says how the check of the advice lacked the requested load, as a clause. Returns null if it lacked none. */

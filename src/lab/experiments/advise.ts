@@ -69,18 +69,10 @@ export async function adviseTimeouts(options: AdviseOptions = {}, run: Experimen
     return { ...last, complete, cells, advice };
   };
 
-  /** A step that crashes leaders. Under contention it is limited by time, with one crash per second. */
-  const crashes = (elections: number, timeoutMs: number): CellOptions =>
-    contention === 'none'
-      ? { elections }
-      : { contention, fault: 'crash', ...runsLasting(elections * Math.max(1000, 1.5 * timeoutMs)) };
-
   // Under contention clients write, as in a stress test, because a slow disk has no effect on an idle cluster.
   const clients = contention === 'none' ? {} : { clients: 2, clientIntervalMs: 20 };
   const watched: CellOptions = { contention, durationMs: watchMs, ...clients };
-  // The few writes of the elections can miss every stall of a disk.
-  const stallsDisk = readContention(contention).generators.some(({ kind }) => kind === 'stalled disk');
-  const timed: CellOptions = { ...crashes(20, quick.electionTimeoutMs), ...(stallsDisk && clients) };
+  const timed = crashes(20, quick.electionTimeoutMs, withoutDiskStalls(contention));
   const here: ClusterOptions = { nodes, ...placement, seed, ...quick };
   const wanted: CellOptions[] = [
     ...(given.includes('roundTripMs') && given.includes('flushMs')
@@ -125,7 +117,7 @@ export async function adviseTimeouts(options: AdviseOptions = {}, run: Experimen
         1,
         {
           name: 'tried',
-          ...crashes(settings.elections, electionTimeoutMs),
+          ...crashes(settings.elections, electionTimeoutMs, contention),
           cluster: { ...advised, ...placement },
         },
         // Stalls can only be measured on this machine's threads.
@@ -145,6 +137,22 @@ export async function adviseTimeouts(options: AdviseOptions = {}, run: Experimen
     : { meanMs: expected.meanMs, p99Ms: expected.p99Ms, splitVotes: expected.splitVoteProbability };
   const stability = leftAlone && { of: leftAlone, perHour: settings.wishes.falseElectionsPerHour };
   return resultWith({ ...advice, ...validateAdvice(predicted, tried, costs, stability), given }, true);
+}
+
+/** A step that crashes leaders. Under contention it is limited by time, with one crash per second. */
+function crashes(elections: number, timeoutMs: number, contention: string): CellOptions {
+  return contention === 'none'
+    ? { elections }
+    : { contention, fault: 'crash', ...runsLasting(elections * Math.max(1000, 1.5 * timeoutMs)) };
+}
+
+/**
+ * Returns the load under which the usual time of a write is measured. The few writes of that step would meet periodic
+ * disk stalls only by chance, so the step with clients measures those.
+ */
+function withoutDiskStalls(contention: string): string {
+  const others = readContention(contention).generators.filter(({ kind }) => kind !== 'stalled disk');
+  return others.map(({ text }) => text).join('+') || 'none';
 }
 
 /** Divides a duration into runs of at most an hour, the limit of one run. */

@@ -31,6 +31,7 @@ test.serial('regression: advice outlasts the measured stalls of a disk', async (
   const { electionTimeoutMs = 0, heartbeatMs = 0, holds } = result.advice ?? {};
   t.true(electionTimeoutMs - heartbeatMs >= 1000);
   t.true(holds);
+  t.like(result.cells[0]?.cell, { name: 'messages and writes', contention: null });
   t.true(result.cells.flatMap(({ runs }) => runs).some(({ longestWriteMs = 0 }) => longestWriteMs > 500));
   t.regex(renderText(reportOf(result), { columns: 300 }), /stalls a node or its disk for up to \d{4} ms/u);
 });
