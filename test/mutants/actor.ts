@@ -178,7 +178,7 @@ export const actor: MutantsByFile = {
       'false',
     ],
     ['timers of the loop pile up', '    this.#cancel();\n    this.#cancel = ', '    this.#cancel = '],
-    ['a node spins for as long as it has stood still', 'deadlineMs + this.#clock.lostMs', 'deadlineMs'],
+    ['a node spins for as long as it has stood still', 'this.#clock.sharedMsOf(deadlineMs)', 'deadlineMs'],
   ],
   'runtime/actor/transport/parse-message.ts': [
     ['the envelope is not checked', 'checkEnvelope(message) ?? ', ''],

@@ -30,6 +30,6 @@ export const faultMoments: MutantsByFile = {
   'lab/comparison/older-methods.ts': [
     ['an earlier timing of faults excuses any latency', 'specOf(figure).isFailoverTime === true', 'false'],
     ['the older schedule excuses every load', ' && hadOtherDose(cell)', ''],
-    ['a smaller dose counts as an improvement', 'changesDose: true,', ''],
+    ['a smaller dose counts as an improvement', "incomparable: 'The doses of a load differ',", ''],
   ],
 };

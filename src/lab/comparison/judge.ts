@@ -17,7 +17,7 @@ import { specOf } from './figures.js';
 import type { Samples } from './figure-samples.js';
 import type { ComparedCells, ComparedFigure } from './compared.js';
 import type { Table } from './sample-table.js';
-import { allowanceOfMethods, haveDifferentDoses, noiseOfMethods } from './older-methods.js';
+import { allowanceOfMethods, noiseOfMethods, whyIncomparable } from './older-methods.js';
 import { hasKeptLeader } from '../result/kept-leader.js';
 
 /** Too few samples show nothing, but a figure that looks this many times worse must not pass for lack of them. */
@@ -74,7 +74,7 @@ export function judgeRow(
   if (allowance === Infinity)
     return {
       ...judged,
-      shown: haveDifferentDoses({ a, b }) ? 'none' : judged.shown,
+      shown: whyIncomparable({ a, b }) === undefined ? judged.shown : 'none',
       decides: false,
       regressed: false,
     };

@@ -5,6 +5,7 @@ import type { Cell } from '../model/cell.js';
 import type { CellResult } from '../result/result.js';
 import type { ComparedFigure } from './compared.js';
 import { specOf } from './figures.js';
+import { slowerHeartbeatIn, unlikeModelIn } from './older-models.js';
 import type { Table } from './sample-table.js';
 import { shiftByPauses, shiftInCycle, unspreadIn, untimedIn } from './timing-shift.js';
 import { completedRuns } from '../result/loads.js';
@@ -20,8 +21,8 @@ interface OlderMethod {
   readonly noise?: (turns: Turns) => number;
   /** Returns by how much the method alone can worsen a figure. With Infinity, the figure decides nothing. */
   readonly allowance?: (compared: ComparedFigure, sides: Sides, older: Cell) => number;
-  /** Set if the method can explain any change under the load, so that no figure is better or worse. */
-  readonly changesDose?: true;
+  /** Set if the method can explain any change, so that no figure is better or worse. The clause says why. */
+  readonly incomparable?: string;
   /** Set if the method could leave a load without any effect. */
   readonly mayMissLoad?: true;
   /** Returns the predicate of the note about the case. */
@@ -37,10 +38,25 @@ const olderMethods: readonly OlderMethod[] = [
         ? measured.find(({ cell, loadSchedule }) => loadSchedule === undefined && hadOtherDose(cell))
         : undefined,
     allowance: (compared) => byTiming(compared, () => Infinity),
-    changesDose: true,
+    incomparable: 'The doses of a load differ',
     mayMissLoad: true,
     note: (side) =>
       `is not judged, because the doses of its load differ: the older release of the ${side} result did not keep the load on schedule. Measure ${side === 'first' ? 'a new baseline' : 'that result again'}`,
+  },
+  // In 1.1.0, every model had our limit on heartbeats during a write, and `hashicorp` a third of its messages.
+  {
+    findIn: unlikeModelIn,
+    allowance: () => Infinity,
+    incomparable: 'The models of a design differ',
+    note: (side) =>
+      `is not judged, because the ${side} result ran an older model of its design, which has been corrected. Measure that result again`,
+  },
+  {
+    findIn: slowerHeartbeatIn,
+    // The last heartbeat before a fault is younger by less than the former interval.
+    allowance: (compared, _, older) => byTiming(compared, () => older.cluster.heartbeatMs),
+    note: (side) =>
+      `ran an older model with fewer heartbeats in the ${side} result. A difference that this can explain counts as no regression: measure that result again`,
   },
   // Up to 0.9.0, and up to 1.0.0 under a periodic load, faults ignored the cycle of a service.
   {
@@ -97,9 +113,9 @@ export function allowanceOfMethods(sides: Sides, compared: ComparedFigure): numb
   return method?.allowance?.(compared, sides, method.older.cell) ?? 0;
 }
 
-/** Whether the two sides of a case got different amounts of the same load. */
-export function haveDifferentDoses(sides: Sides): boolean {
-  return olderMethodsIn(sides).some(({ changesDose }) => changesDose);
+/** Returns a clause that says why neither side of a case can be called better, or undefined. */
+export function whyIncomparable(sides: Sides): string | undefined {
+  return olderMethodsIn(sides).find(({ incomparable }) => incomparable)?.incomparable;
 }
 
 /** Whether releases up to 1.0.0 delivered a load of this case at other times, or in another amount. */

@@ -17,7 +17,7 @@ import { caseTable, isOnlyDoubled, isUndecided, overviewTable, stallEffect } fro
 import { modelCaveat } from '../setup/model-caveat.js';
 import { counted, percent } from '../words.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
-import { haveDifferentDoses } from '../../lab/comparison/older-methods.js';
+import { whyIncomparable } from '../../lab/comparison/older-methods.js';
 
 /** The paths of the results of each side. */
 type ComparedFiles = Readonly<Record<'first' | 'second', readonly string[]>>;
@@ -112,7 +112,11 @@ export function verdictOf(
   const excused = all.filter((figure) => isExcusedByTiming(figure, maxRegression));
   if (excused.length > 0)
     return say(
-      describeChange(excused, 0, ", but the older release's timing of faults or pauses can explain that"),
+      describeChange(
+        excused,
+        0,
+        ", but the older release's timing of faults, pauses or heartbeats can explain that",
+      ),
       'answer',
     );
   const [worse = [], better = []] = ['worse', 'better'].map((side) =>
@@ -130,14 +134,15 @@ export function verdictOf(
   const losesMore = deciding.some(
     ({ figure, a, b }) => (figure === 'unelected' || figure === 'unanswered') && b > a,
   );
+  const incomparable = comparison.tables.map(whyIncomparable).find((why) => why !== undefined);
   if (losesMore)
     return judgement(
       'More faults in the second result were never recovered from, but too few to show a regression.',
       'warning',
     );
-  if (comparison.tables.some(haveDifferentDoses))
+  if (incomparable !== undefined)
     return say(
-      'The doses of a load differ, so these results cannot tell whether the second is worse under it.',
+      `${incomparable}, so these results cannot tell whether the second is worse under it.`,
       'answer',
     );
   if (better.length > 0 && isSecondUnstable)

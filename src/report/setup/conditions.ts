@@ -5,6 +5,7 @@ import { isFaultInduced } from '../../lab/result/election.js';
 import { faults, type FaultName } from '../../lab/model/faults.js';
 import { listed } from '../../base/text/format.js';
 import type { Machine } from '../../lab/result/machine.js';
+import { countLeaderless } from '../../lab/result/kept-leader.js';
 import { stressRunsOf } from '../../lab/result/loads.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { describeCommands } from '../../lab/result/client-commands.js';
@@ -73,7 +74,7 @@ export function isMeasured({ elections, runs, throughput }: CellResult): boolean
 
 /** Counts the faults that no leader followed. It goes above the headline, which covers them only in part. */
 export function unelectedAlert({ cells }: Result): Block[] {
-  const unelected = cells.reduce((sum, { summary }) => sum + summary.unelected, 0);
+  const unelected = cells.reduce((sum, each) => sum + countLeaderless(each), 0);
   const text = `After ${unelected} of ${counted(countFaults(cells), 'injected fault')}, no leader was elected before the measurement ended.`;
   return caseAlert(cells, ['unelected'], text);
 }
@@ -101,7 +102,12 @@ export function describeFault(cells: readonly CellResult[]): string {
     kinds.length > 1
       ? `Faults: ${kinds.map((kind) => `${countFaults(cells.filter(({ cell }) => cell.fault === kind))} × ${kind}`).join(', ')}.`
       : `The leader ${verb} ${count === 1 ? 'once' : counted(count, 'time')}.`;
-  const how = kinds.length > 1 || areExternal(cells) ? undefined : detectionWords[leader];
+  const variesByDesign =
+    fault === 'disk-stall' &&
+    cells.some(
+      ({ cell: { cluster } }) => cluster.rules?.pauseWhileWriting || cluster.rules?.heartbeatsIgnoreDisk,
+    );
+  const how = kinds.length > 1 || variesByDesign || areExternal(cells) ? undefined : detectionWords[leader];
   return [done, how ?? describeExitNotice(cells), ...describeFailedLeaders(cells)].filter(Boolean).join(' ');
 }
 

@@ -162,7 +162,8 @@ function missingFaultWarning(cells: readonly Contended[]): Block[] {
   const wait = areSystems(cells)
     ? 'every member serves, and then for more than an election timeout'
     : 'the cluster has a leader';
-  const text = `No fault was injected in ${counted(names.length, 'case')} (${brieflyListed(names)}). A fault waits until ${wait}. Use a longer \`--duration\` or a lighter load.`;
+  const isLoaded = cells.some(({ of, contention }) => contention !== 'none' && hasFinding(of, 'missedFault'));
+  const text = `No fault was injected in ${counted(names.length, 'case')} (${brieflyListed(names)}). A fault waits until ${wait}. Use a longer \`--duration\`${isLoaded ? ' or a lighter load' : ''}.`;
   return caseAlert(cells, ['missedFault'], text);
 }
 

@@ -3,6 +3,8 @@ import test from 'ava';
 import { compare, compareCases } from '../../../src/lab/comparison/compare.js';
 import { faultTimingOf } from '../../../src/lab/faults/fault-moments.js';
 import type { CellResult } from '../../../src/lab/result/result.js';
+import type { Design } from '../../../src/index.js';
+import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { verdictOf } from '../../../src/report/compare/compare.js';
 import { cellOf, electionOf, needlessOf, runOf } from '../../report/fixture.js';
 import { resultWith, withRuns } from '../verdict/kinds.js';
@@ -223,3 +225,35 @@ for (const [load, durationMs, perRun, outcome] of [
     t.is(outcomeOf(before, now), outcome);
     t.is(outcomeOf({ ...before, lastPause: 'judged' }, now), 'regressed');
   });
+
+/** Returns a case of a model at a timeout of one second, as 1.1.0 or as this release records it. */
+function ofModel(design: Design, options: CellOptions, ms: number, isOlder = false): CellResult {
+  const heartbeatMs = isOlder && design === 'hashicorp' ? 150 : undefined;
+  const measured = cellOf(
+    { ...options, elections: 10, cluster: { design, electionTimeoutMs: 1000, heartbeatMs } },
+    Array.from({ length: 10 }, (_, at) => electionOf(ms + (at % 3))),
+  );
+  const { cluster } = measured.cell;
+  const { pauseWhileWriting: _pause, heartbeatsIgnoreDisk: _ignore, ...rules } = cluster.rules;
+  return isOlder ? { ...measured, cell: { ...measured.cell, cluster: { ...cluster, rules } } } : measured;
+}
+
+for (const [design, options, nowMs, outcome] of [
+  ['etcd', { fault: 'disk-stall' }, 5000, 'held note'],
+  ['etcd', {}, 2050, 'regressed'],
+  ['sofajraft', { storeDelay: { type: 'fixed', ms: 300 } }, 5000, 'held note'],
+  ['hashicorp', {}, 2050, 'held note'],
+  ['hashicorp', {}, 2300, 'regressed note'],
+  ['hashicorp', { linkLoss: 0.2 }, 2300, 'held note'],
+  ['lease-only', { fault: 'disk-stall' }, 2050, 'regressed'],
+] as const)
+  test(`${design} with ${JSON.stringify(options)} at ${nowMs} ms against 2000 ms of 1.1.0: ${outcome}`, (t) => {
+    t.is(outcomeOf(ofModel(design, options, 2000, true), ofModel(design, options, nowMs)), outcome);
+  });
+
+test('a corrected model counts as no improvement, and excuses no other design', (t) => {
+  const stall = { fault: 'disk-stall' } as const;
+  const older = ofModel('etcd', stall, 2072, true);
+  t.regex(headlineOf(older, ofModel('etcd', stall, 1108)), /^The models of a design differ/u);
+  t.is(outcomeOf(older, ofModel('standard', stall, 3000)), 'regressed');
+});

@@ -46,7 +46,7 @@ for (const [design, timedOut, needs, heartbeatMs] of [
   ['etcd', restarted, 'one', 30],
   ['lease-only', restarted, 'quorum', 30],
   ['sofajraft', repeating, 'one', 15],
-  ['hashicorp', repeating, 'quorum', 22.5],
+  ['hashicorp', repeating, 'quorum', 7.5],
 ] as const)
   // A crash starts from a prepared state, and a hang follows a simulated history.
   for (const [nodes, fault, elections] of [
