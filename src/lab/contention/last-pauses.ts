@@ -90,14 +90,14 @@ export class LastPauses {
     const suspects = [...this.#known.values()]
       .filter((pause) => coveredMs(pause) > 0 && pause.target?.length !== 0)
       .toSorted((a, b) => coveredMs(b) - coveredMs(a) || a.fromMs - b.fromMs);
-    // A long pause of a follower can cover a silence that a pause of the leader caused.
-    const ofLeader = suspects.find(
+    // A follower's pause or a disk stall can cover a silence that began because the leader was halted.
+    const ofLeader = suspects.filter(
       (pause) =>
         leader !== null &&
         (pause.target?.includes(leader) ?? true) &&
         2 * coveredMs(pause) >= untilMs - fromMs,
     );
-    const cause = ofLeader ?? suspects[0];
+    const cause = ofLeader.find((pause) => !stallsDisk(pause)) ?? ofLeader[0] ?? suspects[0];
     return cause === undefined ? fromMs <= this.#untilMs : this.#isOwn(cause);
   }
 
@@ -108,7 +108,7 @@ export class LastPauses {
     const own = turnsOf(this.own);
     const isLate = [...turnsOf(this.later)].some((turn) => !own.has(turn));
     // The evidence of a disk stall needs only one of its targets.
-    if (!isLate || (own.size > 0 && shown.text.startsWith('disk:'))) return shown;
+    if (!isLate || (own.size > 0 && stallsDisk(shown))) return shown;
     const which = own.size === 0 ? 'the first pause' : "a node's first pause";
     return { ...shown, exerted: false, evidence: `${shown.evidence}, but ${which} began after the run` };
   }
@@ -116,4 +116,8 @@ export class LastPauses {
   #isOwn({ fromMs, dueMs }: LoadPause): boolean {
     return fromMs < this.#untilMs - (dueMs < this.#durationMs ? 0 : headStartMs);
   }
+}
+
+function stallsDisk({ text }: Pick<LoadPause, 'text'>): boolean {
+  return text.startsWith('disk:');
 }

@@ -23,6 +23,7 @@ for (const [title, pauses, fromMs, untilMs, counts] of [
   ['the last pause, despite a short later one', [pause(900, 1400), pause(1100, 1110)], 890, 1402, true],
   ['a later pause, while a follower is still paused', [pause(900, 2000, { target: ['n2'] }), pause(1100, 1400)], 1090, 1402, false],
   ['a later pause, while the main thread is still blocked', [pause(900, 2000, { target: [] }), pause(1300, 1400)], 1190, 1402, false],
+  ['a later pause, while the disk is still stalled', [pause(900, 2000, { text: 'disk:1100/2000' }), pause(1100, 1400)], 1090, 1402, false],
   ['a steady load in the run', [], 900, 1300, true],
   ['a steady load after the run', [], 1010, 1300, false],
 ] as const)
