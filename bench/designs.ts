@@ -1,18 +1,21 @@
 /**
  * Checks the designs `etcd`, `hashicorp` and `sofajraft` against the libraries that they model:
- * `node dist/bench/designs.js [latency] [pauses] [--svg FOLDER]`. A library whose tools are missing is skipped.
- * A full run exits with 1 if a simulated latency on lossless links is more than 5 % off at the p50, or 10 % at the p90.
+ * `node dist/bench/designs.js [faults] [latency] [pauses] [--svg FOLDER]`. `faults` runs the Go libraries in virtual
+ * time. `latency` runs all three in real time and draws the chart, and `pauses` stops whole processes, so both need a
+ * quiet machine. A library whose tools are missing is skipped. A full run exits with 1 if a design differs from its
+ * library in a case that `model-scope.ts` claims.
  */
 import { parseArgs } from 'node:util';
-import { medianInterval, summarize } from '../src/lab/result/statistics.js';
+import { agrees, electedShare, percentile } from './support/design-agreement.js';
+import { baseCase, labelOf, realTimeCases, virtualTimeCases } from './support/design-cases.js';
 import { writeChart } from './support/design-chart.js';
-import { compareLatency, type Comparison } from './support/design-latency.js';
+import { compareInRealTime, compareInVirtualTime, type Comparison } from './support/design-latency.js';
 import { comparePauses } from './support/design-pauses.js';
+import { isInScope } from './support/design-simulation.js';
 import { figure, isSmoke, printHeader } from './support/harness.js';
-import { buildGoDriver, buildJavaDriver, findGo, findJava } from './support/peer-drivers.js';
+import { buildGoDriver, buildJavaDriver, findGo, findJava, type Command } from './support/peer-drivers.js';
 
-const allParts = ['latency', 'pauses'];
-const boundPercent = { p50: 5, p90: 10 };
+const allParts = ['faults', 'latency', 'pauses'];
 
 const { values, positionals } = parseArgs({
   options: { smoke: { type: 'boolean' }, svg: { type: 'string' } },
@@ -24,34 +27,63 @@ if (unknown !== undefined) {
   process.exit(2);
 }
 const parts = positionals.length > 0 ? positionals : allParts;
+if (values.svg !== undefined && !parts.includes('latency')) {
+  console.error(`Expected --svg to come with the part latency, got ${parts.join(', ')}`);
+  process.exit(2);
+}
 const [go, java] = [findGo(), parts.includes('latency') ? findJava() : null];
 if (go === null && java === null) process.exit(0);
 printHeader(`Election designs vs. the real libraries (${[go, java].filter(Boolean).join(', ')})`);
 const goDriver = go === null ? null : buildGoDriver();
 
-if (parts.includes('latency')) {
-  const comparisons = await compareLatency(goDriver, java === null ? null : buildJavaDriver());
-  for (const comparison of comparisons) checkLatency(comparison);
-  if (values.svg !== undefined) await writeChart(comparisons, values.svg);
-}
+if (parts.includes('faults') && goDriver !== null) await checkInVirtualTime(goDriver);
+if (parts.includes('latency')) await checkInRealTime(java === null ? null : buildJavaDriver());
 if (parts.includes('pauses') && goDriver !== null) await comparePauses(goDriver);
 
-function checkLatency({ design, nodes, timeoutMs, links, ticks, realMs, simulatedMs }: Comparison): void {
-  const [real, simulated] = [summarize(realMs), summarize(simulatedMs)];
-  const setup = [design, `${nodes} nodes`, `timeout ${timeoutMs} ms`];
-  if (ticks !== undefined) setup.push(`${ticks} ticks`);
-  if (links?.linkDelay !== undefined) setup.push(`${links.linkDelay} ms delay`);
-  if (links?.linkLoss !== undefined) setup.push(`${100 * links.linkLoss} % loss`);
-  console.log(`\n${setup.join(', ')}: ${real.count} real and ${simulated.count} simulated elections`);
-  for (const key of ['p50', 'p90'] as const) {
-    const percent = 100 * (simulated[key] / real[key] - 1);
-    const isWithin = Math.abs(percent) <= boundPercent[key];
-    const interval = key === 'p50' ? medianInterval(realMs) : null;
-    const error = interval === null ? '' : ` (95 % CI ${interval.map(figure).join('–')})`;
-    console.log(
-      `${isWithin ? 'reached' : 'MISSED '}  ${key}: library ${figure(real[key])} ms${error}, design ${figure(simulated[key])} ms: ${percent.toFixed(1)} % (aim ±${boundPercent[key]})`,
-    );
-    // With loss, about a tenth of the elections need a second round, so the p90 varies widely.
-    if (!isWithin && !isSmoke && links?.linkLoss === undefined) process.exitCode = 1;
+async function checkInVirtualTime(driver: Command): Promise<void> {
+  printHeading('Virtual time');
+  const queue = virtualTimeCases.values();
+  const work = async (): Promise<void> => {
+    for (const each of queue) check(await compareInVirtualTime(each, driver));
+  };
+  await Promise.all([work(), work()]);
+}
+
+async function checkInRealTime(javaDriver: Command | null): Promise<void> {
+  printHeading('Real time');
+  const comparisons: Comparison[] = [];
+  for (const each of realTimeCases) {
+    const driver = each.design === 'sofajraft' ? javaDriver : goDriver;
+    if (driver === null) continue;
+    const comparison = await compareInRealTime(each, driver);
+    check(comparison);
+    comparisons.push(comparison);
   }
+  if (values.svg !== undefined) await writeChart(comparisons, values.svg);
+}
+
+function printHeading(time: string): void {
+  const { nodes, timeoutMs } = baseCase;
+  console.log(`\n${time}: p50 / p90 in ms, by default with ${nodes} nodes and a timeout of ${timeoutMs} ms`);
+}
+
+function check(comparison: Comparison): void {
+  const { case: each, libraryMs, designMs } = comparison;
+  const outcome = agrees(comparison) ? 'agrees' : 'DIFFERS';
+  const verdict = isInScope(each) ? outcome : 'outside';
+  const [library, design] = [percentile(libraryMs, 0.5), percentile(designMs, 0.5)];
+  const difference = Number.isFinite(library + design)
+    ? `: ${(100 * (design / library - 1)).toFixed(1)} %`
+    : '';
+  console.log(
+    `${verdict.padEnd(9)}${labelOf(each)}: library ${describe(libraryMs)}, design ${describe(designMs)}${difference}`,
+  );
+  if (verdict === 'DIFFERS' && !isSmoke) process.exitCode = 1;
+}
+
+function describe(samplesMs: readonly number[]): string {
+  const latencies = [0.5, 0.9]
+    .map((share) => percentile(samplesMs, share))
+    .map((ms) => (ms === Infinity ? 'none' : figure(ms)));
+  return `${latencies.join(' / ')} (${Math.round(100 * electedShare(samplesMs))} % of ${samplesMs.length} elect)`;
 }

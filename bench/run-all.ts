@@ -14,6 +14,7 @@ const notBenchmarks = new Set(['run-all.js', 'baseline.js', 'results.js']);
 const slow = new Set([
   'cpu-limit.js',
   'cpu-starvation.js',
+  'designs.js',
   'killed-leader.js',
   'large-state.js',
   'load-cross-check.js',

@@ -13,19 +13,19 @@ import (
 
 // A benchmark takes the same measurements of any library.
 type benchmark struct {
-	settings
+	*environment
 	cluster  cluster
 	observer *observer
 }
 
 // startBenchmark starts a new group of nodes.
 func startBenchmark(s settings) benchmark {
-	b := benchmark{settings: s, observer: newObserver(s.nodes)}
+	b := benchmark{environment: newEnvironment(s), observer: newObserver(s.nodes)}
 	switch s.library {
 	case "etcd":
-		b.cluster = newEtcdCluster(s, b.observer)
+		b.cluster = newEtcdCluster(b.environment, b.observer)
 	case "hashicorp":
-		b.cluster = newHashicorpCluster(s, b.observer)
+		b.cluster = newHashicorpCluster(b.environment, b.observer)
 	default:
 		log.Fatalf("Expected -library to be etcd or hashicorp, got %q", s.library)
 	}
@@ -55,13 +55,8 @@ func electionLatenciesMs(s settings, groups, elections int) []float64 {
 // the crashed node.
 func (b benchmark) electionLatency() time.Duration {
 	for {
-		leader := b.stableLeader()
-		before := b.observer.view()
-		// With the wait for a stable leader, this makes 2 to 5 timeouts, so the crash meets each timer at any phase.
-		time.Sleep(b.timeout + rand.N(3*b.timeout))
-		if b.observer.view() != before {
-			continue
-		}
+		before := b.viewAtRandomPhase()
+		leader := before.leader
 		crashed := time.Now()
 		b.cluster.crash(leader)
 		b.waitFor("a new leader", func() bool { return b.observer.view().elections > before.elections })
@@ -114,6 +109,19 @@ func (b benchmark) writesPerSecond(warmUp, duration time.Duration) float64 {
 	return writeFor(duration)
 }
 
+// viewAtRandomPhase waits until a leader has been stable for 2 to 5 timeouts, so that a fault meets each timer at any
+// phase.
+func (b benchmark) viewAtRandomPhase() view {
+	for {
+		b.stableLeader()
+		before := b.observer.view()
+		time.Sleep(b.timeout + rand.N(3*b.timeout))
+		if before.leader != nobody && b.observer.view() == before {
+			return before
+		}
+	}
+}
+
 // stableLeader waits until all nodes have followed the same leader for one election timeout, and returns it.
 func (b benchmark) stableLeader() int {
 	last, since := b.observer.view(), time.Now()
@@ -126,12 +134,18 @@ func (b benchmark) stableLeader() int {
 	return last.leader
 }
 
-// waitFor polls a condition. The interval does not limit the precision, because the observer takes the timestamps.
 func (b benchmark) waitFor(what string, holds func() bool) {
-	limit := 200*b.timeout + 20*time.Second
-	for began := time.Now(); !holds(); time.Sleep(2 * time.Millisecond) {
+	if limit := 200*b.timeout + 20*time.Second; !b.holdsWithin(limit, holds) {
+		log.Fatalf("Timed out after %v waiting for %s", limit, what)
+	}
+}
+
+// holdsWithin polls a condition. The interval does not limit the precision, because the observer takes the timestamps.
+func (b benchmark) holdsWithin(limit time.Duration, holds func() bool) bool {
+	for began := time.Now(); !holds(); time.Sleep(max(2*time.Millisecond, b.timeout/20)) {
 		if time.Since(began) > limit {
-			log.Fatalf("Timed out after %v waiting for %s", limit, what)
+			return false
 		}
 	}
+	return true
 }

@@ -18,7 +18,7 @@ import (
 // etcdCluster runs etcd/raft, which leaves timers, storage and transport to its caller. Channels are the network, and
 // each message is marshalled as in etcd's server. The library's node IDs start at 1.
 type etcdCluster struct {
-	settings
+	*environment
 	observer *observer
 	members  []*etcdMember
 	applied  []chan struct{} // one per client
@@ -26,32 +26,27 @@ type etcdCluster struct {
 
 type etcdMember struct {
 	storage *raft.MemoryStorage
-	inbox   chan etcdPacket
+	inbox   chan packet
 	isUp    atomic.Bool
 	node    raft.Node
 	cancel  context.CancelFunc
 	loops   sync.WaitGroup
 }
 
-type etcdPacket struct {
-	bytes []byte
-	due   time.Time // zero on a link without delay
-}
-
-func newEtcdCluster(s settings, o *observer) cluster {
-	c := &etcdCluster{settings: s, observer: o}
+func newEtcdCluster(e *environment, o *observer) cluster {
+	c := &etcdCluster{environment: e, observer: o}
 	voters := &raftpb.ConfState{}
-	for node := range s.nodes {
+	for node := range e.nodes {
 		voters.Voters = append(voters.Voters, uint64(node+1))
 	}
 	one := proto.Uint64(1)
-	for range s.nodes {
+	for range e.nodes {
 		storage := raft.NewMemoryStorage()
 		check(storage.ApplySnapshot(&raftpb.Snapshot{Metadata: &raftpb.SnapshotMetadata{Index: one, Term: one, ConfState: voters}}))
 		check(storage.SetHardState(&raftpb.HardState{Term: one, Commit: one}))
-		c.members = append(c.members, &etcdMember{storage: storage, inbox: make(chan etcdPacket, 4096)})
+		c.members = append(c.members, &etcdMember{storage: storage, inbox: make(chan packet, 4096)})
 	}
-	for range s.clients {
+	for range e.clients {
 		c.applied = append(c.applied, make(chan struct{}, 1))
 	}
 	return c
@@ -66,27 +61,32 @@ func (c *etcdCluster) tick() time.Duration {
 func (c *etcdCluster) start(node int) {
 	m := c.members[node]
 	m.node = raft.RestartNode(&raft.Config{
-		ID:              uint64(node + 1),
-		ElectionTick:    int(c.timeout / c.tick()),
-		HeartbeatTick:   int(c.heartbeat / c.tick()),
-		Storage:         m.storage,
-		Applied:         1,
-		MaxSizePerMsg:   1 << 20,
-		MaxInflightMsgs: 256,
-		PreVote:         true,
-		CheckQuorum:     true,
-		Logger:          etcdLogger{&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}, c.observer},
+		ID:                uint64(node + 1),
+		ElectionTick:      int(c.timeout / c.tick()),
+		HeartbeatTick:     int(c.heartbeat / c.tick()),
+		Storage:           m.storage,
+		Applied:           1,
+		MaxSizePerMsg:     1 << 20,
+		MaxInflightMsgs:   256,
+		PreVote:           true,
+		CheckQuorum:       true,
+		StepDownOnRemoval: true,
+		Logger:            etcdLogger{&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}, c.observer},
 	})
 	ctx, cancel := context.WithCancel(context.Background())
 	m.cancel = cancel
 	m.isUp.Store(true)
 	m.loops.Go(func() { c.drive(ctx, node) })
-	m.loops.Go(func() { m.receive(ctx) })
+	m.loops.Go(func() { c.receive(ctx, node) })
 }
 
 func (c *etcdCluster) crash(node int) {
+	c.members[node].isUp.Store(false)
+	c.stop(node)
+}
+
+func (c *etcdCluster) stop(node int) {
 	m := c.members[node]
-	m.isUp.Store(false)
 	m.cancel()
 	m.loops.Wait()
 	m.node.Stop()
@@ -102,7 +102,23 @@ func (c *etcdCluster) write(leader, client int) error {
 	return nil
 }
 
-// drive ticks a node, and stores, sends and applies what it produces.
+func (c *etcdCluster) propose(leader int) {
+	// The fault may fail the proposal.
+	_ = c.members[leader].node.Propose(context.Background(), []byte{0})
+}
+
+func (c *etcdCluster) transfer(leader int) {
+	successor := (leader + 1) % c.nodes
+	c.members[leader].node.TransferLeadership(context.Background(), uint64(leader+1), uint64(successor+1))
+}
+
+func (c *etcdCluster) remove(leader int) {
+	change := &raftpb.ConfChange{Type: raftpb.ConfChangeRemoveNode.Enum(), NodeId: new(uint64(leader + 1))}
+	check(c.members[leader].node.ProposeConfChange(context.Background(), change))
+}
+
+// drive ticks a node, and stores, sends and applies what it produces. As in etcd's server, one loop both ticks and
+// writes, and only a leader sends before its write is durable.
 func (c *etcdCluster) drive(ctx context.Context, node int) {
 	m := c.members[node]
 	// Nodes on separate machines would not tick in step.
@@ -115,8 +131,10 @@ func (c *etcdCluster) drive(ctx context.Context, node int) {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
+			c.awaitProcess(node)
 			m.node.Tick()
 		case ready := <-m.node.Ready():
+			c.awaitProcess(node)
 			if ready.SoftState != nil {
 				leader = int(ready.Lead) - 1
 				c.observer.follows(node, leader)
@@ -125,48 +143,60 @@ func (c *etcdCluster) drive(ctx context.Context, node int) {
 				check(m.storage.SetHardState(ready.HardState))
 			}
 			check(m.storage.Append(ready.Entries))
-			for _, message := range ready.Messages {
-				c.send(m, message)
+			if leader == node {
+				c.send(node, ready.Messages)
+			}
+			if ready.MustSync {
+				c.awaitDisk(node)
+			}
+			if leader != node {
+				c.send(node, ready.Messages)
 			}
 			for _, entry := range ready.CommittedEntries {
-				if value := entry.GetData(); leader == node && len(value) == valueBytes {
-					c.applied[binary.LittleEndian.Uint32(value)] <- struct{}{}
-				}
+				c.apply(m, entry, leader == node)
 			}
 			m.node.Advance()
 		}
 	}
 }
 
-func (c *etcdCluster) send(from *etcdMember, message *raftpb.Message) {
-	to := c.members[message.GetTo()-1]
-	if !from.isUp.Load() || !to.isUp.Load() || rand.Float64() < c.linkLoss {
-		return
+func (c *etcdCluster) send(from int, messages []*raftpb.Message) {
+	for _, message := range messages {
+		to := int(message.GetTo()) - 1
+		if !c.members[from].isUp.Load() || !c.members[to].isUp.Load() || c.isCut(from, to) || c.drawLoss() {
+			continue
+		}
+		bytes, err := proto.Marshal(message)
+		check(err)
+		select {
+		case c.members[to].inbox <- c.newPacket(bytes):
+		default: // A full inbox drops the message, as etcd's transport does.
+		}
 	}
-	bytes, err := proto.Marshal(message)
-	check(err)
-	packet := etcdPacket{bytes: bytes}
-	if c.linkDelay > 0 {
-		packet.due = time.Now().Add(c.linkDelay)
-	}
-	select {
-	case to.inbox <- packet:
-	default: // A full inbox drops the message, as etcd's transport does.
+}
+
+func (c *etcdCluster) apply(m *etcdMember, entry *raftpb.Entry, leads bool) {
+	switch value := entry.GetData(); {
+	case entry.GetType() == raftpb.EntryConfChange:
+		change := &raftpb.ConfChange{}
+		check(proto.Unmarshal(value, change))
+		m.node.ApplyConfChange(change)
+	case leads && len(value) == valueBytes:
+		c.applied[binary.LittleEndian.Uint32(value)] <- struct{}{}
 	}
 }
 
 // receive has its own goroutine, as in etcd's server, so that the node can handle several messages per Ready.
-func (m *etcdMember) receive(ctx context.Context) {
+func (c *etcdCluster) receive(ctx context.Context, node int) {
+	m := c.members[node]
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case packet := <-m.inbox:
-			if !packet.due.IsZero() {
-				time.Sleep(time.Until(packet.due))
-			}
+		case p := <-m.inbox:
+			c.awaitPacket(p, node)
 			message := &raftpb.Message{}
-			check(proto.Unmarshal(packet.bytes, message))
+			check(proto.Unmarshal(p.bytes, message))
 			// Step fails only when the node is being stopped.
 			_ = m.node.Step(ctx, message)
 		}

@@ -15,6 +15,7 @@ type observer struct {
 	mutex     sync.Mutex
 	leaders   []int // the leader that each node follows
 	elections []time.Time
+	stepDown  time.Time
 	changes   int
 }
 
@@ -41,6 +42,9 @@ func (o *observer) elected() {
 func (o *observer) follows(node, leader int) {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
+	if o.leaders[node] == node && leader != node {
+		o.stepDown = time.Now()
+	}
 	o.leaders[node] = leader
 	o.changes++
 }
@@ -53,6 +57,13 @@ func (o *observer) view() view {
 		leader = nobody
 	}
 	return view{leader: leader, elections: len(o.elections), changes: o.changes}
+}
+
+// lastStepDown returns when a leader last gave up its role.
+func (o *observer) lastStepDown() time.Time {
+	o.mutex.Lock()
+	defer o.mutex.Unlock()
+	return o.stepDown
 }
 
 // electedAt returns the time of an election. The first has the number 0.

@@ -7,19 +7,19 @@ import type { Chart, Line } from '../../src/report/blocks.js';
 import { renderPictures } from '../../src/report/render/pictures.js';
 import type { Comparison } from './design-latency.js';
 
-/** Writes `libraries-and-their-designs.svg` into the folder, with the cases of five nodes on plain links. */
+/** Writes `libraries-and-their-designs.svg` into the folder, with the crashes among five nodes. */
 export async function writeChart(comparisons: readonly Comparison[], folder: string): Promise<void> {
   const lines = comparisons
-    .filter(({ nodes, links, ticks }) => nodes === 5 && links === undefined && ticks === undefined)
-    .flatMap(({ design, timeoutMs, realMs, simulatedMs }, series): Line[] => [
+    .filter(({ case: { nodes, fault } }) => nodes === 5 && fault === 'crash')
+    .flatMap(({ case: { design, timeoutMs }, libraryMs, designMs }, series): Line[] => [
       {
         label: designs[design].models ?? design,
         series,
         origin: 'measured',
         isSparse: true,
-        points: percentiles(realMs, timeoutMs),
+        points: percentiles(libraryMs, timeoutMs),
       },
-      { label: '', series, origin: 'computed', points: percentiles(simulatedMs, timeoutMs) },
+      { label: '', series, origin: 'computed', points: percentiles(designMs, timeoutMs) },
     ]);
   const chart: Chart = {
     type: 'lines',

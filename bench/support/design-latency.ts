@@ -1,91 +1,79 @@
-/** Measures the election latency of each library, and simulates its design with the same settings. */
-import { runExperiment } from '../../src/lab/run/experiment.js';
-import { isSmoke, size } from './harness.js';
+/** Measures the election latency of a library, and simulates its design with the same settings. */
+import { caseDefaults } from '../../src/lab/model/case-defaults.js';
+import { isDecided, type Samples } from './design-agreement.js';
+import type { Case } from './design-cases.js';
+import { cellOf, isInScope, simulateDesign } from './design-simulation.js';
+import { size } from './harness.js';
 import { runDriver, type Command } from './peer-drivers.js';
 
-interface Case {
-  readonly design: 'etcd' | 'hashicorp' | 'sofajraft';
-  readonly nodes: number;
-  readonly timeoutMs: number;
-  readonly links?: { readonly linkDelay?: number; readonly linkLoss?: number };
-  /** The ticks of etcd/raft per timeout, if not the driver's 15. The design has no ticks. */
-  readonly ticks?: number;
+export interface Comparison extends Samples {
+  readonly case: Case;
 }
 
-/** A case with the election latencies of both sides. */
-export interface Comparison extends Case {
-  readonly realMs: readonly number[];
-  readonly simulatedMs: readonly number[];
-}
+/** A trial of hashicorp/raft takes five times the CPU time. */
+const trialsPerBatch = (design: Case['design']): number => size(design === 'etcd' ? 300 : 100, 1);
+const simulatedPerBatch = size(400, 1);
+const maxBatches = size(30, 1);
 
-const goCases: readonly Case[] = [
-  { design: 'etcd', nodes: 3, timeoutMs: 150 },
-  { design: 'etcd', nodes: 5, timeoutMs: 150 },
-  { design: 'etcd', nodes: 5, timeoutMs: 150, ticks: 50 },
-  { design: 'etcd', nodes: 5, timeoutMs: 150, links: { linkDelay: 10 } },
-  { design: 'etcd', nodes: 5, timeoutMs: 150, links: { linkLoss: 0.1 } },
-  { design: 'hashicorp', nodes: 3, timeoutMs: 150 },
-  { design: 'hashicorp', nodes: 5, timeoutMs: 150 },
-];
-/** SOFAJRaft keeps its default timeout, beside which its rounds over TCP take little time. */
-const javaCases = (isSmoke ? [3] : [3, 5]).map((nodes): Case => ({
-  design: 'sofajraft',
-  nodes,
-  timeoutMs: size(1000, 300),
-}));
-
-/** Returns the cases of those drivers that are not null. */
-export async function compareLatency(go: Command | null, java: Command | null): Promise<Comparison[]> {
-  // The drivers mostly sleep, so they run side by side. The simulation would disturb them, and runs afterwards.
-  const measured = await Promise.all([
-    go === null ? [] : measure(goCases, (each) => [...go, ...goArguments(each)]),
-    java === null ? [] : measure(javaCases, (each) => [...java, ...javaArguments(each)]),
-  ]);
-  const comparisons: Comparison[] = [];
-  for (const [each, realMs] of measured.flat())
-    comparisons.push({ ...each, realMs, simulatedMs: await simulate(each) });
-  return comparisons;
-}
-
-async function measure(
-  cases: readonly Case[],
-  commandOf: (each: Case) => Command,
-): Promise<[Case, number[]][]> {
-  const measured: [Case, number[]][] = [];
-  for (const each of cases) measured.push([each, await runDriver(commandOf(each))]);
-  return measured;
-}
-
-function goArguments({ design, nodes, timeoutMs, links, ticks }: Case): string[] {
-  return [
-    `-library=${design}`,
-    `-nodes=${nodes}`,
-    `-timeout=${timeoutMs}ms`,
-    `-heartbeat=${timeoutMs / 5}ms`,
-    `-link-delay=${links?.linkDelay ?? 0}ms`,
-    `-link-loss=${links?.linkLoss ?? 0}`,
-    ...(ticks === undefined ? [] : [`-ticks=${ticks}`]),
-    `-groups=${size(30, 2)}`,
-    `-elections=${size(1200, 2)}`,
+/** Runs a Go library in virtual time. Adds batches of trials while chance could decide the outcome. */
+export async function compareInVirtualTime(each: Case, go: Command): Promise<Comparison> {
+  const {
+    fault,
+    disks,
+    forMs,
+    linkDelay,
+    storeDelay,
+    linkLoss = 0,
+    writeEveryMs = 0,
+  } = { ...caseDefaults.simulatedMs, ...each };
+  const command: Command = [
+    ...go,
+    ...goArguments(each),
+    `-fault=${disks === undefined ? fault : `${fault}-${disks}`}`,
+    ...(forMs === undefined ? [] : [`-for=${forMs}ms`]),
+    `-link-delay=${linkDelay}ms`,
+    `-link-loss=${linkLoss}`,
+    `-store-delay=${storeDelay}ms`,
+    `-write-every=${writeEveryMs}ms`,
+    `-elections=${trialsPerBatch(each.design)}`,
   ];
+  const comparison = { case: each, libraryMs: [] as number[], designMs: [] as number[] };
+  for (let batch = 0; batch < maxBatches; batch += 1) {
+    comparison.libraryMs.push(...(await latenciesOf(command)));
+    comparison.designMs.push(...simulateDesign(each, simulatedPerBatch, 1 + batch * simulatedPerBatch));
+    if (!isInScope(each) || isDecided(comparison)) break;
+  }
+  return comparison;
 }
 
-/** A group of SOFAJRaft has dozens of threads, so many more groups would overload two cores. */
-function javaArguments({ nodes, timeoutMs }: Case): string[] {
-  return [nodes, timeoutMs, size(12, 2), size(300, 2)].map(String);
+/** Runs a library in real time. Its groups mostly sleep, so they run side by side. */
+export async function compareInRealTime(each: Case, driver: Command): Promise<Comparison> {
+  // A group of SOFAJRaft has dozens of threads, so many more groups would overload two cores.
+  const words =
+    each.design === 'sofajraft'
+      ? [each.nodes, each.timeoutMs, size(12, 2), size(each.fault === 'crash' ? 300 : 12, 2), each.fault].map(
+          String,
+        )
+      : [...goArguments(each), `-groups=${size(200, 2)}`, `-elections=${size(1200, 2)}`];
+  return {
+    case: each,
+    libraryMs: await latenciesOf([...driver, ...words]),
+    designMs: simulateDesign(each, size(5000, 2)),
+  };
 }
 
-async function simulate({ design, nodes, timeoutMs, links }: Case): Promise<number[]> {
-  const { cells } = await runExperiment('bench', [
-    {
-      engine: 'simulation',
-      fault: 'crash',
-      elections: size(10_000, 20),
-      // The libraries have their logs in memory.
-      storeDelay: 0,
-      ...links,
-      cluster: { design, nodes, electionTimeoutMs: timeoutMs, seed: 1 },
-    },
-  ]);
-  return cells.flatMap(({ elections }) => elections.map(({ electedMs }) => electedMs ?? Infinity));
+/** A driver prints -1 for a trial without an election. */
+async function latenciesOf(command: Command): Promise<number[]> {
+  return (await runDriver(command)).map((ms) => (ms === -1 ? Infinity : ms));
+}
+
+function goArguments(each: Case): string[] {
+  return [
+    `-library=${each.design}`,
+    `-nodes=${each.nodes}`,
+    `-timeout=${each.timeoutMs}ms`,
+    `-heartbeat=${cellOf(each).cluster.heartbeatMs}ms`,
+    // etcd's server has ten ticks per timeout by default.
+    '-ticks=10',
+  ];
 }

@@ -15,6 +15,12 @@ test('without Go and a JDK, the comparison of designs names each skipped library
   t.is(status, 0);
 });
 
+test('the comparison of designs refuses --svg without the part that draws the chart', (t) => {
+  const { status, stdout, stderr } = runWithoutTools('faults', '--svg', 'charts');
+  t.deepEqual([status, stdout], [2, '']);
+  t.regex(stderr, /--svg .* latency, got faults/u);
+});
+
 test('the comparison of designs refuses an unknown part before it measures', (t) => {
   const { status, stdout, stderr } = runWithoutTools('latency', 'typo');
   t.deepEqual([status, stdout], [2, '']);

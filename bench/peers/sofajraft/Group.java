@@ -6,22 +6,27 @@ import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.util.Endpoint;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
-/** One Raft group, whose leader can be cut off. */
+/** One Raft group, whose leader can lose its links or its disk. */
 final class Group {
     /** Polling adds half of this to a latency, which is a thousandth of the default timeout. */
     private static final int POLL_MS = 2;
     private static final int LIMIT_SECONDS = 60;
+    private static final int STALL_TIMEOUTS = 10;
+    private static final double NO_ELECTION = -1;
 
     private final int timeoutMs;
     private final List<Node> nodes;
     private volatile Endpoint isolated;
+    private volatile Endpoint stalled;
 
     Group(String name, List<PeerId> servers, int timeoutMs) {
         this.timeoutMs = timeoutMs;
@@ -34,13 +39,30 @@ final class Group {
      * Isolates a stable leader until another node leads, and returns how long that took. To the followers, this is a
      * crash without notice. {@code Node.shutdown} would transfer leadership instead.
      */
-    double electionLatencyMs() {
+    double crashLatencyMs() {
         Node leader = stableLeader();
         long beganNs = System.nanoTime();
         isolated = leader.getNodeId().getPeerId().getEndpoint();
-        waitFor("a new leader", () -> nodes.stream().filter(node -> node != leader && node.isLeader(false)).findAny());
+        waitFor("a new leader", () -> successorOf(leader));
         isolated = null;
         return (System.nanoTime() - beganNs) / 1e6;
+    }
+
+    /** Stalls a stable leader's disk during a write, and returns the time until another node leads, if any does. */
+    double diskStallLatencyMs() {
+        Node leader = stableLeader();
+        long beganNs = System.nanoTime();
+        stalled = leader.getNodeId().getPeerId().getEndpoint();
+        leader.apply(new Task(ByteBuffer.wrap(new byte[1]), null));
+        while (successorOf(leader).isEmpty() && System.nanoTime() - beganNs < STALL_TIMEOUTS * timeoutMs * 1e6) {
+            sleep(POLL_MS);
+        }
+        stalled = null;
+        return successorOf(leader).isEmpty() ? NO_ELECTION : (System.nanoTime() - beganNs) / 1e6;
+    }
+
+    private Optional<Node> successorOf(Node leader) {
+        return nodes.stream().filter(node -> node != leader && node.isLeader(false)).findAny();
     }
 
     /** Returns a node that has led all others for 2 to 5 timeouts, so that a fault meets each timer at any phase. */
@@ -84,7 +106,7 @@ final class Group {
             setInitialConf(new Configuration(servers));
             setElectionTimeoutMs(timeoutMs);
             getRaftOptions().setMaxElectionDelayMs(timeoutMs);
-            setServiceFactory(new MemoryStores());
+            setServiceFactory(new MemoryStores(this::awaitDisk));
             setFsm(new StateMachineAdapter() {
                 @Override
                 public void onApply(Iterator entries) {
@@ -98,6 +120,12 @@ final class Group {
             setSharedTimerPool(true);
             setRpcProcessorThreadPoolSize(3);
             getRaftOptions().setDisruptorBufferSize(256);
+        }
+
+        private void awaitDisk() {
+            while (self.equals(stalled)) {
+                sleep(POLL_MS);
+            }
         }
 
         boolean reaches(Endpoint peer) {

@@ -8,11 +8,13 @@ import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * Measures SOFAJRaft for bench/designs.ts: {@code Main NODES TIMEOUT_MS GROUPS ELECTIONS}. The groups share the
- * elections, and run side by side in this process. The last line of the output is a JSON array of latencies in ms.
+ * Measures SOFAJRaft for bench/designs.ts: {@code Main NODES TIMEOUT_MS GROUPS ELECTIONS FAULT}. The groups share the
+ * elections, and run side by side in this process. The last line of the output is a JSON array of latencies in ms,
+ * with -1 for no election.
  */
 public final class Main {
     private static final String LOOPBACK = "127.0.0.1";
@@ -27,6 +29,11 @@ public final class Main {
         int timeoutMs = Integer.parseInt(args[1]);
         int groups = Integer.parseInt(args[2]);
         double[] latenciesMs = new double[Integer.parseInt(args[3])];
+        ToDoubleFunction<Group> trial = switch (args[4]) {
+            case "crash" -> Group::crashLatencyMs;
+            case "disk-stall" -> Group::diskStallLatencyMs;
+            default -> throw new IllegalArgumentException("Expected FAULT to be crash or disk-stall, got " + args[4]);
+        };
 
         List<PeerId> servers = Stream.generate(Main::startServer).limit(nodes).toList();
         List<Thread> threads = new ArrayList<>();
@@ -35,7 +42,7 @@ public final class Main {
             Group group = new Group("group" + number, servers, timeoutMs);
             threads.add(new Thread(() -> {
                 for (int election = first; election < latenciesMs.length; election += groups) {
-                    latenciesMs[election] = group.electionLatencyMs();
+                    latenciesMs[election] = trial.applyAsDouble(group);
                 }
             }));
         }

@@ -13,6 +13,13 @@ import java.util.List;
 
 /** Stores without a disk, as in the Go driver. They support neither restarts nor snapshots. */
 final class MemoryStores extends DefaultJRaftServiceFactory {
+    private final Runnable awaitDisk;
+
+    /** The log calls {@code awaitDisk} before each append. */
+    MemoryStores(Runnable awaitDisk) {
+        this.awaitDisk = awaitDisk;
+    }
+
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
         return new Log();
@@ -34,7 +41,7 @@ final class MemoryStores extends DefaultJRaftServiceFactory {
         @Override public boolean setTermAndVotedFor(long term, PeerId peer) { return true; }
     }
 
-    private static final class Log implements LogStorage {
+    private final class Log implements LogStorage {
         private final List<LogEntry> entries = new ArrayList<>();
 
         @Override public boolean init(LogStorageOptions options) { return true; }
@@ -58,8 +65,12 @@ final class MemoryStores extends DefaultJRaftServiceFactory {
         }
 
         @Override
-        public synchronized int appendEntries(List<LogEntry> more) {
-            entries.addAll(more);
+        public int appendEntries(List<LogEntry> more) {
+            // Reads go on during a write.
+            awaitDisk.run();
+            synchronized (this) {
+                entries.addAll(more);
+            }
             return more.size();
         }
 

@@ -5,7 +5,8 @@
 import { medianDelayMs, type Delay } from '../../base/options/delay.js';
 import type { Design } from '../../base/options/designs.js';
 import type { Rules } from '../../raft/options.js';
-import { declaredLoads } from '../contention/contentions.js';
+import { declaredLoads, pauseLengthsMs } from '../contention/contentions.js';
+import type { DeclaredLoad } from '../contention/declared-load.js';
 import type { Cell } from '../model/cell.js';
 import { faults, type FaultName } from '../model/faults.js';
 import { delayBetween, pairsOf } from '../model/network.js';
@@ -43,16 +44,16 @@ export const modelScopes: Readonly<Partial<Record<Design, ModelScope>>> = {
     faults: [...silences, 'cut-in', 'disk-stall', 'transfer', 'start'],
     maxNodes: 9,
     maxLinkDelay: 0.2,
-    maxLinkLoss: 0.2,
+    maxLinkLoss: 0.1,
     maxStoreDelay: 0.3,
     loads: [...pauses, 'disk'],
     loadsWithClients: [...pauses, 'disk'],
   },
   hashicorp: {
-    faults: [...silences, 'disk-stall', 'transfer', 'start'],
+    faults: [...silences, 'disk-stall', 'start'],
     maxNodes: 9,
     maxLinkDelay: 0.2,
-    maxLinkLoss: 0.2,
+    maxLinkLoss: 0.1,
     maxStoreDelay: 0.02,
     loads: [...pauses, 'disk'],
     loadsWithClients: ['disk'],
@@ -69,7 +70,12 @@ export function isOutsideModel(measured: Measured): boolean {
   // The first model of hashicorp/raft also lost leaders to shorter pauses.
   const wasCorrected =
     dependsOnDisks(cell) || (cell.cluster.design === 'hashicorp' && loadsOf(cell).length > 0);
-  return (ranOlderModel(measured) && wasCorrected) || measuresOwnCode(cell) || !isWithin(scope, cell);
+  return (
+    (ranOlderModel(measured) && wasCorrected) ||
+    measuresOwnCode(cell) ||
+    hasUncheckedTimes(measured) ||
+    !isWithin(scope, cell)
+  );
 }
 
 /** Whether a case ran a library's model as 1.1.0 had it, with electorate's limit on heartbeats during a write. */
@@ -108,6 +114,20 @@ function measuresOwnCode({ cluster, engine, fault, writes }: Cell): boolean {
   );
 }
 
+/** Whether a case changes a time other than the election timeout, except to send more heartbeats. */
+function hasUncheckedTimes(measured: Measured): boolean {
+  const { cluster } = measured.cell;
+  const defaults = designDefaults(cluster);
+  const times = ['electionJitterMs', 'quorumPatience', 'quorumCheckMs', 'stallGraceMs'] as const;
+  // The first model of hashicorp/raft sent a third of the heartbeats by default.
+  const isSparse = cluster.design === 'hashicorp' && ranOlderModel(measured);
+  const maxHeartbeatMs = Math.max(defaults.heartbeatMs, isSparse ? (3 * cluster.electionTimeoutMs) / 20 : 0);
+  return (
+    cluster.heartbeatMs > maxHeartbeatMs ||
+    times.some((name) => (cluster[name] ?? defaults[name]) !== defaults[name])
+  );
+}
+
 function isWithin(scope: ModelScope, cell: Cell): boolean {
   const { fault, linkLoss = 0 } = cell;
   const { voters = [] } = cell.cluster;
@@ -121,8 +141,20 @@ function isWithin(scope: ModelScope, cell: Cell): boolean {
     ) &&
     linkLoss <= scope.maxLinkLoss &&
     inTimeouts(cell, cell.storeDelay) <= scope.maxStoreDelay &&
-    loadsOf(cell).every((kind) => loads.includes(kind))
+    declaredLoads(cell.contention ?? 'none').every(
+      (load) => loads.includes(load.kind) && isCheckedStall(load, voters.length),
+    )
   );
+}
+
+/**
+ * Whether a load stalls the leader, all nodes at once, or one node after another. After a stall of its followers
+ * alone, etcd/raft elects a whole timeout later than its model.
+ */
+function isCheckedStall({ text, selector, periodMs }: DeclaredLoad, nodes: number): boolean {
+  if (periodMs === undefined) return false;
+  if (selector === 'all') return pauseLengthsMs(text).every((forMs) => forMs * nodes <= periodMs);
+  return selector === null || selector === 'leader' || selector === 'current-leader';
 }
 
 function loadsOf({ contention }: Cell): string[] {
