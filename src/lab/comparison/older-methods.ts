@@ -54,7 +54,8 @@ const olderMethods: readonly OlderMethod[] = [
   {
     findIn: slowerHeartbeatIn,
     // The last heartbeat before a fault is younger by less than the former interval.
-    allowance: (compared, _, older) => byTiming(compared, () => older.cluster.heartbeatMs),
+    allowance: (compared, _, older) =>
+      older.fault === null ? 0 : byTiming(compared, () => older.cluster.heartbeatMs),
     note: (side) =>
       `ran an older model with fewer heartbeats in the ${side} result. A difference that this can explain counts as no regression: measure that result again`,
   },

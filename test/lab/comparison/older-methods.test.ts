@@ -257,3 +257,12 @@ test('a corrected model counts as no improvement, and excuses no other design', 
   t.regex(headlineOf(older, ofModel('etcd', stall, 1108)), /^The models of a design differ/u);
   t.is(outcomeOf(older, ofModel('standard', stall, 3000)), 'regressed');
 });
+
+test('regression: the fewer heartbeats of an older hashicorp excuse nothing in a case without faults', (t) => {
+  const [before, now] = [0, 5].map((perRun) => {
+    const measured = stressed('none', 10_000, perRun);
+    const { cluster } = ofModel('hashicorp', {}, 2000, perRun === 0).cell;
+    return { ...measured, cell: { ...measured.cell, cluster } };
+  }) as [CellResult, CellResult];
+  t.is(outcomeOf(before, now), 'regressed note');
+});
