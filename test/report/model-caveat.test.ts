@@ -95,3 +95,17 @@ test('regression: every view of a removed etcd leader has the caveat, and the ve
   for (const view of views) t.regex(JSON.stringify(view), caveat);
   t.notRegex(JSON.stringify(checkResult(result)), caveat);
 });
+
+test('regression: a comparison gives the caveat only to the result that needs it', (t) => {
+  const measured = caseOf('etcd', { fault: 'disk-stall' });
+  const inside = resultOf('bench', [measured]);
+  const outside = resultOf('bench', [{ ...measured, hasOlderHosts: true }]);
+  for (const [a, b, subject] of [
+    [outside, inside, 'The figures of etcd in the first result'],
+    [inside, outside, 'The figures of etcd in the second result'],
+    [outside, outside, 'The figures of etcd'],
+  ] as const) {
+    const text = JSON.stringify(comparisonReport(compareCases([a], [b], 0), 0).blocks);
+    t.deepEqual([...(text.match(/The figures of .*?(?= reflect)/gu) ?? [])], [subject]);
+  }
+});

@@ -64,7 +64,7 @@ export function comparisonReport(
       verdictOf(comparison, maxRegression),
       ...describePossibleRegression(comparison).map((text) => say(text, 'quiet')),
       ...doubled(cells),
-      ...modelCaveat(tables.flatMap(({ a, b }) => [...a, ...b])).map((text) => say(text)),
+      ...modelCaveats(tables).map((text) => say(text)),
       ...(files === undefined ? [] : [describeFiles(files)]),
       ...(cells.length > 1
         ? [overviewTable(cells), ...setup, ...onPage(...details)]
@@ -72,6 +72,16 @@ export function comparisonReport(
       ...(cells.length === 0 ? [] : onPage(say(method, 'quiet'))),
     ],
   };
+}
+
+/** Returns one caveat for both results, unless theirs differ. The first turn of a case stands for its repetitions. */
+function modelCaveats(tables: readonly Table[]): string[] {
+  const [first = [], second = []] = (['a', 'b'] as const).map((side) => [
+    ...new Set(tables.flatMap((table) => table[side].slice(0, 1))),
+  ]);
+  return modelCaveat(first)[0] === modelCaveat(second)[0]
+    ? modelCaveat(first)
+    : [...modelCaveat(first, 'first'), ...modelCaveat(second, 'second')];
 }
 
 const differentClients =

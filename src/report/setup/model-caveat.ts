@@ -6,8 +6,11 @@ import type { CellResult } from '../../lab/result/result.js';
 
 type Measured = Pick<CellResult, 'cell' | 'hasOlderHosts'>;
 
-/** Returns one sentence if some of these cases ran a model outside its scope, and otherwise nothing. */
-export function modelCaveat(cells: readonly Measured[]): string[] {
+/**
+ * Returns one sentence if some of these cases ran a model outside its scope, and otherwise nothing.
+ * @param side The side of a comparison to which the sentence is limited.
+ */
+export function modelCaveat(cells: readonly Measured[], side?: 'first' | 'second'): string[] {
   const outside = cells.filter(isOutsideModel);
   const designs = [...new Set(outside.map(({ cell }) => designOf(cell.cluster)))];
   if (designs.length === 0) return [];
@@ -22,8 +25,9 @@ export function modelCaveat(cells: readonly Measured[]): string[] {
       )
     );
   });
+  const where = side === undefined ? '' : ` in the ${side} result`;
   return [
-    `The figures of ${listed(subjects)} reflect electorate's messages, storage, handover or CPU cost, and may not hold for the ${designs.length === 1 ? 'library' : 'libraries'}.`,
+    `The figures of ${listed(subjects)}${where} reflect electorate's messages, storage, handover or CPU cost, and may not hold for the ${designs.length === 1 ? 'library' : 'libraries'}.`,
   ];
 }
 
