@@ -4,6 +4,7 @@
  */
 import { situations } from '../../lab/core-simulator/situations.js';
 import { isFaultInduced } from '../../lab/result/election.js';
+import { hasKeptLeader } from '../../lab/result/kept-leader.js';
 import type { CellResult, JudgedSituation, Result } from '../../lab/result/result.js';
 import { differenceOf, type Difference } from '../../lab/result/difference.js';
 import { caseFindings } from '../../lab/verdict/findings.js';
@@ -21,7 +22,7 @@ export function ablationReport(result: Result): Report {
   const { cells, complete } = result;
   const title = 'Ablation: effect of each protocol feature on election latency';
   const [full, ...others] = cells;
-  const incomplete = complete ? [] : cells.filter(isIncomplete);
+  const incomplete = complete ? [] : cells.filter((each) => isIncomplete(each) && !hasKeptLeader(each));
   const finished = others.filter((side) => !incomplete.includes(side));
   const parts = incomplete.length === 0 ? '' : `Incomplete: ${namesOf(incomplete)}. `;
   const missing = resultAlerts(
@@ -36,8 +37,11 @@ export function ablationReport(result: Result): Report {
       blocks: [...missing, say('Ended before any feature was fully measured.', 'answer')],
     };
   const sides = finished.flatMap((side) => variantOf(full, side) ?? []);
-  const open = finished.filter((each) => !sides.some(({ side }) => side === each));
-  const rows = sides.filter(isSignificant).map((each) => rowOf(each.side, formatDifference(each)));
+  const isKept = hasKeptLeader(full);
+  const open = isKept ? [] : finished.filter((each) => !sides.some(({ side }) => side === each));
+  const rows = isKept
+    ? finished.filter((each) => !hasKeptLeader(each)).map((each) => rowOf(each, ''))
+    : sides.filter(isSignificant).map((each) => rowOf(each.side, formatDifference(each)));
   const head = ['Election latency, ms', 'p50', 'max', 'mean', 'difference (95 % CI)'];
   return {
     title,
@@ -45,7 +49,12 @@ export function ablationReport(result: Result): Report {
     blocks: [
       ...missing,
       ...unelectedAlert(result),
-      say(headline(sides, complete), 'answer'),
+      say(
+        isKept
+          ? 'With all features, the leader stayed. The table lists the variants that lost it.'
+          : headline(sides, complete),
+        'answer',
+      ),
       say(describeFault(cells), 'quiet'),
       ...noteOmittedFaults(
         [{ type: 'table', head, rows: [rowOf(full, ''), ...rows], ...notesOf(sides, open) }],

@@ -79,3 +79,13 @@ test.serial('a comparison fails only if the second result alone keeps its leader
   t.is(compare(keeps, keeps).length, 1);
   t.deepEqual(warnings, []);
 });
+
+test.serial('regression: an ablation whose leader stays does not ask for more elections', async (t) => {
+  const result = await runExperiment('bench', [
+    stalled({ design: 'hashicorp' }),
+    stalled({ design: 'hashicorp', rules: { heartbeatsIgnoreDisk: false } }),
+  ]);
+  const text = JSON.stringify(reportOf({ ...result, experiment: 'ablate' }).blocks);
+  t.regex(text, /With all features, the leader stayed/u);
+  t.notRegex(text, /too few elections/iu);
+});
