@@ -8,7 +8,7 @@ import { isSettled } from '../src/lab/core-simulator/settled.js';
 import type { World } from '../src/lab/core-simulator/world.js';
 import type { Cell } from '../src/lab/model/cell.js';
 import { resolveCell } from '../src/lab/run/cell.js';
-import { createWorld } from '../src/lab/run/simulated.js';
+import { createWorld } from '../src/lab/run/simulated-world.js';
 import type { NodeId } from '../src/raft/brands.js';
 import { invariant } from '../src/raft/invariant.js';
 import { drawBetween } from '../src/raft/random.js';

@@ -7,7 +7,7 @@ import { refuseOption } from '../base/options/option-table.js';
 import type { Options } from './command.js';
 
 /**
- * Gives each case under a load a number of elections, and all of them the placement that any load needs.
+ * Gives each real case under a load a number of elections, and all of them the placement that any load needs.
  * @throws {ElectorateError} `invalidOption`
  */
 export function benchCases(cases: readonly Options[]): readonly Options[] {
@@ -16,7 +16,8 @@ export function benchCases(cases: readonly Options[]): readonly Options[] {
   refuseBareLevels('contention', texts);
   const loads = texts.map((text) => readContention(text));
   return cases.map((each) => {
-    const { durationMs, writes, system, cluster = {} } = each;
+    const { durationMs, engine, writes, system, cluster = {} } = each;
+    if (engine === 'simulation') return each;
     if (durationMs !== undefined && writes !== true)
       refuseOption(
         'durationMs',

@@ -92,7 +92,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       '# More examples',
       'bench --elections 300 --fail-above p99=200ms',
       'bench --fault hang --duration 2min --json elections.json',
-      'bench --engine simulation --election-timeout 50,150,500',
+      'bench --engine simulation --contention hog:~80/~1000@all',
       'bench --engine simulation --design standard,vanilla,etcd',
       'bench --rule pre-vote=off,on --link-delay 10',
       'bench --system electorate,etcd --elections 20',

@@ -16,15 +16,21 @@ const synonyms: readonly (readonly [foreign: RegExp, flags: readonly string[]])[
 export function suggestSynonyms(command: Command): void {
   const fail = command.error.bind(command);
   command.error = (message, details) => {
-    const flag = details?.code === 'commander.unknownOption' ? synonymIn(command) : undefined;
-    return fail(flag === undefined ? message : `${message.split('\n')[0]}\n(Did you mean ${flag}?)`, details);
+    const meant = details?.code === 'commander.unknownOption' ? synonymIn(command) : undefined;
+    return fail(
+      meant === undefined ? message : `${message.split('\n')[0]}\n(Did you mean ${meant}?)`,
+      details,
+    );
   };
 }
 
-function synonymIn({ args, options }: Command): string | undefined {
+function synonymIn(command: Command): string | undefined {
+  const { args, options } = command;
   // Commander has removed the known flags, and reports the first of the others.
   const unknown = args.find((arg) => /^-./u.test(arg)) ?? '';
   const word = unknown.toLowerCase().replaceAll(/^-+(?:num-)?|=.*/gsu, '');
+  if (word === 'engine' && command.name() === 'stress')
+    return 'electorate bench --engine simulation --contention hog:~80/~1000@all';
   const [, flags = []] = synonyms.find(([foreign]) => foreign.test(word)) ?? [];
   return flags.find((flag) => options.some(({ long }) => long === flag));
 }

@@ -95,6 +95,11 @@ export async function runAndReport(
     onCluster: page?.attach,
     onTurn: ({ cell, share }) =>
       progress.update(share, () => (name === 'stress' ? `under ${cell.name}` : cell.name || 'measuring')),
+    onProgress: ({ cell, share }) =>
+      progress.update(
+        share,
+        () => `${combinations.length > 1 ? `${cell.name}: ` : ''}counting false elections`,
+      ),
     onElection: (election, { share, cell }, soFar) => {
       // The elections of a stress run arrive just before that run, and mean nothing without it.
       if (cell.runs === null) void resultFile?.savePartialIfDue(soFar, share);

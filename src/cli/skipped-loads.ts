@@ -17,7 +17,8 @@ export async function announceSkippedLoads(
   const skippedByReason = new Map<string, string[]>();
   const working = new Map<string, string>();
   const caveats = new Set<string>();
-  for (const text of new Set(cells.map(({ contention }) => contention))) {
+  const real = cells.filter(({ engine }) => engine !== 'simulation');
+  for (const text of new Set(real.map(({ contention }) => contention))) {
     if (text === null || text === 'none') continue;
     const unavailable = await whyUnavailable(text);
     // Ctrl-C may have killed a process of the trial.

@@ -15,6 +15,8 @@ export interface DutyCycle {
   readonly forMs: number;
   readonly everyMs: number;
   readonly random: boolean;
+  /** Set if the lengths are exponentially distributed with the mean `forMs`. Only a simulation supports that. */
+  readonly hasRandomLength?: true;
 }
 
 interface Schedule<Target> {
@@ -56,7 +58,7 @@ export const keptPauses = 256;
  * A postponed pause is tried this often per period. If it began with the next leader's election instead, it would
  * prolong every failover that it had waited for.
  */
-const attemptsPerPeriod = 10;
+export const attemptsPerPeriod = 10;
 
 /**
  * Calls `pause` on the schedule until `end`, which waits for the running calls and rejects if one threw. A late pause
@@ -72,7 +74,7 @@ export function schedulePauses<Target>(
   const elapsedMs = (): number => loop.nowMs() - originMs;
   const logs: BegunPause<Target>[][] = [];
   const run = async (find: () => Target | null, turn: number, signal: AbortSignal): Promise<void> => {
-    const starts = startsOf(schedule, turn);
+    const starts = startsOf(cycle, schedule.seed, turn, targets.length);
     let [dueMs, nextMs] = [starts.next().value, starts.next().value];
     let earliestMs = 0;
     const log: BegunPause<Target>[] = [];
@@ -112,10 +114,15 @@ export function schedulePauses<Target>(
   };
 }
 
-/** Yields when each pause of one target is due, in ms since the load began. */
-function* startsOf({ cycle, seed, targets }: Schedule<unknown>, turn: number): Generator<number, never> {
+/** Yields when each pause of one of `turns` targets is due, in ms since the load began, for both engines. */
+export function* startsOf(
+  cycle: DutyCycle,
+  seed: number,
+  turn: number,
+  turns: number,
+): Generator<number, never> {
   const { forMs, everyMs } = cycle;
-  const turnMs = everyMs / targets.length;
+  const turnMs = everyMs / turns;
   if (!cycle.random) {
     // The first target's pauses end with the periods, so a run of N periods has N whole pauses.
     const firstMs = (2 * everyMs - forMs - turn * turnMs) % everyMs;
@@ -123,10 +130,10 @@ function* startsOf({ cycle, seed, targets }: Schedule<unknown>, turn: number): G
   }
   // All targets draw the same sequence, and take its pauses in turn. Those overlap only if fixed ones would.
   const random = createRandom(seed);
-  const minStepMs = forMs <= turnMs ? forMs : forMs / targets.length;
+  const minStepMs = forMs <= turnMs ? forMs : forMs / turns;
   for (let count = 0, atMs = -minStepMs; ; count += 1) {
     atMs += minStepMs + drawGapMs(turnMs - minStepMs, random);
-    if (count % targets.length === turn) yield atMs;
+    if (count % turns === turn) yield atMs;
   }
 }
 

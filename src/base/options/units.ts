@@ -4,7 +4,7 @@
 export type Units = Readonly<Record<string, number>>;
 
 /** The units of a time, in milliseconds. */
-export const timeUnits: Units = { ms: 1, s: 1_000, m: 60_000, min: 60_000, h: 3_600_000 };
+export const timeUnits: Units = { ms: 1, s: 1_000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000 };
 
 const number = /^(?<digits>[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?) ?(?<unit>[a-z%]*)$/iu;
 

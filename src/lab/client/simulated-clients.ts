@@ -98,6 +98,11 @@ export class SimulatedClients {
     return this.#acknowledged.find(counts) ?? null;
   }
 
+  /** Discards the acknowledgements so far, which would fill the memory in a long run. */
+  forget(): void {
+    this.#acknowledged.length = 0;
+  }
+
   #write(guess: LeaderGuess): void {
     const world = this.#world;
     const sentMs = world.nowMs;

@@ -121,3 +121,34 @@ function clashes(a: LoadGenerator, b: LoadGenerator): boolean {
     !(a.nodes === 'leader' && b.nodes === 'follower') && !(a.nodes === 'follower' && b.nodes === 'leader')
   );
 }
+
+/** @throws {ElectorateError} `invalidOption` if the engine cannot apply one of the loads. */
+export function checkEngine(
+  { text, generators }: Contention,
+  isSimulated: boolean,
+  hasClients: boolean,
+): void {
+  if (!isSimulated) {
+    const fixed = text.replaceAll(':~', ':');
+    if (fixed === text) return;
+    refuseOption(
+      'contention',
+      text,
+      `to have pauses of a fixed length, as in ${fixed} (only a simulation draws random lengths)`,
+    );
+  }
+  for (const load of generators) {
+    if (load.simulated?.pauses === 'disk' && !hasClients)
+      refuseOption(
+        'contention',
+        load.text,
+        'to come with `clients` in a simulation, because a disk stall delays only writes',
+      );
+    if (load.simulated !== undefined) continue;
+    const instead =
+      load.takes === 'disk'
+        ? 'disk:200/~1000@all (or set `storeDelay`)'
+        : 'hog:~80/~1000@all, because virtual time has no CPU to compete for';
+    refuseOption('contention', load.text, `in a simulation to be a pause such as ${instead}`);
+  }
+}

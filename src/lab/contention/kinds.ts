@@ -151,6 +151,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
         text: `hog:${dutyCycleText(cycle)}${targetText(nodes)}`,
         nodes,
         takes: 'processor',
+        simulated: { pauses: 'node', cycle, isShared: false },
         begin: (context) => pauseNodes(context, 'hog', cycle),
         evaluate: ({ burdened, durationMs }) => {
           const blocked = burdened.map(({ node, blockedMs }) => ({ node, amount: blockedMs }));
@@ -326,6 +327,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
         return {
           ...common,
           kind: 'stalled disk',
+          simulated: { pauses: 'disk', cycle, isShared },
           text: `disk:${dutyCycleText(cycle)}${isShared ? '' : targetText(nodes)}`,
           begin: (context) => pauseNodes(context, 'disk', cycle, isShared),
           evaluate: ({ writesMs }) => writeEvidence(writesMs, minShare * cycle.forMs),

@@ -51,7 +51,7 @@ export function niceOf(level: Level): number {
     : refuse(level, 'to have a priority from @nice-20 (highest) to @nice19 (lowest), or none');
 }
 
-/** Parses a duty cycle: `100/500`, or `100/~500` for random intervals. */
+/** Parses a duty cycle: `100/500`, or `100/~500` for random intervals, or `~100/500` for random lengths. */
 export function dutyCycleOf(level: Level): DutyCycle {
   return (
     parseDutyCycle(level.amount) ??
@@ -66,14 +66,15 @@ export function dutyCycleOf(level: Level): DutyCycle {
 export function parseDutyCycle(amount: string): DutyCycle | null {
   const [first = '', second = '', ...rest] = amount.split('/');
   const random = second.startsWith('~');
-  const forMs = numberOf(first);
+  const hasRandomLength = first.startsWith('~');
+  const forMs = numberOf(hasRandomLength ? first.slice(1) : first);
   const everyMs = numberOf(random ? second.slice(1) : second);
   const isValid = rest.length === 0 && forMs > 0 && everyMs > forMs && everyMs <= maxBurdenMs;
-  return isValid ? { forMs, everyMs, random } : null;
+  return isValid ? { forMs, everyMs, random, ...(hasRandomLength && { hasRandomLength }) } : null;
 }
 
-export function dutyCycleText({ forMs, everyMs, random }: DutyCycle): string {
-  return `${forMs}/${random ? '~' : ''}${everyMs}`;
+export function dutyCycleText({ forMs, everyMs, random, hasRandomLength }: DutyCycle): string {
+  return `${hasRandomLength ? '~' : ''}${forMs}/${random ? '~' : ''}${everyMs}`;
 }
 
 /** @param otherwise The default target, or null if a target is required. */

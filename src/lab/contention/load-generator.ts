@@ -1,5 +1,6 @@
 /** The type of one part of a contention: a load that competes with a cluster for CPU time, memory or disk. */
 import type { Cluster } from '../../cluster/cluster.js';
+import type { DutyCycle } from '../../cluster/pause-schedule.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { IdleNeighbours } from './burners.js';
 import type { NodeContainer } from './containers/node-container.js';
@@ -21,6 +22,8 @@ export type LoadGenerator = {
   readonly nodes: NodeChoice | null;
   /** The resource that this load takes away. Waits for any other resource are attributed to the machine. */
   readonly takes: Resource;
+  /** What the load does in virtual time. Absent if it needs a real machine. */
+  readonly simulated?: SimulatedLoad;
 } & (Restricted | { readonly refusal?: never }) &
   (
     | {
@@ -94,4 +97,12 @@ export interface ExternalLoad extends AsyncDisposable, Pick<RunningLoad, 'pauses
   begin(seed: number): void;
   /** Stops the load, and resolves with the evidence once the process runs normally again. */
   end(): Promise<Evidence>;
+}
+
+/** A load that consists only of pauses. */
+export interface SimulatedLoad {
+  readonly pauses: 'node' | 'disk';
+  readonly cycle: DutyCycle;
+  /** Whether its nodes pause at the same time, instead of taking turns. */
+  readonly isShared: boolean;
 }

@@ -63,7 +63,8 @@ export function suspend(kind: keyof typeof suspenders, level: Level): LoadGenera
     refuse(level, 'to have no @target, because it applies to the whole process (stop takes a target)');
   const nodes = level.target === null ? null : nodesOf(level, null);
   const substitute = `${kind === 'freeze' ? 'stop' : 'hog'}:${dutyCycleText(cycle)}${pauseTargetText(nodes)}`;
-  const common = { kind, takes: 'all', substitute, refusal: suspenders[kind].refusal } as const;
+  const simulated = { pauses: 'node', cycle, isShared: nodes === null } as const;
+  const common = { kind, simulated, takes: 'all', substitute, refusal: suspenders[kind].refusal } as const;
   if (nodes !== null) return { ...common, text: text + targetText(nodes), ...stopOn(nodes, cycle) };
   return {
     ...common,

@@ -103,6 +103,21 @@ export class World {
    */
   run(forMs: number, until?: () => boolean): boolean {
     const endNs = this.#timeline.nowNs + Math.round(forMs * 1e6);
+    const { actions } = this.#timeline;
+    if (actions !== null)
+      while (actions.nextNs <= endNs) {
+        if (this.#dispatchUpTo(actions.nextNs, until)) return true;
+        actions.pop()?.run();
+      }
+    return this.#dispatchUpTo(endNs, until);
+  }
+
+  /** Calls `action` at a virtual time, after the events of that moment. Only an action may call this during `run`. */
+  at(atMs: number, action: () => void): void {
+    this.#timeline.plan(Math.max(this.nowNs, Math.ceil(atMs * 1e6)), action);
+  }
+
+  #dispatchUpTo(endNs: number, until?: () => boolean): boolean {
     while (this.#timeline.queue.nextNs <= endNs) {
       const event = this.#timeline.queue.pop();
       if (event === undefined) break;

@@ -107,10 +107,7 @@ export const injectors: Readonly<Record<FaultName, Injector>> = {
   },
   'disk-stall': {
     inject: stallDisk,
-    simulate: (world, leader) => {
-      world.stallDisk(leader, foreverMs);
-      world.propose(leader, null);
-    },
+    simulate: simulateDiskStall,
   },
   start: {
     inject: null,
@@ -222,6 +219,19 @@ async function writeUntilStalled(
       await heldSleep(cluster.options.heartbeatMs);
     }
   }
+}
+
+/** As on threads, the write is repeated until it blocks, because a leader refuses it right after a long pause. */
+function simulateDiskStall(world: World, leader: NodeId): void {
+  const node = world.node(leader);
+  const write = (): void => {
+    world.propose(leader, null);
+    world.at(world.nowMs + node.state.options.heartbeatMs, () => {
+      if (node.state.role === 'leader' && node.suspended === null) write();
+    });
+  };
+  world.stallDisk(leader, foreverMs);
+  write();
 }
 
 /**

@@ -75,7 +75,7 @@ export interface Cell {
   readonly elections: number | null;
   /** The requested number of contention or throughput runs. Null for other cases, and if `elections` is set. */
   readonly runs: number | null;
-  /** The duration of each run or, without runs, of the whole case, in ms. Null if `elections` is set. */
+  /** The duration of each run or, without runs, of the whole case, in ms. On threads, null if `elections` is set. */
   readonly durationMs: number | null;
   /** Whether leader faults were injected for 10 s after the contention ended. */
   readonly recovery: boolean;

@@ -401,7 +401,7 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   suspensionsMs: maybe(listOf(number)),
   hasPreparedData: maybe(boolean),
   hasOlderHosts: maybe(boolean),
-  stability: maybe(object({ durationMs: number, falseElections: number })),
+  stability: maybe(object({ durationMs: number, falseElections: number, loads: maybe(listOf(load)) })),
   reusedThreads: maybe(boolean),
   lostLeaders: maybe(number),
   lastPause: maybe(oneOf(['judged'] as const)),

@@ -7,7 +7,7 @@ import type { Cell } from '../model/cell.js';
 import type { Election, Lateness, Mark, Phases } from './election.js';
 import type { Ideal } from './ideal.js';
 import type { Machine } from './machine.js';
-import type { Run } from './run.js';
+import type { Run, RunLoad } from './run.js';
 import type { Summary } from './statistics.js';
 import type { RejectedWrites, Trouble } from './trouble.js';
 
@@ -57,7 +57,7 @@ export interface CellResult {
   readonly cell: Cell;
   /** Every observed election, including false elections (`fault: null`). Empty for a throughput case. */
   readonly elections: readonly Election[];
-  /** One entry per contention run. With `cell.elections`, each turn that was not suspended is one run. Empty without contention. */
+  /** One entry per contention run. With `cell.elections`, each turn that was not suspended is one run. Empty without contention, and in a simulation. */
   readonly runs: readonly Run[];
   /** One entry per throughput run. Empty for other cases. */
   readonly throughput: readonly Throughput[];
@@ -91,7 +91,14 @@ export interface CellResult {
    * in `elections`. Absent on threads, if that cluster got no leader, while the experiment is running, and in
    * results of earlier releases.
    */
-  readonly stability?: { readonly durationMs: number; readonly falseElections: number } | undefined;
+  readonly stability?:
+    | {
+        readonly durationMs: number;
+        readonly falseElections: number;
+        /** What each load did in that run. Absent without a load. */
+        readonly loads?: readonly RunLoad[] | undefined;
+      }
+    | undefined;
   /**
    * How often the system of `bench --system` lost its leader without an injected fault, with or without a load. Polls
    * can miss a short loss, so it is a lower bound. Absent if unknown: for other cases, and in results of earlier releases.

@@ -51,6 +51,8 @@ export interface Task {
    * because elections that follow it in the same thread are slower.
    */
   readonly deferStability?: (stability: () => CellResult['stability']) => void;
+  /** Called with the completed fraction of a long run that counts false elections. */
+  readonly advancedStability?: (share: number) => void;
   /** Called with the number of leaders that a system has lost without a fault since the last call, even if it is 0. */
   readonly lostLeaders?: (count: number) => void;
   /** Called with each trial that is no sample, because the leader changed before its fault. */
@@ -98,6 +100,8 @@ export class CellLog {
   includesSuspensions = false;
   reusedThreads: boolean | undefined;
   stability: (() => CellResult['stability']) | undefined;
+  /** The completed fraction of a long run that counts false elections, or 1 if the case has none. */
+  stabilityShare = 1;
   lostLeaders: number | undefined;
   droppedTrials = 0;
   trouble: readonly Trouble[] = [];
@@ -136,6 +140,11 @@ export class CellLog {
       return this.runs.some(({ missing }) => missing !== null) ? 1 : this.#faultInduced / elections;
     if (runs !== null) return (this.runs.length + this.throughput.length) / runs;
     return Math.min(1, this.#timeMs() / (durationMs ?? 1));
+  }
+
+  /** Like {@link share}, but it also waits for the count of false elections, which runs beside the elections. */
+  get progress(): number {
+    return this.#failure === null ? Math.min(this.share, this.stabilityShare) : 1;
   }
 
   get failure(): ElectorateError | null {

@@ -67,10 +67,10 @@ const table = {
     about: 'whether the surviving nodes have equal logs; with different logs only half can win',
   },
   /**
-   * The number of elections to measure, from 1 to 1,000,000. Cannot be combined with `durationMs` or
-   * `writes`. With `contention`, it makes the case a benchmark under that load instead of a stress test.
+   * The number of elections to measure, from 1 to 1,000,000. Cannot be combined with `writes` or, on
+   * threads, `durationMs`. With `contention`, it makes the case a benchmark under that load instead of a stress test.
    *
-   * @default 60, or 1000 in a simulation; none with `contention`
+   * @default 60, or 1000 in a simulation; none with `contention` on threads
    */
   elections: {
     type: 'count',
@@ -234,7 +234,7 @@ const table = {
    * `cluster.placement` to `'processes'`.
    *
    * With `elections`, the case measures the election latency under the load, as it would without one. `fault` then
-   * defaults to `'crash'`, and `runs` of the result verify the load.
+   * defaults to `'crash'`, and `runs` of the result verify the load. A simulation takes only pauses.
    *
    * @default null
    */
@@ -259,19 +259,19 @@ const table = {
   /**
    * How long to measure, in ms, from 500 to 3,600,000. For elections it replaces `elections`. With
    * `contention` it is the length of each run. With `writes` it is the length of the write phase and of the
-   * read phase, at most 60,000. Needs the engine `'threads'`.
+   * read phase, at most 60,000. In a simulation it is the length of the run that counts false elections: up to a week
+   * without `clients`, and by default 1,000 periods of the load, at most an hour.
    *
    * @default no time limit, 2000 with `writes`, 10000 with `contention`
    */
   durationMs: {
     type: 'number',
     min: 500,
-    // All events of a run stay in memory until it ends.
-    max: 3_600_000,
+    max: 604_800_000,
     defaultText: 'no limit; 2000 with writes; 10000 under contention',
     flag: '--duration <ms>',
     about:
-      'measure for this long instead of counting elections; with writes: length of the write and read phases',
+      'measure for this long instead of counting elections; with writes: length of the write and read phases; in a simulation: how long to count false elections',
   },
   /**
    * Injects leader faults for 10 s after the contention has ended, and reports their latency as

@@ -1,6 +1,12 @@
 /** Resolves the options of a cell (one benchmark case), and refuses those that conflict. */
 import { checkNiceness } from '../../runtime/supervision/priority.js';
-import { checkNodes, needsProcesses, readContention, type Contention } from '../contention/contentions.js';
+import {
+  checkEngine,
+  checkNodes,
+  needsProcesses,
+  readContention,
+  type Contention,
+} from '../contention/contentions.js';
 import { fixedDelay, resolveDelay, type Delay } from '../../base/options/delay.js';
 import { refuseOption } from '../../base/options/option-table.js';
 import {
@@ -38,7 +44,7 @@ export function resolveCell(options: CellOptions): Cell {
         ...(given.rate === undefined ? {} : { perSecond: given.rate }),
       }
     : null;
-  const hasRuns = writes !== null || (contention !== null && given.elections === undefined);
+  const hasRuns = writes !== null || (contention !== null && !isSimulated && given.elections === undefined);
   const fault = given.fault ?? (hasRuns ? null : defaultFault);
   if ((fault !== null || recovery) && cluster.voters.length < 3) {
     refuseOption(
@@ -67,7 +73,11 @@ export function resolveCell(options: CellOptions): Cell {
     );
   if (writes !== null) checkWrites(writes, given.durationMs, cluster);
   checkApplicable(given, fault, contention);
-  if (contention !== null) checkNodes(contention, [...cluster.voters, ...cluster.learners]);
+  checkDuration(given);
+  if (contention !== null) {
+    checkEngine(contention, isSimulated, isGiven(given.clients));
+    checkNodes(contention, isSimulated ? cluster.voters : [...cluster.voters, ...cluster.learners]);
+  }
   const network = resolveNetwork(given, cluster);
   const hasNoLocalLinks = Object.values(network.regions ?? {}).every(({ length }) => length === 1);
   // Simulated clients reach the nodes with the link delay.
@@ -104,7 +114,7 @@ export function resolveCell(options: CellOptions): Cell {
     ...network,
     storeDelay: delayOf('storeDelay', caseDefaults.simulatedMs.storeDelay),
     elections:
-      hasRuns || given.durationMs !== undefined
+      hasRuns || (given.durationMs !== undefined && !isSimulated)
         ? null
         : (given.elections ?? (isSimulated ? 1000 : defaultElections)),
     runs: hasRuns ? (given.runs ?? (writes === null ? 1 : 5)) : null,
@@ -168,11 +178,23 @@ function checkWrites(
     refuseOption('stateMachine', stateMachine, 'to be omitted with `writes`, which uses the built-in map');
 }
 
+/** A run in real time keeps all its events in memory, and simulated clients slow a run down many times. */
+const maxBusyRunMs = 3_600_000;
+
+function checkDuration({ durationMs = 0, engine, clients }: GivenOptions): void {
+  if (durationMs > maxBusyRunMs && (engine !== 'simulation' || isGiven(clients)))
+    refuseOption(
+      'durationMs',
+      durationMs,
+      `to be at most ${maxBusyRunMs} (an hour), except in a simulation without \`clients\``,
+    );
+}
+
 /** Refuses the first option that is set but would have no effect in this cell. */
 function checkApplicable(given: GivenOptions, fault: Cell['fault'], contention: Contention | null): void {
   const isSimulated = given.engine === 'simulation';
   const isContended = contention !== null;
-  const isCounted = given.elections !== undefined;
+  const isCounted = given.elections !== undefined || isSimulated;
   const isStart = fault !== null && faults[fault].leader === 'none';
   const preparing = faultNames.filter((name) => faults[name].takesPreparedLogs);
   const injected = ['linkDelay', 'linkLoss', 'regions', 'storeDelay'] as const;
@@ -184,16 +206,17 @@ function checkApplicable(given: GivenOptions, fault: Cell['fault'], contention: 
     [isSimulated, 'in a simulation, which runs no state machine', ['clientCommands']],
     [!isGiven(given.clients), 'without `clients`', ['clientIntervalMs', 'clientCommands']],
     [!isContended && !given.writes, 'without `contention` or `writes`', ['runs']],
-    [given.durationMs !== undefined, 'with `durationMs`', ['elections']],
+    [given.durationMs !== undefined && !isSimulated, 'with `durationMs`', ['elections']],
     [!isContended, 'without `contention`', ['recovery']],
     [isContended && !isCounted, 'under contention without `elections`', injected],
+    [isSimulated, 'in a simulation', ['writes', 'runs', 'recovery']],
+    [isSimulated && isContended && given.logs === 'different', 'in a simulation with `contention`', ['logs']],
     [isCounted, 'with `elections`', ['runs', 'recovery']],
     [
       contention?.generators.some(({ kind }) => kind === 'disk') === true,
       'with the load disk',
       ['storeDelay'],
     ],
-    [isSimulated, 'in a simulation', ['contention', 'writes', 'durationMs']],
     [isStart, "with the fault 'start'", ['clients']],
     [
       isStart && !isSimulated,

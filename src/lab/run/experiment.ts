@@ -47,6 +47,8 @@ export interface ExperimentRun {
   readonly onElection?:
     // An optional parameter would make `soFar` possibly undefined in every callback.
     ((election: Election, progress: ExperimentProgress, ...soFar: (() => Result)[]) => void) | undefined;
+  /** Called repeatedly while a simulation counts false elections. */
+  readonly onProgress?: ((progress: ExperimentProgress) => void) | undefined;
   /**
    * Called when a cluster has started in this process, before it is measured. Not called for simulations or
    * contention runs.
@@ -165,7 +167,14 @@ export async function runCells(
   experiment: Result['experiment'],
   cells: readonly Cell[],
   takeTurn: (cell: Cell, task: Task) => Promise<void>,
-  { onTurn, onElection, onCluster, onResult, signal = new AbortController().signal }: ExperimentRun,
+  {
+    onTurn,
+    onElection,
+    onProgress,
+    onCluster,
+    onResult,
+    signal = new AbortController().signal,
+  }: ExperimentRun,
 ): Promise<Result> {
   checkNotBundled();
   const warned = new Set<string>();
@@ -199,7 +208,7 @@ export async function runCells(
     for (const log of [...logs.slice(first), ...logs.slice(0, first)]) {
       if (log.share >= 1) continue;
       const progress = (): ExperimentProgress => {
-        return { cell: log.cell, share: logs.reduce((sum, { share }) => sum + share, 0) / logs.length };
+        return { cell: log.cell, share: logs.reduce((sum, each) => sum + each.progress, 0) / logs.length };
       };
       const { isPrepared, warning } = await inspectDataDir(log.cell);
       log.hasPreparedData ||= isPrepared;
@@ -229,6 +238,10 @@ export async function runCells(
           },
           recordThreadReuse: (reusesThreads) => void (log.reusedThreads = reusesThreads),
           deferStability: (stability) => void (log.stability = stability),
+          advancedStability: (share) => {
+            log.stabilityShare = share;
+            onProgress?.(progress());
+          },
           lostLeaders: (count) => void (log.lostLeaders = (log.lostLeaders ?? 0) + count),
           dropped: () => void (log.droppedTrials += 1),
           exited: (exit) => log.exited(exit),
@@ -286,7 +299,7 @@ function failureOfAll(logs: readonly CellLog[]): ElectorateError {
  * @param whole Converts the result of the stage into a result of the whole experiment.
  */
 export function partOf(
-  { signal, onTurn, onElection, onCluster, onResult }: ExperimentRun,
+  { signal, onTurn, onElection, onProgress, onCluster, onResult }: ExperimentRun,
   fromShare: number,
   untilShare: number,
   whole: (part: Result) => Result,
@@ -298,6 +311,7 @@ export function partOf(
     signal,
     onCluster,
     onTurn: (progress) => onTurn?.(scaled(progress)),
+    onProgress: (progress) => onProgress?.(scaled(progress)),
     onElection: (election, progress, soFar) => onElection?.(election, scaled(progress), () => whole(soFar())),
     onResult: (soFar, progress) => onResult?.(() => whole(soFar()), scaled(progress)),
   };
@@ -337,7 +351,7 @@ function runnerOf({
   writes,
   engine,
 }: Cell): (cell: Cell, turn: Task, pool: SimulationPool) => Promise<void> {
+  if (engine === 'simulation') return simulateElections;
   if (contention !== null) return contend;
-  if (writes !== null) return measureThroughput;
-  return engine === 'simulation' ? simulateElections : measureElections;
+  return writes === null ? measureElections : measureThroughput;
 }

@@ -1,5 +1,6 @@
 /** Records the events of a simulated election, and analyses them. */
 import { causeOf, type Cause } from '../../runtime/actor/cause.js';
+import type { NodeId } from '../../raft/brands.js';
 import type { PersistEffect } from '../../raft/effects.js';
 import type { CoreEvent } from '../../raft/events.js';
 import type { ActorEvent, EventStamp } from '../../runtime/actor/node-events.js';
@@ -95,6 +96,28 @@ export class WorldLog {
   /** Discards the events so far, which precede the election. */
   forget(): void {
     this.#seen.length = 0;
+  }
+
+  /** Discards each node's events up to the moment when it last found a leader. Only a campaign in progress remains. */
+  forgetEarlierElections(): void {
+    const campaigning = new Set<NodeId>();
+    const found = new Set<NodeId>();
+    const kept = this.#seen.toReversed().filter(([{ type }, { node }]) => {
+      if (type === 'leaderKnown' || type === 'ready') found.add(node);
+      if (found.has(node)) return false;
+      if (type === 'suspected' || type === 'roundOpened') campaigning.add(node);
+      return true;
+    });
+    this.forget();
+    for (const each of kept.toReversed()) if (campaigning.has(each[1].node)) this.#seen.push(each);
+  }
+
+  /** Records the end of an injected pause, as a node's thread would report it. */
+  resumed({ id: node, state: { incarnation } }: SimulatedNode, durationMs: number, atMs: number): void {
+    this.#seen.push([
+      { type: 'stalled', durationMs, burdenMs: durationMs, gcMs: 0, omitted: 0 },
+      { id: 0, cause: unknownCause, node, incarnation, atMs },
+    ]);
   }
 
   /**

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
-import { createWorld } from '../../../src/lab/run/simulated.js';
+import { createWorld } from '../../../src/lab/run/simulated-world.js';
 import { fixedDelay } from '../../../src/base/options/delay.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import type { Message } from '../../../src/raft/messages.js';

@@ -10,7 +10,8 @@ import type { Cell } from '../../../src/lab/model/cell.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { ineffectiveOptions } from '../../../src/lab/run/ineffective-options.js';
-import { createWorld, electionJob } from '../../../src/lab/run/simulated.js';
+import { createWorld } from '../../../src/lab/run/simulated-world.js';
+import { electionJob } from '../../../src/lab/run/simulated.js';
 import { merged, optionsOf, rows, type Context } from './option-rows.js';
 
 const contexts = (['threads', 'simulation'] as const).flatMap((engine) =>

@@ -3,7 +3,7 @@ import test from 'ava';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 import { cellOptionTable, type CellOptions } from '../../../src/lab/run/cell-options.js';
 import { ineffectiveOptions } from '../../../src/lab/run/ineffective-options.js';
-import { createWorld } from '../../../src/lab/run/simulated.js';
+import { createWorld } from '../../../src/lab/run/simulated-world.js';
 import { clusterOptionTable, optionsWhere } from '../../../src/base/options/cluster-options.js';
 import { coreOptions } from '../../../src/base/options/core-options.js';
 import { optionLines, type OptionTable } from '../../../src/base/options/option-table.js';
@@ -54,7 +54,7 @@ test('each cluster option that applies to a simulated case reaches its world', (
     t.not(
       JSON.stringify(worldOf(merged(needs, set))),
       JSON.stringify(worldOf(merged(needs))),
-      `Pass \`${option}\` to the world in src/lab/run/simulated.ts, or correct its \`applies.simulatedCase\``,
+      `Pass \`${option}\` to the world in src/lab/run/simulated-world.ts, or correct its \`applies.simulatedCase\``,
     );
   }
 });

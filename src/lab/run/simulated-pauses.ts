@@ -1,0 +1,137 @@
+/** Applies the loads of a case to a simulated cluster, on the schedule that threads have too. */
+import { minRestShare } from '../../base/limits.js';
+import { drawGapMs } from '../../base/options/delay.js';
+import { seedOf, streamOf } from '../../base/random-streams.js';
+import { attemptsPerPeriod, startsOf } from '../../cluster/pause-schedule.js';
+import type { NodeId } from '../../raft/brands.js';
+import { drawBetween } from '../../raft/random.js';
+import { readContention } from '../contention/contentions.js';
+import { chosenNodes, type NodeChoice } from '../contention/level.js';
+import type { SimulatedLoad } from '../contention/load-generator.js';
+import type { SimulatedNode } from '../core-simulator/node.js';
+import type { World } from '../core-simulator/world.js';
+import type { Cell } from '../model/cell.js';
+
+/** One part of a simulated case's contention. */
+export interface PauseLoad extends SimulatedLoad {
+  readonly text: string;
+  readonly nodes: NodeChoice;
+}
+
+/** The part of a schedule that one cluster gets. */
+interface Excerpt {
+  readonly seed: number;
+  /** The leader that `@leader` and `@follower` refer to. */
+  readonly leader: NodeId;
+  /** The pauses that are due from `fromMs` until `untilMs` of the schedule happen, and `fromMs` is now. */
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** Called when a pause of a node ends. */
+  readonly onResume?: ((node: SimulatedNode, pausedMs: number) => void) | undefined;
+}
+
+/** Returns the loads of a simulated case, in the order of its contention. */
+export function pauseLoadsOf({ contention }: Cell): PauseLoad[] {
+  return readContention(contention ?? 'none').generators.flatMap(({ simulated, text, nodes }) =>
+    simulated === undefined ? [] : { ...simulated, text, nodes: nodes ?? 'all' },
+  );
+}
+
+/** Pauses the nodes and disks of a world from construction on, while the caller runs that world. */
+export class SimulatedPauses {
+  /** The loads that have paused a node or delayed a write. */
+  readonly exerted: Set<PauseLoad> = new Set();
+  /** When the pauses that have begun will all have ended, in the world's time. */
+  lastEndMs: number = -Infinity;
+  readonly #world: World;
+  readonly #excerpt: Excerpt;
+  /** The world's time at which the schedule began. */
+  readonly #originMs: number;
+  readonly #shortestExactPeriodMs: number;
+  #unfinishedTurns = 0;
+
+  constructor(world: World, loads: readonly PauseLoad[], excerpt: Excerpt) {
+    this.#world = world;
+    this.#excerpt = excerpt;
+    this.#originMs = world.nowMs - excerpt.fromMs;
+    this.#shortestExactPeriodMs = Math.min(
+      ...loads.map(({ cycle }) => (cycle.random ? Infinity : cycle.everyMs)),
+    );
+    for (const load of loads) {
+      const chosen = chosenNodes(load.nodes, excerpt.leader, world.options.configuration.voters);
+      const nodes = chosen.map((id) => world.node(id));
+      const groups = load.isShared ? [nodes] : nodes.map((node) => [node]);
+      for (const [turn, group] of groups.entries()) this.#schedule(load, group, turn, groups.length);
+    }
+  }
+
+  /** Whether every pause of the excerpt has begun or was left out. */
+  get haveAllBegun(): boolean {
+    return this.#unfinishedTurns === 0;
+  }
+
+  /** Schedules the pauses of one of the targets that take turns. */
+  #schedule(load: PauseLoad, group: readonly SimulatedNode[], turn: number, turns: number): void {
+    const world = this.#world;
+    const { seed, fromMs, untilMs } = this.#excerpt;
+    const { cycle, text } = load;
+    const starts = startsOf(cycle, seedOf(seed, text), turn, turns);
+    const lengths = streamOf(seed, `lengths of ${text} for target ${turn}`);
+    const restedMs = new Map<SimulatedNode, number>();
+    let [dueMs, nextMs, lengthMs] = [0, starts.next().value, 0];
+    while (nextMs < fromMs) nextMs = starts.next().value;
+
+    const planNext = (): void => {
+      [dueMs, nextMs] = [nextMs, starts.next().value];
+      // A pause that is left out uses up its length too, so that all cases of a sweep get the same ones.
+      lengthMs = cycle.hasRandomLength ? drawGapMs(cycle.forMs, lengths) : cycle.forMs;
+      if (dueMs >= untilMs) this.#unfinishedTurns -= 1;
+      else
+        world.at(this.#originMs + dueMs + (cycle.random ? 0 : this.#delayMs(dueMs + cycle.forMs)), attempt);
+    };
+    const attempt = (): void => {
+      const retryMs = world.nowMs + cycle.everyMs / attemptsPerPeriod;
+      const first = load.nodes === 'current-leader' ? world.leader() : group[0];
+      if (first === undefined)
+        return retryMs < this.#originMs + nextMs ? world.at(retryMs, attempt) : planNext();
+      const earliestMs = restedMs.get(first) ?? 0;
+      if (Math.ceil(earliestMs * 1e6) > world.nowNs) return world.at(Math.min(earliestMs, retryMs), attempt);
+      for (const node of load.isShared ? group : [first]) this.#pause(load, node, lengthMs);
+      restedMs.set(first, world.nowMs + lengthMs + minRestShare * (nextMs - dueMs - cycle.forMs));
+      planNext();
+    };
+    this.#unfinishedTurns += 1;
+    planNext();
+  }
+
+  /**
+   * Returns the delay of a pause with an exact period, which would otherwise meet the same phase of the heartbeats for
+   * ever. All pauses that end in one period get the same delay, so those that coincide or take turns still do.
+   */
+  #delayMs(endMs: number): number {
+    const periodMs = this.#shortestExactPeriodMs;
+    // A pause that ends with its period belongs to it, despite any rounding error.
+    const period = Math.ceil(endMs / periodMs - 1e-6);
+    const maxMs = Math.min(this.#world.options.core.heartbeatMs, periodMs);
+    return drawBetween(streamOf(this.#excerpt.seed, `delay of period ${period}`), 0, maxMs);
+  }
+
+  #pause(load: PauseLoad, node: SimulatedNode, forMs: number): void {
+    if (!node.up) return;
+    const world = this.#world;
+    const endMs = world.nowMs + forMs;
+    this.lastEndMs = Math.max(this.lastEndMs, endMs);
+    if (load.pauses === 'node') {
+      const { onResume } = this.#excerpt;
+      world.stall(node.id, forMs);
+      this.exerted.add(load);
+      if (onResume !== undefined) world.at(endMs, () => onResume(node, forMs));
+      return;
+    }
+    // A shorter stall would replace that of the fault `disk-stall`, and so end it.
+    if (node.diskStalledUntilNs < endMs * 1e6) world.stallDisk(node.id, forMs);
+    // The write that a stall delays is still pending just before its end.
+    if (!this.exerted.has(load))
+      world.at(endMs - forMs / 100, () => node.suspended !== null && this.exerted.add(load));
+  }
+}
