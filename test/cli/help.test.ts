@@ -40,6 +40,7 @@ for (const { usage, first, legend = [] } of specs) {
 test('a typo of a flag that the short help omits still gets a suggestion', (t) => {
   t.false(printed('bench', '--help').includes('--niceness'));
   t.regex(printed('bench', '--nicenes', '3'), /Did you mean --niceness\?/u);
+  t.regex(printed('stress', '--engine', 'simulation'), /bench --engine simulation --contention/u);
 });
 
 test('regression: the help of bench offers --runs only with writes', (t) => {

@@ -75,7 +75,7 @@ test.serial('bench refuses what cannot go with a load before anything starts', a
     ['--contention none --duration 5s', /--duration.*--elections/u],
     ['--contention none --runs 2', /--runs/u],
     ['--contention none --writes', /--contention.*--writes/u],
-    ['--contention none --engine simulation', /in a simulation/u],
+    ['--contention burners:1 --engine simulation', /in a simulation/u],
     ['--contention none --fault start', /starts no new nodes/u],
     ['--contention none --page', /--page/u],
     ['--contention disk:5 --store-delay 1', /--store-delay/u],

@@ -266,8 +266,7 @@ const table = {
    */
   durationMs: {
     type: 'number',
-    min: 500,
-    max: 604_800_000,
+    // `resolveCell` checks the range, which depends on other options.
     defaultText: 'no limit; 2000 with writes; 10000 under contention',
     flag: '--duration <ms>',
     about:

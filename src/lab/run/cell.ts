@@ -32,6 +32,7 @@ export const defaultElections = 60;
  */
 export function resolveCell(options: CellOptions): Cell {
   const given = readCellOptions(options);
+  checkDuration(given);
   const { name, engine, logs, recovery } = given;
   const isSimulated = engine === 'simulation';
   const contention = given.contention === null ? null : readContention(given.contention);
@@ -73,7 +74,6 @@ export function resolveCell(options: CellOptions): Cell {
     );
   if (writes !== null) checkWrites(writes, given.durationMs, cluster);
   checkApplicable(given, fault, contention);
-  checkDuration(given);
   if (contention !== null) {
     checkEngine(contention, isSimulated, isGiven(given.clients));
     checkNodes(contention, isSimulated ? cluster.voters : [...cluster.voters, ...cluster.learners]);
@@ -178,16 +178,15 @@ function checkWrites(
     refuseOption('stateMachine', stateMachine, 'to be omitted with `writes`, which uses the built-in map');
 }
 
-/** A run in real time keeps all its events in memory, and simulated clients slow a run down many times. */
-const maxBusyRunMs = 3_600_000;
+const [minDurationMs, hourMs, weekMs] = [500, 3_600_000, 604_800_000];
 
-function checkDuration({ durationMs = 0, engine, clients }: GivenOptions): void {
-  if (durationMs > maxBusyRunMs && (engine !== 'simulation' || isGiven(clients)))
-    refuseOption(
-      'durationMs',
-      durationMs,
-      `to be at most ${maxBusyRunMs} (an hour), except in a simulation without \`clients\``,
-    );
+function checkDuration({ durationMs, engine, clients }: GivenOptions): void {
+  const isSimulated = engine === 'simulation';
+  // A run in real time keeps all its events in memory, and clients make a simulation many times slower.
+  const maxMs = isSimulated && !isGiven(clients) ? weekMs : hourMs;
+  if (durationMs === undefined || (durationMs >= minDurationMs && durationMs <= maxMs)) return;
+  const where = isSimulated && isGiven(clients) ? ' with `clients`' : '';
+  refuseOption('durationMs', durationMs, `to be from ${minDurationMs} to ${maxMs}${where}`);
 }
 
 /** Refuses the first option that is set but would have no effect in this cell. */

@@ -23,7 +23,7 @@ const contexts = (['threads', 'simulation'] as const).flatMap((engine) =>
 );
 
 function isPossible({ engine, placement, kind, fault }: Context): boolean {
-  if (engine === 'simulation' && (kind !== 'elections' || placement === 'processes')) return false;
+  if (engine === 'simulation' && (kind === 'writes' || placement === 'processes')) return false;
   if (kind === 'contention' && fault === 'remove') return false;
   return fault === 'kill' ? placement === 'processes' : fault !== 'start' || kind === 'elections';
 }
@@ -44,7 +44,12 @@ test('each combination of fault, engine, placement and kind is recorded or refus
     const cell = tryCell(optionsOf(context));
     t.is(cell instanceof Error, !isPossible(context), JSON.stringify(context));
     if (cell instanceof Error) continue;
-    const { engine, placement, kind, fault = kind === 'elections' ? 'crash' : null } = context;
+    const {
+      engine,
+      placement,
+      kind,
+      fault = kind === 'elections' || engine === 'simulation' ? 'crash' : null,
+    } = context;
     t.like(cell, { engine, fault, cluster: { placement } });
     t.deepEqual([cell.writes !== null, cell.contention !== null], [kind === 'writes', kind === 'contention']);
   }
@@ -87,8 +92,8 @@ const simulated = (fault: FaultName): Context => ({
 test('each option that a simulation accepts without a warning changes its elections, or reaches its nodes', (t) => {
   // Lost and late messages make rounds fail, so that the options for retries act too.
   const rough: CellOptions = { linkLoss: 0.15, linkDelay: { type: 'uniform', minMs: 1, maxMs: 12 } };
-  // The number of elections is not a property of any one of them.
-  const { elections: _, ...others } = rows;
+  // The amounts to measure are no properties of a single election.
+  const { elections: _count, durationMs: _length, ...others } = rows;
   for (const [option, { set, needs, isRefused, isWarnedOf, shows }] of Object.entries(others)) {
     if (shows === 'label') continue;
     if (shows === 'world') {

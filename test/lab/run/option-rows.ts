@@ -32,8 +32,9 @@ export interface Row {
 }
 
 const isSimulated = ({ engine }: Context): boolean => engine === 'simulation';
+const isStress = ({ kind, engine }: Context): boolean => kind === 'contention' && engine === 'threads';
 const isNotInjected = ({ kind, fault, engine }: Context): boolean =>
-  kind === 'contention' || (fault === 'start' && engine === 'threads');
+  engine === 'threads' && (kind === 'contention' || fault === 'start');
 const inCluster = (cluster: ClusterOptions, rest: Omit<Row, 'set'> = {}): Row => ({
   set: { cluster },
   ...rest,
@@ -68,8 +69,10 @@ export const rows: Readonly<Record<string, Row>> = {
   name: { set: { name: 'other' }, shows: 'label' },
   logs: {
     set: { logs: 'different' },
-    isRefused: ({ kind, fault }) =>
-      kind === 'writes' || (fault ?? (kind === 'elections' && 'crash')) !== 'crash',
+    isRefused: ({ kind, fault, engine }) =>
+      kind === 'writes' ||
+      (kind === 'contention' && engine === 'simulation') ||
+      (fault ?? (kind === 'elections' && 'crash')) !== 'crash',
     isWarnedOf: ({ kind }) => kind === 'contention',
   },
   elections: { set: { elections: 2 }, isRefused: ({ kind }) => kind === 'writes' },
@@ -99,9 +102,9 @@ export const rows: Readonly<Record<string, Row>> = {
     isRefused: isNotInjected,
   },
   storeDelay: { set: { storeDelay: fixedDelay(3) }, isRefused: isNotInjected },
-  runs: { set: { runs: 2 }, isRefused: ({ kind }) => kind === 'elections' },
-  durationMs: { set: { durationMs: 600 }, isRefused: isSimulated },
-  recovery: { set: { recovery: true }, isRefused: ({ kind }) => kind !== 'contention' },
+  runs: { set: { runs: 2 }, isRefused: (context) => context.kind !== 'writes' && !isStress(context) },
+  durationMs: { set: { durationMs: 600 } },
+  recovery: { set: { recovery: true }, isRefused: (context) => !isStress(context) },
 
   nodes: inCluster({ nodes: ['a', 'b', 'c', 'd', 'e'] }),
   learners: real({ learners: 1 }),
