@@ -291,7 +291,6 @@ test('a limit that is malformed, or on a figure that will not be measured, is re
     ['200', 'stress', {}, /needs a run with `--fault`/u],
     ['client-wait=1s', 'bench', {}, /`clients`/u],
     ['client-wait=1s', 'stress', { clients: 0 }, /`clients`/u],
-    ['false-elections=0', 'bench', { engine: 'simulation' }, /only on threads/u],
     ['false-elections=1/min', 'bench', {}, /a count/u],
   ] as const)
     t.throws(

@@ -78,7 +78,8 @@ export function whyLoadUnchecked(cells: readonly CellResult[]): string | null {
   const runs = checks.flatMap((each) => each.runs);
   if (runs.some((run) => !testsContention(contention, run)))
     return 'the load did not fully take effect in the check';
-  const hasLeft = loadsByRun(runs)
+  const hasLeft = checks
+    .flatMap(loadsByRun)
     .flat()
     .some((load) => load.selector === 'leader' && hasLeftLeader(load));
   return hasLeft ? 'only the first leader of the check had the load' : null;

@@ -1,10 +1,12 @@
 /** Finds what keeps the two sides of a benchmark case from being compared. No side effects. */
 import { interruptionsOf } from '../result/system-figures.js';
 import type { Cell } from '../model/cell.js';
+import { asksForStability } from '../result/false-elections.js';
 import type { CellResult } from '../result/result.js';
 import { couldNotTell, isSkipped, loadsByRun, wasJudgedByWaits } from '../result/loads.js';
 import { caseFindings, hasFinding } from '../verdict/findings.js';
 import { reasonSuffix } from '../verdict/words.js';
+import { electionSamples } from './figure-samples.js';
 import { olderMethodsIn } from './older-methods.js';
 import { hasKeptLeader } from '../result/kept-leader.js';
 
@@ -57,14 +59,16 @@ export function caseProblems(first: readonly CellResult[], second: readonly Cell
   const idle = Object.entries({ first, second }).filter(([, turns]) =>
     turns.every((turn) => hasFinding(turn, 'noEffect')),
   );
-  const loads = [...first, ...second].flatMap(({ runs }) => loadsByRun(runs).flat());
+  const loads = [...first, ...second].flatMap((turn) => loadsByRun(turn).flat());
   const isExcused = (turn: CellResult): boolean =>
     olderMethodsIn({ a: [turn], b: first.includes(turn) ? second : first }).some(
       ({ mayMissLoad, older }) => mayMissLoad && older === turn,
-    ) || turn.runs.every((run) => couldNotTell(run) || wasJudgedByWaits(turn.cell.contention, run, loads));
+    ) ||
+    (turn.runs.length > 0 &&
+      turn.runs.every((run) => couldNotTell(run) || wasJudgedByWaits(turn.cell.contention, run, loads)));
   return idle.length === 1 && !idle[0]?.[1].every(isExcused)
     ? [problemOf(cell, 'weak', `had no effective contention in the ${idle[0]?.[0]} result`)]
-    : countingProblems(first, second);
+    : [...countingProblems(first, second), ...stabilityProblems(first, second)];
 }
 
 /** Like {@link caseProblems}, for a case that one side lacks because its release could not have had it. */
@@ -121,6 +125,25 @@ function countingOf(turns: readonly CellResult[]): 'no' | 'a polled' | 'an exact
   const all = interruptionsOf(turns.flatMap(({ runs }) => runs));
   if (all === null) return 'no';
   return all.exact ? 'an exact' : 'a polled';
+}
+
+/** Names false elections that a simulation was asked to count, but that the comparison cannot judge. */
+function stabilityProblems(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem[] {
+  const all = [...first, ...second];
+  if (!all.some(asksForStability)) return [];
+  const { cell } = first[0] as CellResult;
+  if (all.some((turn) => turn.cell.engine !== 'simulation'))
+    return [
+      problemOf(cell, 'note', 'is simulated in only one result, so its false elections are not compared'),
+    ];
+  if (all.every((turn) => hasFinding(turn, 'noEffect')))
+    return [problemOf(cell, 'weak', 'had no effective contention in either result')];
+  return Object.entries({ first, second }).flatMap(([side, turns]) => {
+    const uncounted = turns.find((turn) => !electionSamples(turn).has('needless'));
+    if (uncounted === undefined) return [];
+    const type = asksForStability(uncounted) ? 'weak' : 'note';
+    return problemOf(cell, type, `has no rate of false elections in the ${side} result`);
+  });
 }
 
 /** A benchmark and a stress test with a fault both measure elections, so they can be compared. */

@@ -14,7 +14,7 @@ import {
   type ComparedElectionFigure,
   type ElectionFigure,
 } from '../result/election-figures.js';
-import { recoveryTest } from '../result/false-elections.js';
+import { asksForStability, recoveryTest } from '../result/false-elections.js';
 import { campaignOf } from '../result/latency.js';
 import { stressRunsOf } from '../result/loads.js';
 import type { CellResult } from '../result/result.js';
@@ -90,8 +90,9 @@ export function electionSamples(measured: CellResult): Map<Figure, Samples> {
     }
   }
   const samples = new Map<Figure, Samples>(columns.map(({ figure, values }) => [figure, { values }]));
-  // Earlier releases did not measure this, so the 0 in their summary is no sample. Two elections get no verdict at all.
-  if (stability !== undefined && falseElections.length > 2) {
+  // Earlier releases did not measure this, so the 0 in their summary is no sample.
+  // Two elections get no verdict at all, unless the case asked for this count.
+  if (stability !== undefined && (falseElections.length > 2 || asksForStability(measured))) {
     const minutes = stability.durationMs / 60_000;
     samples.set('needless', { values: [stability.falseElections / minutes], exposure: minutes });
   }

@@ -12,6 +12,12 @@ interface UnforcedElections {
   readonly inRecovery: readonly Election[];
 }
 
+/** Whether a load or a duration asks a simulation for its false elections. Other simulations only check briefly. */
+export function asksForStability({ cell }: Pick<CellResult, 'cell'>): boolean {
+  const { engine, contention, durationMs } = cell;
+  return engine === 'simulation' && ((contention ?? 'none') !== 'none' || typeof durationMs === 'number');
+}
+
 /** Returns a test of whether an election of the case began after the load of its run had ended. */
 export function recoveryTest({ runs }: Pick<CellResult, 'runs'>): (election: Election) => boolean {
   const relievedMs = new Map(runs.map((run) => [run.run, run.relievedMs]));

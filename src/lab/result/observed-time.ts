@@ -1,5 +1,6 @@
 /** The time in which a case could see false elections. Every count of them is shown with it. No side effects. */
 import { formatDuration } from '../../base/text/format.js';
+import { asksForStability } from './false-elections.js';
 import { completedRuns } from './loads.js';
 import type { CellResult } from './result.js';
 
@@ -18,8 +19,9 @@ export function inObservedTime(
   return ms > 0 ? ` in ${formatDuration(ms / 60_000)}` : '';
 }
 
-function periodsMs({ stability, runs, throughput, elections }: CellResult): number[] {
+function periodsMs({ cell, stability, runs, throughput, elections }: CellResult): number[] {
   if (stability !== undefined) return [stability.durationMs];
+  if (asksForStability({ cell })) return [];
   if (runs.length > 0) return completedRuns(runs).map(({ durationMs }) => durationMs);
   if (throughput.length > 0)
     return throughput

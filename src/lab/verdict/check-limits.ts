@@ -1,6 +1,7 @@
 /** Checks a result against the limits of `--fail-above`, and words the verdict. */
 import { inMs, latencyInMs, listed } from '../../base/text/format.js';
 import { isTimed, type Election } from '../result/election.js';
+import { asksForStability } from '../result/false-elections.js';
 import { withLabels } from '../result/labels.js';
 import { measuredFaults } from '../result/latency.js';
 import { disturbedFaults, expectsIdleMachine } from '../result/machine-stalls.js';
@@ -122,6 +123,8 @@ function loadCaveats(cells: readonly CellResult[], limitsCount: boolean): Senten
   const types: CaseFindingType[] = limitsCount
     ? ['unrecordedLoad', 'leftLeader', 'sharedPause', 'commandQuota']
     : ['unrecordedLoad', 'leftLeader'];
+  // The report of `stress` says itself what a load on followers leaves open.
+  if (limitsCount && loaded.some(asksForStability)) types.push('followersOnly');
   for (const type of types) {
     const affected = (loaded.length > 0 ? loaded : cells).filter((each) => hasFinding(each, type));
     const loads = [...new Set(affected.map(({ cell }) => cell.contention ?? 'none'))];
@@ -146,9 +149,10 @@ function formatApart(limit: Limit, value: number, measured: CellResult): [value:
   if (limit.figure === 'falseElections') {
     const unit = limit.per === null ? '' : ` per ${limit.per}`;
     const factor = limit.per === 'hour' ? 60 : 1;
+    const shown = factor * value;
     return [
-      `${Number((factor * value).toFixed(2))}${unit || inObservedTime([measured], 'all')}`,
-      `${Number((factor * limit.max).toPrecision(3))}${unit}`,
+      `${Number(shown < 0.1 ? shown.toPrecision(2) : shown.toFixed(2))}${unit || inObservedTime([measured], 'all')}`,
+      `${Number((factor * limit.max).toPrecision(6))}${unit}`,
     ];
   }
   const isClose = value > limit.max && inMs(value) === inMs(limit.max);

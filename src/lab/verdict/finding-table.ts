@@ -15,6 +15,7 @@ import {
   hasLeftLeader,
   isOnFollowers,
   isSkipped,
+  loadRecordsOf,
   loadsByRun,
   stressRunsOf,
   testsContention,
@@ -300,8 +301,10 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   // The next two fail a comparison only if its sides differ in them: see `caseProblems`.
   noEffect: {
     what: 'had no effective contention',
-    find: ({ cell, runs }) =>
-      completedRuns(runs).length > 0 && !runs.some((run) => testsContention(cell.contention, run)),
+    find: (measured) => {
+      const runs = loadRecordsOf(measured);
+      return runs.length > 0 && !runs.some((run) => testsContention(measured.cell.contention, run));
+    },
     fails: ['limits'],
     isShownByFigures: true,
   },
@@ -317,16 +320,17 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   idleRun: {
     what: 'had a run without effective contention',
     isAboutMeasurement: true,
-    find: ({ cell, runs }) => completedRuns(runs).some((run) => !testsContention(cell.contention, run)),
+    find: (measured) =>
+      loadRecordsOf(measured).some((run) => !testsContention(measured.cell.contention, run)),
     fails: [],
     stress: 'ineffective',
   },
   // The next two hide nothing from nodes that count their own pauses toward the timeout.
   sharedPause: {
     what: 'had a load that paused all nodes together',
-    find: ({ cell, runs }) =>
-      discountsOwnPauses(cell) &&
-      loadsByRun(runs)
+    find: (measured) =>
+      discountsOwnPauses(measured.cell) &&
+      loadsByRun(measured)
         .flat()
         .some(({ pauses, exerted }) => pauses === 'together' && exerted),
     fails: ['timeout'],
@@ -343,12 +347,12 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   leftLeader: {
     what: 'had a load that left the leader',
     isAboutMeasurement: true,
-    find: ({ runs }) => loadsByRun(runs).flat().some(hasLeftLeader),
+    find: (measured) => loadsByRun(measured).flat().some(hasLeftLeader),
     fails: ['timeout'],
   },
   followersOnly: {
     what: 'had its load only on followers',
-    find: ({ runs }) => loadsByRun(runs).some((loads) => loads.length > 0 && loads.every(isOnFollowers)),
+    find: (measured) => loadsByRun(measured).some((loads) => loads.length > 0 && loads.every(isOnFollowers)),
     fails: ['timeout'],
     isShownByFigures: true,
   },

@@ -55,11 +55,12 @@ export function limitedTimes(
  */
 export function lossCount(measured: CellResult, per: string | null): number {
   if (measured.cell.system !== undefined) return interruptionsOf(measured.runs)?.count ?? Number.NaN;
+  if (measured.cell.engine === 'simulation') return measured.stability?.falseElections ?? Number.NaN;
   const { underLoad, inRecovery } = unforcedElections(measured);
   return underLoad.length + (per === null ? inRecovery.length : 0);
 }
 
-/** Returns the total duration of the runs of a case. */
-export function minutesOf({ runs }: CellResult): number {
-  return runs.reduce((sum, run) => sum + run.durationMs, 0) / 60_000;
+/** Returns the total duration of the runs of a case, or that of a simulation's run without a fault. */
+export function minutesOf({ runs, stability }: CellResult): number {
+  return (stability?.durationMs ?? runs.reduce((sum, run) => sum + run.durationMs, 0)) / 60_000;
 }

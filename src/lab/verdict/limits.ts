@@ -18,7 +18,7 @@ export type Limit = { readonly max: number } & (
   | ({ readonly figure: 'ofRuns'; readonly of: RunFigure } & NonNullable<RunFigure['limit']>)
   /**
    * A count over all runs of a case with their recoveries, or a rate under the load. `max` is then per minute, and `per`
-   * is the unit that the user wrote.
+   * is the unit that the user wrote. A simulation takes both from its run without a fault.
    */
   | { readonly figure: 'falseElections'; readonly per: 'minute' | 'hour' | null }
 );
@@ -149,9 +149,8 @@ function brokenRule(limit: Limit, command: string, options: Options): string | n
     case 'falseElections':
       if (system !== undefined && !isStress)
         return 'to be a limit such as p50=500ms (only `electorate stress --system` counts interruptions)';
-      if (engine === 'simulation') return 'to limit false elections only on threads';
-      return limit.per !== null && !isStress
-        ? 'to be a count such as false-elections=0 (only `electorate stress` has a rate)'
+      return limit.per !== null && !isStress && engine !== 'simulation'
+        ? 'to be a count such as false-elections=0 (only `electorate stress` and simulations have a rate)'
         : null;
   }
 }

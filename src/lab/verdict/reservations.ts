@@ -28,6 +28,7 @@ export function reservationOf(measured: CellResult, limit: Limit): Reservation |
         ? sampleShortage(measured, limit)
         : waitReservation(measured);
     case 'falseElections': {
+      if (measured.stability !== undefined) return rateReservation(measured, limit);
       if (measured.cell.fault !== null && measured.cell.contention !== null)
         return { doubt: Number.MAX_VALUE, text: `injected ${faultsHide(lossNoun([measured]))}` };
       if (interruptionsOf(measured.runs)?.exact === false)

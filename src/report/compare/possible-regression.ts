@@ -3,6 +3,7 @@ import { formatRate } from '../../base/text/format.js';
 import { hasPassed, type Comparison } from '../../lab/comparison/compare.js';
 import type { ComparedCells, ComparedFigure } from '../../lab/comparison/compared.js';
 import { specOf } from '../../lab/comparison/figures.js';
+import { asksForStability } from '../../lab/result/false-elections.js';
 import { isHigherBetter } from '../../lab/result/quality.js';
 
 /** The table has the intervals of any further figures. */
@@ -21,19 +22,24 @@ export function describePossibleRegression(comparison: Comparison): string[] {
     .filter((bound) => bound === widestFirst.find(({ figure }) => figure === bound.figure))
     .slice(0, maxFigures);
   if (widest.length === 0) return [];
-  const flags = widest.flatMap(({ compared }) =>
-    compared.b.cell.runs === null ? '`--elections`' : ['`--runs`', '`--duration`'],
-  );
+  const flags = widest.flatMap(({ compared, figure }) => {
+    if (compared.b.cell.runs !== null) return ['`--runs`', '`--duration`'];
+    return figure === 'needless' ? '`--duration`' : '`--elections`';
+  });
   return [
     `The samples cannot rule out ${widest.map(({ text }) => text).join(', or ')}. To narrow that, raise ${[...new Set(flags)].join(' or ')} on both sides.`,
   ];
 }
 
-/** Returns the first deciding figure of a case, its write latency, and each figure that is worse within the tolerance. */
-function mainFigures({ figures }: ComparedCells): ComparedFigure[] {
+/**
+ * Returns the first deciding figure of a case, its write latency or simulated false elections, and each figure that is
+ * worse within the tolerance.
+ */
+function mainFigures({ a, b, figures }: ComparedCells): ComparedFigure[] {
+  const second = [a, b].some(asksForStability) ? 'needless' : 'writeP99';
   const main = figures
     .filter(({ decides }) => decides)
-    .filter(({ figure, shown }, at) => at === 0 || figure === 'writeP99' || shown === 'worse');
+    .filter(({ figure, shown }, at) => at === 0 || figure === second || shown === 'worse');
   return main.filter((each) => each === main.find(({ figure }) => figure === each.figure));
 }
 

@@ -1,28 +1,44 @@
 /** Warns of what a run under contention cannot vouch for, in the reports of `stress` and `bench`. */
 import { isFaultInduced } from '../../lab/result/election.js';
-import { stressRunsOf, whyNotTested } from '../../lab/result/loads.js';
+import { completedRuns, stressRunsOf, whyNotTested } from '../../lab/result/loads.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import type { Run } from '../../lab/result/run.js';
 import type { CaseFindingType } from '../../lab/verdict/finding-types.js';
+import { hasFinding } from '../../lab/verdict/findings.js';
 import { caseAlert } from './alerts.js';
 import type { Block } from '../blocks.js';
-import { judge, type Contended } from '../stress/cases.js';
-import { leftLeaderNote } from '../stress/loads.js';
+import { brieflyListed, judge, type Contended } from '../stress/cases.js';
+import { followersOnlyNote, leftLeaderNote, sharedPauseNotes } from '../stress/loads.js';
 import { counted } from '../words.js';
 
 /** The number of different reasons for missing runs that a warning names. */
 const maxReasons = 3;
 
-/** Returns the warnings about the loads of a benchmark: those that were skipped, had no effect or left the leader. */
+/** Returns the warnings about the loads of a benchmark: those that were skipped, had no effect or missed the leader. */
 export function loadWarnings({ cells, complete }: Result): Block[] {
   const cases = cells.filter(({ runs }) => runs.length > 0).map(judge);
+  // Only these cases count false elections without a fault, and so test the election timeout as `stress` does.
+  const simulated = cells.filter(({ stability }) => stability?.loads !== undefined).map(judge);
   return [
     ...severalLeadersWarnings(cases),
     // The failure of a benchmark says the same.
     ...stoppedWarnings(cases.filter(({ of }) => of.failure === undefined)),
     ...untestedWarnings(cases, complete),
-    ...leftLeaderNote(cases),
+    ...idleSimulationWarning(simulated, complete),
+    ...leftLeaderNote([...cases, ...simulated]),
+    ...sharedPauseNotes(simulated),
+    ...followersOnlyNote(simulated),
   ];
+}
+
+/** Warns that a simulation counted its false elections without one of its loads. */
+function idleSimulationWarning(cases: readonly Contended[], isComplete: boolean): Block[] {
+  const idle = cases.filter(({ of }) => hasFinding(of, 'idleRun'));
+  const texts = idle
+    .flatMap(({ loads }) => loads.flat())
+    .flatMap(({ exerted, text }) => (exerted ? [] : text));
+  const fact = `A load had no effect while false elections were counted (${brieflyListed([...new Set(texts)])}).`;
+  return caseAlert(idle, ['idleRun'], isComplete ? fact + shortRunRemedy(idle) : fact);
 }
 
 /** Names the members of each system that led at the same time. The failure of a benchmark says the same. */
@@ -127,7 +143,9 @@ function shortRunRemedy(cases: readonly Contended[]): string {
   const idle = cases.flatMap(({ loads }) => loads.flat()).filter(({ exerted }) => !exerted);
   const neededMs = minPeriods * Math.max(0, ...idle.map(({ periodMs = 0 }) => periodMs));
   return cases.some(({ of }) =>
-    stressRunsOf(of).some((run) => run.missing === null && run.durationMs < neededMs),
+    (of.stability ? [of.stability] : completedRuns(stressRunsOf(of))).some(
+      ({ durationMs }) => durationMs < neededMs,
+    ),
   )
     ? ` The load's period needs \`--duration ${Math.ceil(neededMs / 1000)}s\` or more.`
     : '';

@@ -5,6 +5,7 @@
 import { stringify } from '../../base/libraries/csv-stringify.cjs';
 import { electionFigures } from '../../lab/result/election-figures.js';
 import { isFalseElection, isStalled } from '../../lab/result/election.js';
+import { asksForStability } from '../../lab/result/false-elections.js';
 import { withLabels } from '../../lab/result/labels.js';
 import { campaignOf } from '../../lab/result/latency.js';
 import { casesOutsideLayout, layoutOf } from '../../lab/result/layout.js';
@@ -15,7 +16,14 @@ import { modelCaveat } from '../setup/model-caveat.js';
 
 const firstColumn = 'case';
 /** These columns of an election also follow those of the runs, in a result that has both. */
-const lastColumns = ['firstElectedMs', 'campaignMs', 'caveat'];
+const lastColumns = [
+  'firstElectedMs',
+  'campaignMs',
+  'caveat',
+  'stabilityMs',
+  'stabilityFalseElections',
+  'falseElectionsPerHour',
+];
 
 /** A missing value is an empty field. */
 type Row = Readonly<Record<string, string | number | boolean | null | undefined>>;
@@ -38,6 +46,7 @@ export function* csvOf(given: Result): Generator<string> {
   const result = areExternal(given.cells) ? withLabels(given) : given;
   const { cells } = result;
   const hasCaveats = modelCaveat(cells).length > 0;
+  const hasStability = cells.some(asksForStability);
   const others = casesOutsideLayout(result);
   const [usualRows, otherRows] = [rowsFor(result), rowsFor({ ...result, cells: others })];
   const rowsOf = (
@@ -53,6 +62,7 @@ export function* csvOf(given: Result): Generator<string> {
         ...labels,
         ...row,
         ...(hasCaveats && { caveat }),
+        ...(hasStability && stabilityColumns(measured)),
       }),
     );
   };
@@ -137,6 +147,15 @@ function electionRows({ cell, elections }: CellResult, { select, from }: Piece):
     for (const { field, inCsv } of electionFigures) if (inCsv) row[field] = election?.[field];
     return row;
   });
+}
+
+/** The false elections of a simulation have no rows of their own, so each row of the case repeats their total. */
+function stabilityColumns({ stability }: CellResult): Row {
+  return {
+    stabilityMs: stability?.durationMs,
+    stabilityFalseElections: stability?.falseElections,
+    falseElectionsPerHour: stability && (3_600_000 * stability.falseElections) / stability.durationMs,
+  };
 }
 
 function throughputRows({ throughput }: CellResult, { select }: Piece): Row[] {

@@ -63,7 +63,7 @@ export function judge(of: CellResult): Contended {
     contention: of.cell.contention ?? 'none',
     of,
     runs,
-    loads: loadsByRun(runs),
+    loads: loadsByRun(of),
     limitation: caseFindings(of, 'timeout')[0]?.type ?? null,
     failures: caseFindings(of).filter(({ type, stress }) => stress === 'broke' && type !== 'unstable'),
     gapShare: gaps.length === 0 ? null : Math.max(...gaps),

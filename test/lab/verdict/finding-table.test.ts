@@ -7,7 +7,7 @@ import type { Cell } from '../../../src/lab/model/cell.js';
 import { stressRunsOf } from '../../../src/lab/result/loads.js';
 import { expectsIdleMachine } from '../../../src/lab/result/machine-stalls.js';
 import type { CellResult, Result } from '../../../src/lab/result/result.js';
-import type { RunLoad, Run } from '../../../src/lab/result/run.js';
+import type { Run } from '../../../src/lab/result/run.js';
 import { warningOfFailures } from '../../../src/lab/run/failure-warnings.js';
 import { checkResult, judgeResult } from '../../../src/lab/verdict/check-result.js';
 import { findingRules } from '../../../src/lab/verdict/finding-table.js';
@@ -25,6 +25,7 @@ import {
   resultWith,
   withElections,
   withKeptLeader,
+  withLoad,
   withRuns,
   withSystemRuns,
 } from './kinds.js';
@@ -35,70 +36,70 @@ import {
  * confirms no timeout. `ok` is none of these. Any other word is a key of `impossible`.
  */
 const outcomes = `
-                      bench   simul.  writes  loaded  stress  fault   system: loaded  stress  fault
-unsafe                ELCWR   ELCWR   ELCWR   ELCWR   ELCWRS  ELCWRS  inside  inside  inside  inside
-severalLeaders        runs    runs    runs    system  system  system  runs    ELCWR   ELCWRS  ELCWRS
-failed                ELCWR   ELCWR   ELCWR   ELCWR   ELCWRS  ELCWRS  ELCWR   ELCWR   ELCWRS  ELCWRS
-skipped               runs    runs    runs    LCW     LCWS    LCWS    runs    LCW     LCWS    LCWS
-runFailed             runs    runs    runs    ELCWR   ELCWRS  ELCWRS  runs    ELCWR   ELCWRS  ELCWRS
-stoppedServing        runs    runs    runs    system  system  system  runs    LCWR    LCWRS   LCWRS
-notTested             runs    runs    runs    LCWR    LCWRS   LCWRS   runs    LCWR    LCWRS   LCWRS
-keptLeader            LCR     LCR     LCR     LCR     faults  LCRS    inside  inside  inside  inside
-noLeader              ELC     ELC     faults  ELC     faults  LCS     ELC     ELC     faults  LCS
-unelected             ok      ok      faults  ok      faults  S       ok      ok      faults  S
-noWrite               C       C       faults  C       faults  wait    C       C       faults  CS
-unstable              R       R       R       R       RS      RS      R       R       RS      RS
-droppedTrials         ok      ok      faults  ok      faults  ok      ok      ok      faults  ok
-missedFault           runs    runs    runs    ELC     faults  LCS     runs    ELC     faults  LCS
-notMeasured           ELC     ELC     LC      ELC     LCS     LCS     ELC     ELC     LCS     LCS
-partial               runs    runs    runs    ELCWR   S       S       runs    ELCWR   S       S
-suspended             ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
-noEffect              runs    runs    runs    LC      LCS     LCS     runs    LC      LCS     LCS
-uncounted             runs    runs    runs    system  system  system  runs    count   LCS     LCS
-idleRun               runs    runs    runs    ok      S       S       runs    ok      S       S
-sharedPause           runs    runs    runs    ok      S       S       runs    ok      S       S
-commandQuota          runs    runs    runs    ok      S       S       runs    ok      S       S
-leftLeader            runs    runs    runs    ok      S       S       runs    ok      S       S
-followersOnly         runs    runs    runs    ok      S       S       runs    ok      S       S
-unrecordedLoad        runs    runs    runs    ok      S       S       runs    newer   newer   newer
-endedEarly            ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC
-noCases               ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC
-noLatency             ELC     ELC     faults  ELC     faults  search  ELC     ELC     faults  search
-adviceRefuted         EL      EL      advise  EL      EL      EL      advise  advise  advise  advise
-nodeFailed            LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
-nodeStuck             LCW     LCW     LCW     LCW     LCWS    LCWS    inside  inside  inside  inside
-diverged              LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
-halted                LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
-allRejected           LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
-clusterStoppedServing runs    runs    runs    L       LS      LS      inside  inside  inside  inside
-snapshotFailed        LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside
-mostWritesFailed      runs    runs    runs    L       L       L       runs    L       LC      LC
-failedWrites          runs    runs    runs    ok      ok      ok      runs    ok      C       C
-nodeTrouble           ok      ok      ok      ok      ok      ok      inside  inside  inside  inside
-rejectedWrites        ok      ok      ok      ok      ok      ok      inside  inside  inside  inside
-haltedAtPlaceholder   ok      ok      map     ok      ok      ok      inside  inside  inside  inside
-memberExited          system  system  system  system  system  system  ok      ok      ok      ok
-interrupted           system  system  system  system  system  system  runs    ok      stress  stress
-unstableRecovery      runs    runs    runs    bench   ok      ok      inside  inside  inside  inside
-unworkableTiming      ok      ok      faults  ok      faults  S       inside  inside  inside  inside
-unusedQuota           runs    runs    runs    ok      ok      ok      runs    ok      ok      ok
-retriedWrites         runs    runs    runs    faulted ok      faulted runs    faulted ok      faulted
-lateClient            runs    runs    runs    ok      ok      ok      runs    ok      ok      ok
-pausedRun             writes  writes  ok      writes  writes  writes  writes  writes  writes  writes
-drifted               ok      load    faults  load    load    load    inside  inside  inside  inside
-adviceUnconfirmed     ok      ok      advise  ok      ok      ok      advise  advise  advise  advise
-mixedPlacement        ok      virtual map     ok      ok      ok      inside  inside  inside  inside
-logsInMemory          ok      virtual ok      ok      ok      ok      ok      ok      ok      ok
-unequalFlushes        system  system  system  system  system  system  ok      ok      ok      ok
-throttled             ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
-stolenCpu             ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
-busyMachine           ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
-machineStalls         ok      load    faults  load    load    load    ok      load    load    load
+                      bench   simul.  writes  loaded  stress  fault   system: loaded  stress  fault   loaded simul.
+unsafe                ELCWR   ELCWR   ELCWR   ELCWR   ELCWRS  ELCWRS  inside  inside  inside  inside  ELCWR
+severalLeaders        runs    runs    runs    system  system  system  runs    ELCWR   ELCWRS  ELCWRS  runs
+failed                ELCWR   ELCWR   ELCWR   ELCWR   ELCWRS  ELCWRS  ELCWR   ELCWR   ELCWRS  ELCWRS  ELCWR
+skipped               runs    runs    runs    LCW     LCWS    LCWS    runs    LCW     LCWS    LCWS    runs
+runFailed             runs    runs    runs    ELCWR   ELCWRS  ELCWRS  runs    ELCWR   ELCWRS  ELCWRS  runs
+stoppedServing        runs    runs    runs    system  system  system  runs    LCWR    LCWRS   LCWRS   runs
+notTested             runs    runs    runs    LCWR    LCWRS   LCWRS   runs    LCWR    LCWRS   LCWRS   runs
+keptLeader            LCR     LCR     LCR     LCR     faults  LCRS    inside  inside  inside  inside  LCR
+noLeader              ELC     ELC     faults  ELC     faults  LCS     ELC     ELC     faults  LCS     ELC
+unelected             ok      ok      faults  ok      faults  S       ok      ok      faults  S       ok
+noWrite               C       C       faults  C       faults  wait    C       C       faults  CS      C
+unstable              R       R       R       R       RS      RS      R       R       RS      RS      R
+droppedTrials         ok      ok      faults  ok      faults  ok      ok      ok      faults  ok      ok
+missedFault           runs    runs    runs    ELC     faults  LCS     runs    ELC     faults  LCS     runs
+notMeasured           ELC     ELC     LC      ELC     LCS     LCS     ELC     ELC     LCS     LCS     ELC
+partial               runs    runs    runs    ELCWR   S       S       runs    ELCWR   S       S       runs
+suspended             ok      ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
+noEffect              runs    runs    runs    LC      LCS     LCS     runs    LC      LCS     LCS     LC
+uncounted             runs    runs    runs    system  system  system  runs    count   LCS     LCS     runs
+idleRun               runs    runs    runs    ok      S       S       runs    ok      S       S       LC
+sharedPause           runs    runs    runs    ok      S       S       runs    ok      S       S       ok
+commandQuota          runs    runs    runs    ok      S       S       runs    ok      S       S       runs
+leftLeader            runs    runs    runs    ok      S       S       runs    ok      S       S       ok
+followersOnly         runs    runs    runs    ok      S       S       runs    ok      S       S       ok
+unrecordedLoad        runs    runs    runs    ok      S       S       runs    newer   newer   newer   runs
+endedEarly            ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC
+noCases               ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC     ELC
+noLatency             ELC     ELC     faults  ELC     faults  search  ELC     ELC     faults  search  ELC
+adviceRefuted         EL      EL      advise  EL      EL      EL      advise  advise  advise  advise  EL
+nodeFailed            LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside  LC
+nodeStuck             LCW     LCW     LCW     LCW     LCWS    LCWS    inside  inside  inside  inside  LCW
+diverged              LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside  LC
+halted                LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside  LC
+allRejected           LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside  LC
+clusterStoppedServing runs    runs    runs    L       LS      LS      inside  inside  inside  inside  runs
+snapshotFailed        LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside  LC
+mostWritesFailed      runs    runs    runs    L       L       L       runs    L       LC      LC      runs
+failedWrites          runs    runs    runs    ok      ok      ok      runs    ok      C       C       runs
+nodeTrouble           ok      ok      ok      ok      ok      ok      inside  inside  inside  inside  ok
+rejectedWrites        ok      ok      ok      ok      ok      ok      inside  inside  inside  inside  ok
+haltedAtPlaceholder   ok      ok      map     ok      ok      ok      inside  inside  inside  inside  ok
+memberExited          system  system  system  system  system  system  ok      ok      ok      ok      system
+interrupted           system  system  system  system  system  system  runs    ok      stress  stress  system
+unstableRecovery      runs    runs    runs    bench   ok      ok      inside  inside  inside  inside  runs
+unworkableTiming      ok      ok      faults  ok      faults  S       inside  inside  inside  inside  ok
+unusedQuota           runs    runs    runs    ok      ok      ok      runs    ok      ok      ok      runs
+retriedWrites         runs    runs    runs    faulted ok      faulted runs    faulted ok      faulted runs
+lateClient            runs    runs    runs    ok      ok      ok      runs    ok      ok      ok      runs
+pausedRun             writes  writes  ok      writes  writes  writes  writes  writes  writes  writes  writes
+drifted               ok      load    faults  load    load    load    inside  inside  inside  inside  load
+adviceUnconfirmed     ok      ok      advise  ok      ok      ok      advise  advise  advise  advise  ok
+mixedPlacement        ok      virtual map     ok      ok      ok      inside  inside  inside  inside  virtual
+logsInMemory          ok      virtual ok      ok      ok      ok      ok      ok      ok      ok      virtual
+unequalFlushes        system  system  system  system  system  system  ok      ok      ok      ok      system
+throttled             ok      ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
+stolenCpu             ok      ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
+busyMachine           ok      ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
+machineStalls         ok      load    faults  load    load    load    ok      load    load    load    load
 `;
 
 /** Why a finding cannot occur, and the test that the reason holds for a kind. */
 const impossible: Record<string, readonly [reason: string, holds: (of: CellResult) => boolean]> = {
-  runs: ['only a case with a contention has runs', ({ runs }) => runs.length === 0],
+  runs: ['only a case with a contention in real time has runs', ({ runs }) => runs.length === 0],
   faults: ['the case times no faults', ({ elections }) => elections.length === 0],
   system: ['only a system is observed from outside', ({ cell }) => cell.system === undefined],
   inside: ['the terms and events of a system are not visible', ({ cell }) => cell.system !== undefined],
@@ -121,8 +122,8 @@ const failed = (of: CellResult): CellResult => ({
   ...of,
   failure: { code: 'trialTimedOut', message: reason },
 });
-const withLoad = (of: CellResult, changes: Partial<RunLoad>): CellResult =>
-  withRuns(of, { loads: of.runs[0]?.loads?.map((load) => ({ ...load, ...changes })) });
+const withoutEffect = (of: CellResult, from: number): CellResult =>
+  of.stability === undefined ? withRuns(of, { exerted: false }, from) : withLoad(of, { exerted: false });
 
 const withCell = (of: CellResult, changes: Partial<Cell>): CellResult => ({
   ...of,
@@ -280,9 +281,9 @@ const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | 
   notMeasured: [(of) => ({ ...of, elections: [], runs: [], throughput: [] }), /was not measured/u],
   partial: [(of) => (of.cell.runs === null ? failed(of) : { ...of, runs: of.runs.slice(0, 1) })],
   suspended: [(of) => ({ ...of, suspensionsMs: [20_000, 7000] }), /was suspended.*2 pauses.* 27\.0 s/u],
-  noEffect: [(of) => withRuns(of, { exerted: false }), /below its target level in 2 of 2/u],
+  noEffect: [(of) => withoutEffect(of, 0), /below its target level in 2 of 2|load had no effect/u],
   uncounted: [(of) => withSystemRuns(of, { interruptions: null })],
-  idleRun: [(of) => withRuns(of, { exerted: false }, 1), /below its target level in 1 of 2/u],
+  idleRun: [(of) => withoutEffect(of, 1), /below its target level in 1 of 2|load had no effect/u],
   sharedPause: [(of) => withLoad(of, { pauses: 'together' })],
   commandQuota: [(of) => withRuns(of, { commandQuota: { cpus: 1, throttled: 0.5 } })],
   leftLeader: [(of) => withLoad(of, { othersLedMs: 500 }), /left the leader/u],
@@ -383,6 +384,7 @@ function withLostLeader(of: CellResult): CellResult {
       ? { ...of, lostLeaders: 1 }
       : withSystemRuns(of, { interruptions: { count: 1, exact: true } });
   if (writes !== null) return { ...of, throughput: [{ ...throughputOf(1000), newTerms: 1 }] };
-  if (engine === 'simulation') return { ...of, stability: { durationMs: 60_000, falseElections: 1 } };
+  if (engine === 'simulation')
+    return { ...of, stability: { ...of.stability, durationMs: 60_000, falseElections: 1 } };
   return { ...of, elections: [...of.elections, needlessOf('runQueue')] };
 }

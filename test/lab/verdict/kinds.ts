@@ -1,7 +1,8 @@
 /** A sound case of each kind of run, and the means to plant a defect in it. */
+import { declaredLoads } from '../../../src/lab/contention/contentions.js';
 import type { Election } from '../../../src/lab/result/election.js';
 import type { CellResult, Result } from '../../../src/lab/result/result.js';
-import type { Run, SystemRun } from '../../../src/lab/result/run.js';
+import type { Run, RunLoad, SystemRun } from '../../../src/lab/result/run.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import {
   cellOf,
@@ -34,7 +35,8 @@ type Kind =
   | 'systemBench'
   | 'systemLoadedBench'
   | 'systemStress'
-  | 'systemFaultStress';
+  | 'systemFaultStress'
+  | 'loadedSimulation';
 
 export const kinds: Readonly<Record<Kind, CellResult>> = {
   bench,
@@ -47,7 +49,24 @@ export const kinds: Readonly<Record<Kind, CellResult>> = {
   systemLoadedBench: ofSystem(loadedBench),
   systemStress: ofSystem(stress),
   systemFaultStress: ofSystem(faultStress),
+  loadedSimulation: simulatedUnder('hog:~80/~1000@all'),
 };
+
+/** Builds a simulated case whose loads were on the leader throughout its run without a fault. */
+export function simulatedUnder(load: string, falseElections = 0, durationMs = 3_600_000): CellResult {
+  const of = cellOf({ engine: 'simulation', contention: load, clients: 1 }, faults);
+  const { voters } = of.cell.cluster;
+  const reach = { exerted: true, nodes: voters, ledMs: durationMs, othersLedMs: 0 };
+  const loads = declaredLoads(load, voters).map((each) => ({ ...each, ...reach }));
+  return measuredOf({ ...of, stability: { durationMs, falseElections, loads } });
+}
+
+/** Changes what each load did in every run. */
+export function withLoad(of: CellResult, changes: Partial<RunLoad>): CellResult {
+  const { stability, runs } = of;
+  const loads = (stability ?? runs[0])?.loads?.map((load) => ({ ...load, ...changes }));
+  return stability === undefined ? withRuns(of, { loads }) : { ...of, stability: { ...stability, loads } };
+}
 
 /** The fields of a fault that no leader followed. */
 export const leaderless: Partial<Election> = { ...unwon, outcome: 'nobody', outageMs: null };
