@@ -38,6 +38,7 @@ import { findSecret, secretHeader } from './host-secret.js';
 import type { FromHosted, ToHosted } from './hosted-messages.js';
 import { NodeProcess, SocketChannels, type Hosting, type Signal } from './node-process.js';
 import type { NodeSettings, NodeThreadListener } from '../../runtime/supervision/node-thread.js';
+import { designOf, designs, type Design } from '../../base/options/designs.js';
 import type { CoreOptions } from '../../raft/options.js';
 
 /**
@@ -53,6 +54,7 @@ interface HostsInit {
   readonly group: string;
   readonly hosts: readonly string[];
   readonly certificate: string | null;
+  readonly design?: Design | undefined;
 }
 
 export class Hosts implements Hosting {
@@ -91,8 +93,12 @@ export class Hosts implements Hosting {
   createIncarnation(settings: NodeSettings, listener: NodeThreadListener): NodeProcess {
     const connection = this.#connections[this.#nodes.indexOf(settings.id) % this.#connections.length];
     if (connection === undefined) throw new Error('No host is connected');
-    const { pauseWhileWriting, heartbeatsIgnoreDisk } = settings.options.rules;
-    if ((pauseWhileWriting || heartbeatsIgnoreDisk) && !connection.knowsWriteRules) this.hasOlderHosts = true;
+    for (const rule of ['pauseWhileWriting', 'heartbeatsIgnoreDisk'] as const) {
+      if (!settings.options.rules[rule] || connection.knowsWriteRules) continue;
+      // A host of 1.1.0 still runs its own model of a design, but must not ignore a rule that the user has chosen.
+      if (!designs[designOf(this.#init)].rules[rule]) throw connection.lackOf(`rules.${rule}`);
+      this.hasOlderHosts = true;
+    }
     const credentials = this.#credentials.get(settings.id) ?? null;
     // The host overrides `host` with the interface that it listens on.
     return new NodeProcess(settings, listener, connection.fork(settings.options), {
@@ -199,11 +205,7 @@ class HostConnection {
    */
   fork(options: CoreOptions): RemoteProcess {
     const [lacking] = this.#knowsModels ? [] : modelOptionsOf(options);
-    if (lacking !== undefined)
-      throw new ElectorateError(
-        'startFailed',
-        `The host ${this.#address} runs a release that lacks \`${lacking}\`. Upgrade electorate there, or leave out that option and any design that sets it`,
-      );
+    if (lacking !== undefined) throw this.lackOf(lacking);
     this.#lastProcess += 1;
     const number = this.#lastProcess;
     const child = new RemoteProcess((command, done) => this.#send({ ...command, process: number }, done));
@@ -227,6 +229,14 @@ class HostConnection {
 
   #ping(): void {
     this.#send({ type: 'ping', atMs: sharedNowMs() });
+  }
+
+  /** Returns the error for an option that this host's release does not have. */
+  lackOf(option: string): ElectorateError {
+    return new ElectorateError(
+      'startFailed',
+      `The host ${this.#address} runs a release that lacks \`${option}\`. Upgrade electorate there, or leave out that option and any design that sets it`,
+    );
   }
 
   #receive(frame: FromHost): void {

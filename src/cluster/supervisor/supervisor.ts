@@ -71,8 +71,9 @@ function withReusedThreads(platform: Platform): Platform {
  * because they load the networking code.
  */
 async function hostingFor({ group, options, dataDir, isTemporary }: SupervisorInit): Promise<Hosting | null> {
-  const { hosts, certificate, placement } = options;
-  if (hosts !== null) return new (await import('../hosts/hosts.js')).Hosts({ group, hosts, certificate });
+  const { hosts, certificate, design, placement } = options;
+  if (hosts !== null)
+    return new (await import('../hosts/hosts.js')).Hosts({ group, hosts, certificate, design });
   if (placement !== 'processes') return null;
   return (await import('../hosts/local-hosting.js')).localHosting(isTemporary ? dataDir : null);
 }

@@ -90,7 +90,7 @@ const fastWrite = 0.02;
 export function dependsOnDisks(cell: Cell): boolean {
   return (
     cell.fault === 'disk-stall' ||
-    loadsOf(cell).includes('disk') ||
+    loadsOf(cell).some((kind) => kind === 'disk' || kind === 'flushes') ||
     inTimeouts(cell, cell.storeDelay) > fastWrite
   );
 }

@@ -28,6 +28,7 @@ import {
 } from '../analysis/find-elections.js';
 import { leadershipsOf, withoutLeaderMs } from '../analysis/leaderless.js';
 import { abortOnStoreFailure, electionLimitMs, pauseUnless } from '../watch/waiting.js';
+import { longestTimeout } from '../../raft/options.js';
 import { Recorder } from '../watch/recorder.js';
 import { isLoadedBench, type Cell } from '../model/cell.js';
 import { loadFigures } from '../result/loads.js';
@@ -125,7 +126,7 @@ export async function runUnderContention(
   const broken = new AbortController();
   const { signal } = broken;
   const { fault, durationMs } = cell;
-  using recorder = new Recorder();
+  using recorder = new Recorder(null, longestTimeout(cell.cluster));
   // A benchmark brings the instruments and the clients of its trials.
   await using monitor = isLoadedBench(cell) ? await StallMonitor.start() : null;
   const recording = { recorder: new Recorder() };

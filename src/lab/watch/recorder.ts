@@ -57,7 +57,9 @@ export type KeptEvent = Extract<ClusterEvent, { type: keyof typeof keptTypes }>;
 export type EventOf<K extends KeptEvent['type']> = Extract<KeptEvent, { type: K }>;
 
 /** How far back a diagnosis looks, and also how late a blocked thread may deliver an event. */
-const lookBackMs = 15_000;
+const minLookBackMs = 15_000;
+/** A repeating timer notices a lost leader after up to three timeouts, which a diagnosis must cover too. */
+const lookBackTimeouts = 4;
 /** Old frequent events are pruned only once there are at least this many. */
 const minPruneThreshold = 20_000;
 /** A cluster that produces this many events is electing continuously, and the measurement is aborted. */
@@ -71,11 +73,14 @@ export class Recorder implements Disposable {
   readonly #unsubscribe: () => void;
   readonly #failure = new AbortController();
   readonly #changes = new EventEmitter();
+  readonly #lookBackMs: number;
   #isInOrder = true;
   #frequent = 0;
   #pruneThreshold = minPruneThreshold;
 
-  constructor(cluster: Pick<Cluster, 'subscribe'> | null = null) {
+  /** @param timeoutMs The longest election timeout, for a recording that is long enough to be pruned. */
+  constructor(cluster: Pick<Cluster, 'subscribe'> | null = null, timeoutMs: number = 0) {
+    this.#lookBackMs = Math.max(minLookBackMs, lookBackTimeouts * timeoutMs);
     this.#unsubscribe = cluster?.subscribe((event) => this.see(event)) ?? (() => {});
   }
 
@@ -129,9 +134,9 @@ export class Recorder implements Disposable {
     const triggersMs = this.events.filter(isElectionTrigger).map(({ atMs }) => atMs);
     let next = 0;
     const kept = this.#events.filter((event) => {
-      if (!isFrequent(event) || event.atMs > nowMs - lookBackMs) return true;
-      while ((triggersMs[next] ?? Number.POSITIVE_INFINITY) + lookBackMs <= event.atMs) next += 1;
-      return (triggersMs[next] ?? Number.POSITIVE_INFINITY) - lookBackMs < event.atMs;
+      if (!isFrequent(event) || event.atMs > nowMs - this.#lookBackMs) return true;
+      while ((triggersMs[next] ?? Number.POSITIVE_INFINITY) + this.#lookBackMs <= event.atMs) next += 1;
+      return (triggersMs[next] ?? Number.POSITIVE_INFINITY) - this.#lookBackMs < event.atMs;
     });
     this.#events.length = 0;
     for (const event of kept) this.#events.push(event);

@@ -152,7 +152,7 @@ export function verdictOf(
     );
   if (incomparable !== undefined)
     return say(
-      `${incomparable}, so these results cannot tell whether the second is worse under it.`,
+      `${incomparable}, so these results cannot tell whether the second is worse in that case.`,
       'answer',
     );
   if (better.length > 0 && isSecondUnstable)

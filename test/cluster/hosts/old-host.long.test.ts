@@ -34,14 +34,15 @@ for (const release of releases)
     },
   );
 
-for (const [name, options] of [
-  ['rules.preVoteRetry', { design: 'etcd' }],
-  ['quorumCheckMs', { quorumCheckMs: 0 }],
+for (const [release, name, options] of [
+  ['1.0.0', 'rules.preVoteRetry', { design: 'etcd' }],
+  ['1.0.0', 'quorumCheckMs', { quorumCheckMs: 0 }],
+  ['1.1.0', 'rules.pauseWhileWriting', { rules: { pauseWhileWriting: true } }],
 ] as const)
   testRequiring('posix', history).serial(
-    `a host of 1.0.0 lacks ${name}, and the error says so`,
+    `a host of ${release} lacks ${name}, and the error says so`,
     async (t) => {
-      await t.throwsAsync(Cluster.start({ nodes: 3, hosts: [await startHost(t, '1.0.0')], ...options }), {
+      await t.throwsAsync(Cluster.start({ nodes: 3, hosts: [await startHost(t, release)], ...options }), {
         code: 'startFailed',
         message: new RegExp(`lacks \`${name}\`. Upgrade`, 'u'),
       });

@@ -240,6 +240,7 @@ function ofModel(design: Design, options: CellOptions, ms: number, isOlder = fal
 
 for (const [design, options, nowMs, outcome] of [
   ['etcd', { fault: 'disk-stall' }, 5000, 'held note'],
+  ['etcd', { contention: 'flushes:4' }, 5000, 'held note'],
   ['etcd', {}, 2050, 'regressed'],
   ['sofajraft', { storeDelay: { type: 'fixed', ms: 300 } }, 5000, 'held note'],
   ['hashicorp', {}, 2050, 'held note'],
