@@ -33,6 +33,8 @@ export type Block = { readonly pageOnly?: boolean; readonly needsRoom?: true } &
       readonly reminder?: string;
       /** Set if the text is the user's, so that a page does not take its backticks for code. */
       readonly isLiteral?: true;
+      /** Set if a terminal prints no empty line before the sentence. */
+      readonly isAttached?: true;
       /** The findings that the sentence puts into words. */
       readonly findings?: readonly Finding['type'][];
     }
@@ -86,6 +88,14 @@ export type Chart = {
       /** The y-axis label of the second panel. */
       readonly tail: string;
       readonly lines: readonly PanelLine<TrendPoint>[];
+    }
+  /** A rate against a latency, with one line for each variant. A second panel has the tail of the latency. */
+  | {
+      readonly type: 'trade';
+      readonly y: string;
+      /** The x-axis label of the second panel. */
+      readonly tail: string;
+      readonly lines: readonly PanelLine<TradePoint>[];
     }
   /** Several figures against one swept parameter, each in a panel of its own. */
   | { readonly type: 'panels'; readonly panels: readonly Panel[]; readonly isReversed: boolean }
@@ -174,6 +184,12 @@ export interface TrendPoint {
   readonly interval: Interval | null;
   readonly tail: number;
   readonly text: string;
+}
+
+/** One case in a chart of a rate against a latency. Here `tail` is that of `x`, and only those two can be infinite. */
+export interface TradePoint extends TrendPoint {
+  /** The text beside the point. */
+  readonly label: string;
 }
 
 /** One curve in a line chart. */

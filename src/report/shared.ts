@@ -17,6 +17,7 @@ import { counted, digits } from './words.js';
 import { latenciesOf } from '../lab/result/latency.js';
 import { inObservedTime } from '../lab/result/observed-time.js';
 import { hasKeptLeader } from '../lab/result/kept-leader.js';
+import { describeRate, hasRate, isWatched } from './false-election-rate.js';
 
 /** The minimum number of elections for a comparison with a published figure. */
 export const minSamplesToCompare = 30;
@@ -92,8 +93,19 @@ export function describeFalseElections(measured: CellResult): string {
   return `${count}${inObservedTime([measured])}`;
 }
 
-/** Lists the cases that had false elections. */
+/** Lists the cases that had false elections, or all cases if their rates were asked for. */
 export function unstableCases(cells: readonly CellResult[]): Block[] {
+  if (cells.some(hasRate)) {
+    const rates = cells.map((each) => [
+      each.cell.name,
+      isWatched(each)
+        ? describeRate(each)
+        : each.cell.engine === 'simulation'
+          ? 'not measured'
+          : describeFalseElections(each),
+    ]);
+    return [{ type: 'table', head: ['Case', 'without an injected fault'], rows: rates }];
+  }
   const rows = cells
     .filter((each) => hasFinding(each, 'unstable'))
     .map((each) => [each.cell.name, describeFalseElections(each)]);

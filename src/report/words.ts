@@ -118,4 +118,9 @@ export function formatDifference(
     : `${signed(difference)} (${interval.map(signed).join(' to ')})`;
 }
 
+/** Formats the lowest and the highest value, such as `38 ms to 61 ms`, or one of them if they look equal. */
+export function formatRange(values: readonly number[], format: (value: number) => string): string {
+  return [...new Set([Math.min(...values), Math.max(...values)].map((value) => format(value)))].join(' to ');
+}
+
 export { counted, percent } from '../base/text/format.js';

@@ -19,7 +19,7 @@ import type { CellResult, Result } from '../../lab/result/result.js';
 import { summarize, median } from '../../lab/result/statistics.js';
 import { idealInput } from '../../lab/result/summary.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
-import { inMs } from '../../base/text/format.js';
+import { formatRate, inMs } from '../../base/text/format.js';
 import { onPage, say, type Block, type Line, type Report } from '../blocks.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, describeFault, titleOf, unelectedAlert } from '../setup/conditions.js';
@@ -40,6 +40,7 @@ import {
 import { counted, digits, markWords, percent, phaseName, phaseWords } from '../words.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
 import { faults } from '../../lab/model/faults.js';
+import { describeRate, hasRate, rateOf } from '../false-election-rate.js';
 
 const minHistogramSamples = 20;
 /** A smaller delay than this share of an election's latency is not worth a sentence in the terminal. */
@@ -57,6 +58,7 @@ export function benchReport(result: Result, measured: CellResult): Report {
       say(headline(measured), 'answer'),
       say(describeFault([measured]), 'quiet'),
       ...onPage(...latencyParts(measured)),
+      ...(hasRate(measured) ? [say(`Without a fault: ${describeRate(measured)}.`)] : []),
       ...loadWarnings(result),
       ...caseDetails(measured, won, [
         ...(won.length < minHistogramSamples
@@ -218,11 +220,14 @@ function headline(measured: CellResult): string {
   const load = (cell.contention ?? 'none') === 'none' ? '' : ` under ${cell.contention}`;
   const subject = `Election latency${isNew ? ' at cold start' : ''}`;
   const unstable = losses === null ? '' : `, but unstable: ${losses}`;
+  const ending = hasRate(measured)
+    ? `; ${rateOf(measured) === 0 ? describeFalseElections(measured) : `${formatRate(rateOf(measured))} false elections per hour`}`
+    : unstable;
   const withInterval = formatPercentiles(latency, formatMedianInterval(measured));
   return inTwoLines(
-    `${subject}${load}: ${withInterval}${unstable}`,
-    `${subject}: ${withInterval}${unstable}`,
-    `${subject}: ${formatPercentiles(latency)}${unstable}`,
+    `${subject}${load}: ${withInterval}${ending}`,
+    `${subject}: ${withInterval}${ending}`,
+    `${subject}: ${formatPercentiles(latency)}${ending}`,
   );
 }
 

@@ -14,6 +14,7 @@ import { drawBars, drawRanges } from './rows.js';
 import { drawRun } from './run.js';
 import { formatTick, logTicks } from './ticks.js';
 import { drawPanels, drawTrend } from './trend.js';
+import { drawTrade } from './trade.js';
 
 /**
  * A chart drawn at two widths. Phones get their own drawing, because scaling one down would make the text too
@@ -48,6 +49,8 @@ function planOf(chart: Chart, width: number): Plan {
       return drawLines(chart);
     case 'trend':
       return drawTrend(chart, width);
+    case 'trade':
+      return drawTrade(chart, width);
     case 'panels':
       return drawPanels(chart, width);
     case 'run':

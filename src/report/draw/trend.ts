@@ -15,6 +15,7 @@ const shapes = [
   ['triangle', 'M14 1l5 9h-10z'],
   ['diamond', 'M14 0l4 6l-4 6l-4-6z'],
   ['cross', 'M12.5 1.5h3v3h3v3h-3v3h-3v-3h-3v-3h3z'],
+  ['star', 'M14 0l1.4 4.1h4.3l-3.5 2.6l1.3 4.2l-3.5-2.6l-3.5 2.6l1.3-4.2l-3.5-2.6h4.3z'],
 ] as const;
 
 /** Lines are shifted sideways by this many pixels each, so that their error bars do not hide each other. */
@@ -67,15 +68,20 @@ function stack(panels: readonly Panel[], bottoms: readonly number[], axis: Plot.
     };
   });
   return {
-    legend: (panels[0]?.lines ?? [])
-      .filter(({ label }) => label !== '')
-      .map(({ label, colour }) => ({
-        label,
-        swatch: `<path d="M0 6H28" style="stroke:${seriesColour(colour)};stroke-width:2.2"/><path d="${shapeOf(colour)[1]}" style="fill:${seriesColour(colour)}"/>`,
-      })),
+    legend: legendOf(panels[0]?.lines ?? []),
     ...(first as Pick<Plan, 'options' | 'points'>),
     otherPanels,
   };
+}
+
+/** Returns an entry with the colour and the shape of each line that has a label. */
+export function legendOf(lines: Panel['lines']): Plan['legend'] {
+  return lines
+    .filter(({ label }) => label !== '')
+    .map(({ label, colour }) => ({
+      label,
+      swatch: `<path d="M0 6H28" style="stroke:${seriesColour(colour)};stroke-width:2.2"/><path d="${shapeOf(colour)[1]}" style="fill:${seriesColour(colour)}"/>`,
+    }));
 }
 
 function xAxisOf(lines: Panel['lines'], width: number): Plot.ScaleOptions {
@@ -140,7 +146,7 @@ function panelOf({ lines, y: label, limit }: Panel, ticks: number): Pick<Plan, '
   };
 }
 
-function shapeOf(series: number | null): (typeof shapes)[number] {
+export function shapeOf(series: number | null): (typeof shapes)[number] {
   return shapes[(series ?? 0) % shapes.length] ?? shapes[0];
 }
 

@@ -50,7 +50,15 @@ async function drawCharts({
       return [
         [
           block.title,
-          [{ legend, svg, height, note: block.note, subtitle: result && subtitleOf(result, block.cases) }],
+          [
+            {
+              legend,
+              svg,
+              height,
+              note: block.note,
+              subtitle: result && subtitleOf(result, block.cases, block.type === 'trade'),
+            },
+          ],
         ],
       ];
     }
@@ -118,6 +126,7 @@ function pictureOf(title: string, parts: readonly Part[]): string {
 <title id="title">${escapeMarkup(title)}</title>
 <style>${paletteCss}
 text { fill: var(--ink); white-space: pre; }
+.tinted text { fill: inherit; }
 svg { color: var(--ink); }</style>
 <defs>${patternDefs}${signDefs}</defs>
 <rect x="${-margin}" width="${width + 2 * margin}" height="${top}" style="fill:var(--paper)"/>

@@ -37,11 +37,12 @@ export function renderText(
     const lines = linesOf(block.type === 'table' ? withoutPageParts(block) : block, columns || 80, paint);
     if (lines.length === 0) continue;
     // A quiet sentence after the headline is its subtitle.
-    const isAttached =
+    const isSubtitle =
       before?.type === 'sentence' &&
       before.tone === 'answer' &&
       block.type === 'sentence' &&
       block.tone === 'quiet';
+    const isAttached = isSubtitle || (block.type === 'sentence' && block.isAttached);
     if (before !== null) text += before.type === 'heading' || isAttached ? '\n' : '\n\n';
     text += lines.map((line) => line.trimEnd()).join('\n');
     before = block;

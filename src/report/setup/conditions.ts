@@ -45,8 +45,10 @@ export function endedEarly(result: Result): Block[] {
 }
 
 /** Returns a sentence about the case's run that the interruption cut short, or nothing. */
-function shortenedRun({ cell, runs, throughput }: CellResult): string {
-  const run = runs.find(({ missing, durationMs }) => missing === null && durationMs < (cell.durationMs ?? 0));
+function shortenedRun({ cell, runs, throughput, stability }: CellResult): string {
+  const run = [...runs.filter(({ missing }) => missing === null), ...(stability ? [stability] : [])].find(
+    ({ durationMs }) => durationMs < (cell.durationMs ?? 0),
+  );
   const subject = ` The last run${cell.name === '' ? '' : ` (${cell.name})`}`;
   const [ranS, plannedS] = [run?.durationMs, cell.durationMs].map((ms) =>
     Number(((ms ?? 0) / 1000).toFixed(1)),

@@ -12,6 +12,7 @@ import { describeMachine } from './machine.js';
 import { modelCaveat } from './model-caveat.js';
 import { settingOf } from './settings.js';
 import { faults } from '../../lab/model/faults.js';
+import { formatRunLengths, hasRate } from '../false-election-rate.js';
 
 /** With more affected cases, a finding gives only their number. */
 const maxNamedCases = 2;
@@ -19,10 +20,12 @@ const maxNamedCases = 2;
 /**
  * Says what was measured and how, and what speaks against the figures.
  * @param names The cases that the chart shows, if it does not show all.
+ * @param showsRates Whether the chart shows the false elections, which then need no warning.
  */
 export function subtitleOf(
   result: Result,
   names?: readonly string[],
+  showsRates = false,
 ): { readonly setup: string; readonly findings: string } {
   const planned = result.cells.filter(({ cell }) => names?.includes(cell.name) ?? true);
   const cells = planned.filter(isMeasured);
@@ -39,7 +42,7 @@ export function subtitleOf(
         isSelfContained ? [] : `The run ${what}.`,
       ),
     ),
-    ...describeFindings(planned),
+    ...describeFindings(planned, showsRates),
     ...modelCaveat(cells),
     // The later sentences of a warning give the remedy.
     ...resultFindings({ ...result, cells }).flatMap(({ isSelfContained, reason }) =>
@@ -73,6 +76,8 @@ function describeFaults(cells: readonly CellResult[]): string {
 /** Names the only load, and says what the number of a load such as `burners:4x` counts. */
 function describeLoads(cells: readonly CellResult[], cores: number): string[] {
   const loads = [...new Set(cells.map(({ cell }) => cell.contention ?? 'none'))];
+  // The setup line names the load that all simulated cases share.
+  if (loads.length === 1 && cells.every(hasRate)) return [];
   const units = loads
     .flatMap((load) => intensityScales(['none', load], cores))
     .map(({ pattern, unit }) => `In ${pattern}, N counts ${unit}.`);
@@ -85,6 +90,7 @@ function describeSamples(cells: readonly CellResult[]): string {
   const faulted = cells.filter(({ cell }) => cell.fault !== null && cell.writes === null);
   const runs = timed.map((each) => completedRuns(each.runs).length + each.throughput.length);
   const durations = new Set(timed.map(({ cell }) => (cell.durationMs ?? 0) / 1000));
+  const rated = cells.filter(hasRate);
   const counts = [
     ...(faulted.length > 0
       ? [
@@ -95,6 +101,7 @@ function describeSamples(cells: readonly CellResult[]): string {
         ]
       : []),
     ...(timed.length > 0 ? [`${countedRange(runs, 'run')} of ${[...durations].join(' or ')} s`] : []),
+    ...(rated.length > 0 ? [`${formatRunLengths(rated)} without a fault`] : []),
   ];
   return `${listed(counts)}${cells.length > 1 ? ' per case' : ''}`;
 }
@@ -104,11 +111,12 @@ function countedRange(counts: readonly number[], noun: string): string {
   return `${min < max ? `${min.toLocaleString('en')} to ` : ''}${counted(max, noun)}`;
 }
 
-function describeFindings(cells: readonly CellResult[]): string[] {
+function describeFindings(cells: readonly CellResult[], showsRates: boolean): string[] {
   const affected = new Map<string, Set<CellResult>>();
   for (const each of cells)
-    for (const { what } of caseFindings(each))
-      affected.set(what, (affected.get(what) ?? new Set<CellResult>()).add(each));
+    for (const { type, what } of caseFindings(each))
+      if (type !== 'unstable' || !showsRates)
+        affected.set(what, (affected.get(what) ?? new Set<CellResult>()).add(each));
   return [...affected].flatMap(([what, some]) =>
     some.size > maxNamedCases
       ? `Each of ${some.size} cases ${what}.`

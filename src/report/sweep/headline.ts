@@ -1,5 +1,5 @@
 /** Words what a sweep shows, whatever its options and its figure. */
-import { counted, listed, percent } from '../../base/text/format.js';
+import { counted, formatRate, listed, percent } from '../../base/text/format.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
 import type { Difference } from '../../lab/result/difference.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
@@ -8,7 +8,7 @@ import { median } from '../../lab/result/statistics.js';
 import { lossNoun } from '../../lab/verdict/words.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { countFalseElections, isComparable, isExcluded } from './exclusions.js';
-import { formatRange, formatRatio, tieShare } from './medians.js';
+import { formatRatio, tieShare } from './medians.js';
 import {
   effectsOf,
   isOfCampaign,
@@ -25,6 +25,8 @@ import { phraseOf, valuesOf } from './swept-options.js';
 import { formatTails } from './tail-figures.js';
 import { isTailExceededBy, type TailDifference } from '../../lab/result/tails.js';
 import { hasKeptLeader } from '../../lab/result/kept-leader.js';
+import { hasRate, rateOf } from '../false-election-rate.js';
+import { formatRange } from '../words.js';
 
 /** Returns the headline for the first comparison of a sweep, and a sentence for each other one. */
 export function sweepHeadline(sweep: ComparedSweep): Block[] {
@@ -53,8 +55,11 @@ export function describeDefects({ cells }: ComparedSweep): string {
   const bound = cells.some(({ cell }) => cell.system) ? 'at least ' : '';
   const kept = cells.filter(hasKeptLeader).length;
   const excluded = cells.filter(isExcluded).length - kept;
+  const losses = unstable.every(hasRate)
+    ? `${formatRange(cells.filter(hasRate).map(rateOf), formatRate)} false elections per hour`
+    : `${bound}${counted(elections, lossNoun(cells))}${inObservedTime(unstable)}`;
   return (
-    (elections === 0 ? '' : `; ${bound}${counted(elections, lossNoun(cells))}${inObservedTime(unstable)}`) +
+    (elections === 0 ? '' : `; ${losses}`) +
     (kept === 0 ? '' : `; the leader stays in ${counted(kept, 'case')}`) +
     (excluded === 0
       ? ''

@@ -17,6 +17,7 @@ import { isOfCampaign, leadingEffectOf, type ComparedSweep } from './pairs.js';
 import { sweepTable } from './tables.js';
 import { fewestFaults, tailStatisticOf } from './tail-figures.js';
 import { countLeaderless } from '../../lab/result/kept-leader.js';
+import { describeRateRuns } from '../false-election-rate.js';
 
 /** The figure of a sweep that injects faults. */
 export const electionLatency: SweepFigure = {
@@ -84,6 +85,9 @@ export function latencyTable(sweep: ComparedSweep): Block[] {
     glossary: `CI: the confidence interval of the p50, from six elections on. Ratio: to the p50 with ${comparison.reference}.${wait && ` Wait: the ${wait} before the campaign (p50).`}`,
   });
   const hasCampaign = wait !== '' && !table.pageOnlyParts?.includes('campaign');
-  const note = `Campaign: the part of an election after the ${wait} (p50).`;
-  return noteOmittedFaults([hasCampaign ? { ...table, note } : table], cells, 'outageMs');
+  const note = [
+    ...(hasCampaign ? [`Campaign: the part of an election after the ${wait} (p50).`] : []),
+    ...describeRateRuns(cells),
+  ].join(' ');
+  return noteOmittedFaults([note === '' ? table : { ...table, note }], cells, 'outageMs');
 }

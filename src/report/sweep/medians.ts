@@ -81,8 +81,3 @@ export function formatRatio(value: number, base: number): string {
   if (!Number.isFinite(ratio) || !Number.isFinite(base)) return '';
   return ratio > 0 && ratio < 0.1 ? ratio.toPrecision(2) : ratio.toFixed(2);
 }
-
-/** Formats the lowest and the highest value, such as `38 ms to 61 ms`, or one of them if they look equal. */
-export function formatRange(values: readonly number[], format: (value: number) => string): string {
-  return [...new Set([Math.min(...values), Math.max(...values)].map((value) => format(value)))].join(' to ');
-}

@@ -21,6 +21,8 @@ import { caseColours } from './trends.js';
 import { jitterNote } from './jitter-note.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
 import { hasKeptLeader } from '../../lab/result/kept-leader.js';
+import { tradeCharts } from './trade-chart.js';
+import { tradeHint, withTradeFirst } from './trade.js';
 
 /** With more cases, each gets only its tables and timelines, because drawing their charts would take minutes. */
 const maxChartedCases = 60;
@@ -45,8 +47,14 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
       ...unelectedAlert(result),
       ...loadWarnings(result),
       ...casesWithoutLeader(cells),
-      ...latencyHeadline(sweep).toSpliced(1, 0, say(describeFault(cells), 'quiet')),
+      ...withTradeFirst(sweep, latencyHeadline(sweep)).toSpliced(
+        1,
+        0,
+        say(describeFault(cells), 'quiet'),
+        ...tradeCharts(sweep),
+      ),
       ...table,
+      ...tradeHint(sweep),
       ...jitterNote(cells),
       ...latencyCharts(cells, result.machine.cores),
       ...differencesTable(sweep),

@@ -1,4 +1,6 @@
 /** Builds the tables of a sweep: one row for each case, and for the page every difference in full. */
+import { formatRate } from '../../base/text/format.js';
+import { inObservedTime } from '../../lab/result/observed-time.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { lossNoun } from '../../lab/verdict/words.js';
 import { onPage, type Block } from '../blocks.js';
@@ -8,6 +10,7 @@ import { keyColumnsOf, type Column } from './option-columns.js';
 import { effectOf, isOfCampaign, isOutweighed, pairsLevel, type ComparedSweep, type Pair } from './pairs.js';
 import { largestGrowth } from './phase-growth.js';
 import { formatSlowShares } from './tail-figures.js';
+import { hasRate, isWatched, rateOf } from '../false-election-rate.js';
 
 type Table = Extract<Block, { type: 'table' }>;
 
@@ -26,14 +29,25 @@ export function sweepTable(
   expendable: readonly string[],
   parts: Pick<Table, 'caption' | 'note' | 'glossary' | 'pageOnlyParts'>,
 ): Table {
+  const hasRates = sweep.cells.some(hasRate);
   const table = tableOf(sweep, sweep.cells, [
     ...figures,
-    [`${lossNoun(sweep.cells)}s`, (each) => String(countFalseElections(each) || '')],
+    hasRates
+      ? ['false elections/h', formatHourly]
+      : [`${lossNoun(sweep.cells)}s`, (each) => String(countFalseElections(each) || '')],
     differenceColumn(sweep),
   ]);
   const pageOnlyParts = [...(parts.pageOnlyParts ?? [])];
   for (const head of expendable) if (widthOf(table, pageOnlyParts) > terminalWidth) pageOnlyParts.push(head);
   return { ...table, ...parts, pageOnlyParts };
+}
+
+/** A case on threads has no run of its own for a rate, and shows its count. */
+function formatHourly(measured: CellResult): string {
+  if (isWatched(measured)) return formatRate(rateOf(measured));
+  return measured.cell.engine === 'simulation'
+    ? '–'
+    : `${countFalseElections(measured)}${inObservedTime([measured])}`;
 }
 
 /** Leaves out the columns that are empty. */

@@ -37,7 +37,7 @@ interface Axis {
 }
 
 /** More lines in one chart would be hard to tell apart. */
-const maxLines = 8;
+export const maxLines = 8;
 
 /**
  * Returns a chart with the swept number on the x axis, and a line for each combination of the other varied options. If

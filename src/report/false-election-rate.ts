@@ -1,0 +1,82 @@
+/** The rate of false elections in the run without a fault that a simulated case has beside its trials. */
+import { counted, formatDuration, formatRate } from '../base/text/format.js';
+import { inObservedTime } from '../lab/result/observed-time.js';
+import type { CellResult } from '../lab/result/result.js';
+import type { Interval } from '../lab/result/statistics.js';
+import { formatRange } from './words.js';
+import { asksForStability } from '../lab/result/false-elections.js';
+
+/** A case that has such a run. */
+export type Watched = CellResult & { readonly stability: NonNullable<CellResult['stability']> };
+
+/** A Poisson process with this mean has no event in 5 % of its runs. */
+const zeroBound = 3;
+
+export function isWatched(measured: CellResult): measured is Watched {
+  return measured.stability !== undefined;
+}
+
+export function hasLoad({ cell }: CellResult): boolean {
+  return (cell.contention ?? 'none') !== 'none';
+}
+
+/** Whether a load or a duration asked for the run. Otherwise it is too brief for a rate. */
+export function hasRate(measured: CellResult): measured is Watched {
+  return isWatched(measured) && asksForStability(measured);
+}
+
+export function hoursOf({ stability }: Watched): number {
+  return stability.durationMs / 3_600_000;
+}
+
+/** Returns the false elections per hour. */
+export function rateOf(measured: Watched): number {
+  return measured.stability.falseElections / hoursOf(measured);
+}
+
+/** Returns the 95 % Poisson interval of the rate, by Byar's approximation. That of a count of 0 is one-sided. */
+export function rateIntervalOf(measured: Watched): Interval {
+  const [count, hours] = [measured.stability.falseElections, hoursOf(measured)];
+  const bound = (n: number, z: number): number =>
+    (n * (1 - 1 / (9 * n) + z / (3 * Math.sqrt(n))) ** 3) / hours;
+  return count === 0 ? [0, zeroBound / hours] : [bound(count, -1.96), bound(count + 1, 1.96)];
+}
+
+/** Words the count and its rate, or the rate that a count of 0 bounds. */
+export function describeRate(measured: Watched): string {
+  const count = measured.stability.falseElections;
+  const [low, high] = rateIntervalOf(measured).map(formatRate);
+  const rate =
+    count === 0
+      ? `a rate below ${high} per hour (95 % confidence)`
+      : `or ${formatRate(rateOf(measured))} per hour (95 % CI ${low}–${high})`;
+  return `${counted(count, 'false election')}${inObservedTime([measured])}, ${rate}`;
+}
+
+/** Says for how long the cases with a rate ran, such as `17 minutes`. */
+export function formatRunLengths(cells: readonly Watched[]): string {
+  return formatRange(cells.map(hoursOf), (hours) => formatDuration(60 * hours));
+}
+
+/** Returns the sentences below a table of rates: the length of the runs, and the rate that a 0 bounds. */
+export function describeRateRuns(cells: readonly CellResult[]): string[] {
+  const rated = cells.filter(hasRate);
+  if (rated.length === 0) return [];
+  const zeros = cells.filter(isWatched).filter((each) => rateOf(each) === 0);
+  const bounds = [
+    ...boundOf(zeros.filter(hasRate), ''),
+    ...boundOf(
+      zeros.filter((each) => !hasRate(each)),
+      ' in the brief run without a load',
+    ),
+  ];
+  return [
+    `False elections were counted for ${formatRunLengths(rated)} per case, without a fault.`,
+    ...(bounds.length === 0 ? [] : [`A 0 means a rate ${bounds.join(', or ')} (95 % confidence).`]),
+  ];
+}
+
+function boundOf(zeros: readonly Watched[], scope: string): string[] {
+  const bounds = zeros.map((each) => rateIntervalOf(each)[1]);
+  return zeros.length === 0 ? [] : [`below ${formatRange(bounds, formatRate)} per hour${scope}`];
+}

@@ -1,0 +1,66 @@
+/** Builds the chart of false elections against election latency. */
+import { counted } from '../../base/text/format.js';
+import { latencySummary } from '../../lab/result/latency.js';
+import type { Block } from '../blocks.js';
+import { describeRate, hasLoad, hasRate, rateIntervalOf, rateOf } from '../false-election-rate.js';
+import { formatPercentiles } from '../shared.js';
+import type { ComparedSweep } from './pairs.js';
+import { describeOthers, sampleOptions } from './swept-options.js';
+import { tailStatisticOf } from './tail-figures.js';
+import { maxLines } from './trends.js';
+
+/** A line follows the timeout, or else another swept number. Many lines are spread over several charts. */
+export function tradeCharts({ cells, options }: ComparedSweep): Block[] {
+  const rated = cells.filter(hasRate);
+  if (rated.length < 2 || !rated.some((each) => hasLoad(each) || rateOf(each) > 0)) return [];
+  const numbers = options.filter(
+    ({ name, valueIn }) =>
+      !sampleOptions.has(name) && rated.every((each) => typeof valueIn(each) === 'number'),
+  );
+  const along = numbers.find(({ name }) => name === 'electionTimeoutMs') ?? numbers[0];
+  const tail = tailStatisticOf(rated);
+  const all = rated.flatMap((each) => {
+    const latency = latencySummary(each);
+    if (latency === null) return [];
+    return {
+      name: each.cell.name,
+      line: describeOthers(each, options, along?.name ?? '').replace(/^design /u, ''),
+      label: String(along?.valueIn(each) ?? ''),
+      x: latency.p50,
+      tail: latency[tail],
+      y: rateOf(each),
+      interval: rateIntervalOf(each),
+      text: `${each.cell.name}: ${formatPercentiles(latency)}; ${describeRate(each)}`,
+    };
+  });
+  const lines = [...new Set(all.map(({ line }) => line))].map((label, colour) => ({
+    label,
+    colour: label === '' ? null : colour,
+    points: all.filter(({ line }) => line === label).toSorted((a, b) => Number(a.label) - Number(b.label)),
+  }));
+  const charts = Math.ceil(lines.length / maxLines);
+  return Array.from({ length: charts }, (_, at): Block[] => {
+    const own = lines.slice(at * maxLines, (at + 1) * maxLines);
+    const points = own.flatMap((line) => line.points);
+    if (points.every(({ x }) => x === Infinity)) return [];
+    const endless = points.filter((point) => point.tail === Infinity).length;
+    const notes = [
+      'Lower and further left is better.',
+      along && `Numbers give the ${along.label.replace(', ', ' in ')}.`,
+      'Error bars are 95 % confidence intervals of the rate.',
+      endless > 0 && `An infinite latency has no point (${counted(endless, 'case')}).`,
+    ];
+    return [
+      {
+        type: 'trade',
+        title: `False elections against election latency${charts === 1 ? '' : ` (${at + 1} of ${charts})`}`,
+        note: notes.filter(Boolean).join(' '),
+        cases: points.map(({ name }) => name),
+        x: 'p50 latency, ms',
+        tail: `${tail} latency, ms`,
+        y: 'false elections per hour',
+        lines: own,
+      },
+    ];
+  }).flat();
+}

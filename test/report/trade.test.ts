@@ -1,0 +1,134 @@
+/** A simulated case under a load reports its false elections beside its latency. */
+import test from 'ava';
+import type { CellResult, Result } from '../../src/lab/result/result.js';
+import { isChart } from '../../src/report/blocks.js';
+import { draw } from '../../src/report/draw/draw.js';
+import { placeLabels } from '../../src/report/draw/point-labels.js';
+import { reportOf } from '../../src/report/report.js';
+import { declaredLoads } from '../../src/lab/contention/contentions.js';
+import { cellOf, resultOf } from './fixture.js';
+import { electionsWith, textOf } from './sweep-cases.js';
+
+function caseOf(
+  design: 'standard' | 'etcd' | 'hashicorp',
+  p50: number,
+  falseElections: number,
+  { contention = 'hog:~80/~1000@all', durationMs = 1_800_000, exerted = true, electionTimeoutMs = 150 } = {},
+): CellResult {
+  const cluster = { design, electionTimeoutMs };
+  const name = `design ${design}, election timeout ${electionTimeoutMs}, ${contention}`;
+  const measured = cellOf(
+    { name, engine: 'simulation', contention, cluster, elections: 21 },
+    electionsWith({ detect: p50 - 4 }),
+  );
+  const loads = declaredLoads(contention, measured.cell.cluster.voters).map((load) => ({
+    ...load,
+    exerted,
+    nodes: measured.cell.cluster.voters,
+    ledMs: durationMs,
+    othersLedMs: 0,
+  }));
+  return {
+    ...measured,
+    cell: { ...measured.cell, varied: { ...cluster, contention } },
+    summary: { ...measured.summary, falseElections },
+    stability: { durationMs, falseElections, loads },
+  };
+}
+
+const benchOf = (...cells: CellResult[]): Result => resultOf('bench', cells);
+
+function headlineOf(...cells: CellResult[]): string {
+  return reportOf(benchOf(...cells))
+    .blocks.flatMap((block) => (block.type === 'sentence' && block.tone === 'answer' ? block.text : []))
+    .join();
+}
+
+test('the headline has the gain and its cost, whichever design is the reference', (t) => {
+  const cells = [caseOf('standard', 140, 200), caseOf('etcd', 170, 100), caseOf('hashicorp', 290, 400)];
+  for (const order of [cells, cells.toReversed()])
+    t.is(
+      headlineOf(...order),
+      'Election latency: standard is faster than etcd (p50 140 against 170 ms), but has more false elections (400 against 200 per hour).',
+    );
+});
+
+for (const [what, other] of Object.entries({
+  'rates within noise': caseOf('etcd', 170, 12),
+  'equal latencies': caseOf('etcd', 140, 1),
+  'a slower case with more false elections': caseOf('etcd', 170, 90),
+  'a run that was cut short': caseOf('etcd', 170, 0, { durationMs: 1000 }),
+  'a case without a load': caseOf('standard', 170, 0, { contention: 'none' }),
+}))
+  test(`the headline claims nothing from ${what}`, (t) => {
+    t.notRegex(headlineOf(caseOf('standard', 140, 20), other), /more false|Fastest/u);
+  });
+
+test('a sweep names the fastest case without a false election, and prints its 0 with a bound', (t) => {
+  const cells = [caseOf('standard', 140, 50), caseOf('hashicorp', 290, 0), caseOf('etcd', 170, 0)];
+  t.regex(headlineOf(...cells), /more false elections.* Fastest with none: etcd\.$/u);
+  t.regex(textOf(benchOf(...cells)), /^etcd .* 0 .*\n.*A 0 means a rate below 6 per hour/mu);
+});
+
+test('of two equally fast cases, the first gets no clear lead', (t) => {
+  t.regex(
+    headlineOf(caseOf('standard', 140, 0), caseOf('etcd', 140, 0)),
+    /in 30 minutes: standard \(no clear lead\)/u,
+  );
+});
+
+for (const load of [{ exerted: false }, { contention: 'stop:80/1000' }])
+  test(`a load that tested nothing names no fastest case: ${JSON.stringify(load)}`, (t) => {
+    t.notRegex(headlineOf(caseOf('standard', 140, 0, load), caseOf('etcd', 170, 0, load)), /Fastest/u);
+  });
+
+test('a single case has its rate with the Poisson interval, or the rate that its 0 bounds', (t) => {
+  t.regex(headlineOf(caseOf('etcd', 170, 10)), /; 20 false elections per hour$/u);
+  t.regex(
+    textOf(benchOf(caseOf('etcd', 170, 10))),
+    /10 false elections in 30 minutes, or 20 per hour \(95 % CI 9\.6–37\)/u,
+  );
+  t.regex(
+    textOf(benchOf(caseOf('etcd', 170, 0))),
+    /0 false elections in 30 minutes, a rate below 6 per hour/u,
+  );
+});
+
+const textWith = (contention: string): string =>
+  textOf(benchOf(caseOf('standard', 140, 0, { contention }), caseOf('etcd', 170, 0, { contention })), 80);
+
+test('only a sweep of designs without a load names the flag', (t) => {
+  t.regex(textWith('none'), /^For false elections.*--contention hog:~80\/~1000@all`\.$/mu);
+  t.notRegex(textWith('hog:80/~1000@all'), /For false/u);
+});
+
+for (const count of [0, 50])
+  test(`the first chart has a line for each design, and draws counts of ${count} and 0 without infinite tails`, (t) => {
+    const cells = (['standard', 'etcd'] as const).flatMap((design) => [
+      caseOf(design, 290, 0, { electionTimeoutMs: 300 }),
+      caseOf(design, 140, count),
+    ]);
+    const chart = reportOf(benchOf(...cells)).blocks.find(isChart);
+    if (chart?.type !== 'trade') throw new Error('Another chart comes first');
+    t.deepEqual(
+      chart.lines.map(({ label, points }) => `${label} ${points.map(({ y }) => y).join()}`),
+      [`standard ${2 * count},0`, `etcd ${2 * count},0`],
+    );
+    const lines = chart.lines.map((line) => ({
+      ...line,
+      points: line.points.map((point) => ({ ...point, tail: Infinity })),
+    }));
+    for (const { svg, places, height } of draw({ ...chart, lines }).drawings) {
+      t.regex(svg, />0<\/text>/u);
+      t.notRegex(svg, /NaN|Infinity/u);
+      t.is(places.filter((place) => place > 0 && place < height).length, 8);
+    }
+  });
+
+test('the labels of neighbouring points go to opposite sides', (t) => {
+  const labels = placeLabels([100, 110].map((left) => [{ left, top: 50, label: '150' }]));
+  t.deepEqual(
+    labels.map(({ dx }) => Math.sign(dx)),
+    [-1, 1],
+  );
+});
