@@ -35,6 +35,7 @@ const alone = new Set([
   'designs.js',
   'load-cross-check.js',
   'overload.js',
+  'pause-cross-check.js',
   'peers.js',
   'replicas.js',
   'slow-leader.js',

@@ -15,7 +15,6 @@ import { explanationReport } from '../src/report/explain.js';
 import { renderPictures } from '../src/report/render/pictures.js';
 import { reportOf } from '../src/report/report.js';
 import { docs, pages, putTable, runSessions, tables } from './docs.js';
-import { designNames } from '../src/base/options/designs.js';
 
 /** The pictures, by their path in docs/. Each is redrawn together with the page that shows it. */
 const pictures: Readonly<Record<string, () => Promise<string>>> = {
@@ -38,15 +37,17 @@ const pictures: Readonly<Record<string, () => Promise<string>>> = {
     return await lastPicture({ ...explanationReport(cell, election), title });
   },
   'images/designs.svg': async () => {
-    const cases = designNames.map((design) => ({
-      name: design,
-      engine: 'simulation' as const,
-      cluster: { design, seed: 1 },
-    }));
-    const [distributions = ''] = (
+    const cases = (['standard', 'etcd', 'hashicorp'] as const).flatMap((design) =>
+      [150, 180, 300].map((electionTimeoutMs) => ({
+        engine: 'simulation' as const,
+        contention: 'hog:~80/~1000@all',
+        cluster: { design, electionTimeoutMs, seed: 1 },
+      })),
+    );
+    const [tradeOff = ''] = (
       await renderPictures(reportOf(await runExperiment('bench', cases)))
     ).values();
-    return distributions;
+    return tradeOff;
   },
   'images/figure-16.svg': async () => {
     const ranges = ['150-300', '12-24', '25-50', '50-100', '100-200'];
