@@ -26,8 +26,12 @@ for (const [design, forMs] of [
   const simulated = await lossesTo(cycle, size(2000, 50), { cluster, engine: 'simulation', elections: 1 });
   const variance = simulated.share * (1 - simulated.share) * (1 / real.pauses + 1 / simulated.pauses);
   const agrees = Math.abs(real.share - simulated.share) <= maxErrors * Math.sqrt(variance);
-  const [first, second] = [real, simulated].map(({ share, pauses }) => `${Math.round(100 * share)} % of ${pauses}`);
-  console.log(`${design}, ${forMs} ms: ${first} on threads, ${second} simulated; ${agrees ? 'within' : 'BEYOND'} sampling error`);
+  const [first, second] = [real, simulated].map(
+    ({ share, pauses }) => `${Math.round(100 * share)} % of ${pauses}`,
+  );
+  console.log(
+    `${design}, ${forMs} ms: ${first} on threads, ${second} simulated; ${agrees ? 'within' : 'BEYOND'} sampling error`,
+  );
   if (!agrees) process.exitCode = 1;
 }
 

@@ -44,9 +44,7 @@ const pictures: Readonly<Record<string, () => Promise<string>>> = {
         cluster: { design, electionTimeoutMs, seed: 1 },
       })),
     );
-    const [tradeOff = ''] = (
-      await renderPictures(reportOf(await runExperiment('bench', cases)))
-    ).values();
+    const [tradeOff = ''] = (await renderPictures(reportOf(await runExperiment('bench', cases)))).values();
     return tradeOff;
   },
   'images/figure-16.svg': async () => {

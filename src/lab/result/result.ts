@@ -93,7 +93,9 @@ export interface CellResult {
    */
   readonly stability?:
     | {
+        /** The virtual time of the run. */
         readonly durationMs: number;
+        /** Includes those of the last pause. */
         readonly falseElections: number;
         /** What each load did in that run. Absent without a load. */
         readonly loads?: readonly RunLoad[] | undefined;

@@ -71,7 +71,8 @@ test('recording a cluster that elects endlessly fails before memory runs out', a
 
 test('regression: a long recording keeps the evidence of three long timeouts before an incident', (t) => {
   const recorder = new Recorder(null, 10_000);
-  for (let atMs = 0; atMs < 105_000; atMs += 5) recorder.see(atMs === 50_000 ? suspected(atMs, n2) : stalled(atMs));
+  for (let atMs = 0; atMs < 105_000; atMs += 5)
+    recorder.see(atMs === 50_000 ? suspected(atMs, n2) : stalled(atMs));
   const firstMs = recorder.events[0]?.atMs ?? 0;
   t.true(firstMs > 0 && firstMs < 20_000, `${firstMs}`);
 });
