@@ -42,7 +42,7 @@ export type { Verdict } from './lab/verdict/check-result.js';
 export type { Finding } from './lab/verdict/findings.js';
 
 // The arguments are checked here, because these functions also call each other.
-const run = ['onTurn', 'onElection', 'onCluster', 'onResult', 'signal'];
+const run = ['onTurn', 'onElection', 'onProgress', 'onCluster', 'onResult', 'signal'];
 const preset = { parameters: ['options', run] };
 
 export const burn: typeof burners.burn = checked('burn', { parameters: ['threads'] }, burners.burn);

@@ -37,7 +37,7 @@ export function parseFlagValue(flag: string, spec: OptionSpec, text: string): un
       if (fitsAsSeconds(flag, spec, typed) && Number(typed) < (spec.min ?? 0)) {
         throw new ElectorateError(
           'invalidOption',
-          `Expected \`${flag}\` to be from ${spec.min} to ${spec.max}, got ${typed}. A number without a unit is in ` +
+          `Expected \`${flag}\` to be at least ${spec.min}, got ${typed}. A number without a unit is in ` +
             `milliseconds: for seconds, write ${typed}s`,
         );
       }

@@ -51,8 +51,8 @@ for (const [flag, text, value] of understood) {
 }
 
 const refused: readonly (readonly [flag: keyof typeof specs, text: string, rule: string])[] = [
-  ['--duration <ms>', '5 parsecs', 'to be a number with an optional unit (ms, s, m, min, h)'],
-  ['--duration <ms>', '', 'to be a number with an optional unit (ms, s, m, min, h)'],
+  ['--duration <ms>', '5 parsecs', 'to be a number with an optional unit (ms, s, m, min, h, d)'],
+  ['--duration <ms>', '', 'to be a number with an optional unit (ms, s, m, min, h, d)'],
   ['--duration <ms>', '0,15', 'to be a number without a comma'],
   ['--elections <count>', '0x10', 'to be a number'],
   ['--elections <count>', '5ms', 'to be a number'],

@@ -153,7 +153,7 @@ for (const [line, message] of [
     'stress --contention hog:100/500@n9',
     'Expected `--contention <list>` to name only nodes of the cluster (n1, n2, n3, n4, n5) or one of @current-leader, @all',
   ],
-  ['stress --duration 100', 'Expected `--duration <ms>` to be from 500 to 3600000, got 100'],
+  ['stress --duration 100', 'Expected `--duration <ms>` to be at least 500, got 100'],
   ['ablate --exit-notice on', 'Expected `--exit-notice <on|off>` to be off in an ablation'],
   ['stress --fault start', 'Expected `--fault <kind>` to be a fault that starts no new nodes'],
   ['up --data-dir x --keep', 'Expected `--keep` to be false when `--data-dir <folder>` is set'],

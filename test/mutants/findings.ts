@@ -30,7 +30,11 @@ export const findings: MutantsByFile = {
     ['the finding notMeasured is missed', 'runs.length + throughput.length === 0', 'false'],
     ['the finding partial is missed', 'Math.max(runs.length, planned)', 'runs.length'],
     ['a suspension is not named', 'suspensionsMs.length > 0', 'false'],
-    ['the finding noEffect is missed', '!runs.some((run) => testsContention(cell.contention, run))', 'false'],
+    [
+      'the finding noEffect is missed',
+      '!runs.some((run) => testsContention(measured.cell.contention, run))',
+      'false',
+    ],
     ['the finding uncounted is missed', 'interruptionsOf([run]) === null', 'false'],
     [
       'the finding idleRun is missed',
@@ -66,11 +70,7 @@ export const findings: MutantsByFile = {
     ['the control runs on threads beside a load on processes', 'placedFor(contentions,', 'placedFor([],'],
   ],
   'lab/run/cell.ts': [
-    [
-      'a benchmark under a load counts runs',
-      'contention !== null && given.elections === undefined',
-      'contention !== null',
-    ],
+    ['a benchmark under a load counts runs', '!isSimulated && given.elections === undefined', '!isSimulated'],
     ['a case loses its load', 'contention?.text ?? null', 'null'],
   ],
   'lab/run/suspended-turn.ts': [

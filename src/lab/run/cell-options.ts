@@ -266,7 +266,8 @@ const table = {
    */
   durationMs: {
     type: 'number',
-    // `resolveCell` checks the range, which depends on other options.
+    // `resolveCell` checks the maximum, which depends on other options.
+    min: 500,
     defaultText: 'no limit; 2000 with writes; 10000 under contention',
     flag: '--duration <ms>',
     about:

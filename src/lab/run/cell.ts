@@ -178,15 +178,15 @@ function checkWrites(
     refuseOption('stateMachine', stateMachine, 'to be omitted with `writes`, which uses the built-in map');
 }
 
-const [minDurationMs, hourMs, weekMs] = [500, 3_600_000, 604_800_000];
+const [hourMs, weekMs] = [3_600_000, 604_800_000];
 
 function checkDuration({ durationMs, engine, clients }: GivenOptions): void {
   const isSimulated = engine === 'simulation';
   // A run in real time keeps all its events in memory, and clients make a simulation many times slower.
   const maxMs = isSimulated && !isGiven(clients) ? weekMs : hourMs;
-  if (durationMs === undefined || (durationMs >= minDurationMs && durationMs <= maxMs)) return;
+  if (durationMs === undefined || durationMs <= maxMs) return;
   const where = isSimulated && isGiven(clients) ? ' with `clients`' : '';
-  refuseOption('durationMs', durationMs, `to be from ${minDurationMs} to ${maxMs}${where}`);
+  refuseOption('durationMs', durationMs, `to be at most ${maxMs}${where}`);
 }
 
 /** Refuses the first option that is set but would have no effect in this cell. */
