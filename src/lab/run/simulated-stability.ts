@@ -13,11 +13,12 @@ import { declaredLoads } from '../contention/contentions.js';
 import type { World } from '../core-simulator/world.js';
 import { loadPeriodOf } from '../faults/fault-moments.js';
 import type { Cell } from '../model/cell.js';
-import { hasPlainLinks } from '../model/network.js';
+import { hasPlainLinks, preferredLeader } from '../model/network.js';
 import { reachOf } from '../result/loads.js';
 import type { CellResult } from '../result/result.js';
 import { electionLimitMs } from '../watch/waiting.js';
 import { pauseLoadsOf, SimulatedPauses } from './simulated-pauses.js';
+import { settledLeader } from './simulated-trial.js';
 import { createWorld } from './simulated-world.js';
 import type { TroubleWatch } from './trouble-watch.js';
 import { observerOf } from './world-log.js';
@@ -131,6 +132,12 @@ class WatchedCluster {
     );
     this.world = world;
     const hasLed = world.run(electionLimitMs(cell.cluster), () => this.#latestLeader !== null);
+    if (hasLed && preferredLeader(cell) !== null && loadPeriodOf(cell) > 0) {
+      // `@leader` and `@follower` must refer to the same leader as in the trials.
+      this.#recordLeader(settledLeader(world, cell, world.random).id, world.nowMs);
+      this.#ledMs.clear();
+      this.#unplannedElections = 0;
+    }
     this.firstLeader = hasLed ? (world.leader()?.id ?? null) : null;
     if (this.firstLeader === null || cell.clients === null) return;
     const times = { delay: world.options.linkDelay, exitMs: 0 };

@@ -131,7 +131,7 @@ function simulateLoss(
  * @throws {ElectorateError} `trialTimedOut`. With some delays and timeouts, no leader is elected or none
  * lasts.
  */
-function settledLeader(world: World, cell: Cell, random: RandomState): SimulatedNode {
+export function settledLeader(world: World, cell: Cell, random: RandomState): SimulatedNode {
   const limitMs = electionLimitMs(cell.cluster);
   const preferred = preferredLeader(cell);
   const heartbeats = cell.regions === undefined ? 3 : heartbeatsToLearnLinks(cell);

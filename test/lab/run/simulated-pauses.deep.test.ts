@@ -54,6 +54,16 @@ for (const [contention, durationMs] of [
     t.like(stability, { durationMs, falseElections: 0 });
   });
 
+for (const design of ['standard', 'etcd'] as const)
+  for (const preferred of ['n1', 'n2', 'n3'])
+    test.serial(`the run of ${design} begins its load when the preferred ${preferred} leads`, async (t) => {
+      const options = { durationMs: 20_000, cluster: { design, priorities: { [preferred]: 1 } } };
+      const onLeader = await simulated({ ...options, contention: 'hog:2000/20000@leader' });
+      t.like(onLeader.stability, { falseElections: 1, loads: [{ nodes: [preferred] }] });
+      const onFollower = await simulated({ ...options, contention: 'hog:2000/20000@follower' });
+      t.like(onFollower.stability, { falseElections: 0, loads: [{ ledMs: 0 }] });
+    });
+
 test.serial('a duration without a load leaves the seeded elections as they are', async (t) => {
   const [brief, long] = [
     await simulated({ elections: 5 }),
