@@ -122,6 +122,9 @@ function clashes(a: LoadGenerator, b: LoadGenerator): boolean {
   );
 }
 
+/** A simulation leaves out no pause, so shorter periods would keep it in one trial almost for ever. */
+const minSimulatedPeriodMs = 1;
+
 /** @throws {ElectorateError} `invalidOption` if the engine cannot apply one of the loads. */
 export function checkEngine(
   { text, generators }: Contention,
@@ -143,6 +146,12 @@ export function checkEngine(
         'contention',
         load.text,
         'to come with `clients` in a simulation, because a disk stall delays only writes',
+      );
+    if (load.simulated !== undefined && load.simulated.cycle.everyMs < minSimulatedPeriodMs)
+      refuseOption(
+        'contention',
+        load.text,
+        `in a simulation to have a period of at least ${minSimulatedPeriodMs} ms`,
       );
     if (load.simulated !== undefined) continue;
     const instead =

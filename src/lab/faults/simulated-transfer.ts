@@ -11,6 +11,9 @@ const maxTimeouts = 20;
 export function simulateTransfer(world: World, leader: NodeId, running: Pick<World, 'run'>): number {
   for (let attempt = 1; ; attempt += 1) {
     const atMs = world.nowMs;
+    // Unlike a shutdown, a transfer has no time limit, so it waits for a paused leader or its successor.
+    const pausedMs = world.node(leader).stalledUntilNs / 1e6 - atMs;
+    if (pausedMs > 0 && running.run(pausedMs, () => isReplaced(world, leader))) return atMs;
     if (tryTransfer(world, leader, running) || attempt === maxAttempts) return atMs;
   }
 }
@@ -25,11 +28,14 @@ export function simulateShutdown(world: World, leader: NodeId, running: Pick<Wor
 /** Requests a transfer, and runs until it has an outcome. Returns false if the node still leads, or leads again. */
 function tryTransfer(world: World, leader: NodeId, running: Pick<World, 'run'>): boolean {
   const { state } = world.node(leader);
-  const isReplaced = (): boolean => (world.leader()?.id ?? leader) !== leader;
   const leadsAsUsual = (): boolean => state.role === 'leader' && state.transfer === null;
   world.transfer(leader);
   // The request waits in the mailbox while the leader writes.
   if (leadsAsUsual() && !running.run(2 * state.timeoutMs, () => !leadsAsUsual())) return false;
-  running.run(maxTimeouts * state.timeoutMs, () => isReplaced() || leadsAsUsual());
-  return isReplaced() || !leadsAsUsual();
+  running.run(maxTimeouts * state.timeoutMs, () => isReplaced(world, leader) || leadsAsUsual());
+  return isReplaced(world, leader) || !leadsAsUsual();
+}
+
+function isReplaced(world: World, leader: NodeId): boolean {
+  return (world.leader()?.id ?? leader) !== leader;
 }

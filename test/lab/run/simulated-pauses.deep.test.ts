@@ -124,6 +124,18 @@ test.serial('the faults meet every phase of a long period', async (t) => {
   t.true(Math.abs(share - 0.3) < 0.1, `${share}`);
 });
 
+test.serial('the latency of a transfer includes its wait for a paused leader', async (t) => {
+  const options = { contention: 'stop:5000/10000', elections: 30, durationMs: 10_000 };
+  const { won } = await simulated({ ...options, fault: 'transfer' });
+  t.true(Math.max(...won.map(({ electedMs }) => electedMs)) > 3000);
+});
+
+test.serial('a period that no trial could get through is refused', async (t) => {
+  await t.throwsAsync(simulated({ contention: 'hog:0.0001/0.0002@all' }), {
+    message: /a period of at least 1 ms/u,
+  });
+});
+
 test.serial('a run of a week reports its progress, and keeps its count after an abort', async (t) => {
   const stop = new AbortController();
   const { complete, cells } = await runExperiment(
