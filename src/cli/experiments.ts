@@ -83,7 +83,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'Options accept lists: --nodes 3,5 interleaves both sizes.',
     examples: [
       'bench',
-      'bench --nodes 3,5,7 --csv elections.csv --report report.html',
+      'bench --engine simulation --contention hog:~80/~1000@all',
       'bench --contention none,burners:4x --elections 20 --svg charts',
       '# Default times of etcd, Consul and SOFAJRaft (--engine simulation is faster)',
       'bench --design etcd --election-timeout 1000 --heartbeat 100',
@@ -92,7 +92,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       '# More examples',
       'bench --elections 300 --fail-above p99=200ms',
       'bench --fault hang --duration 2min --json elections.json',
-      'bench --engine simulation --contention hog:~80/~1000@all',
+      'bench --nodes 3,5,7 --csv elections.csv --report report.html',
       'bench --engine simulation --design standard,vanilla,etcd',
       'bench --rule pre-vote=off,on --link-delay 10',
       'bench --system electorate,etcd --elections 20',

@@ -63,7 +63,7 @@ export function parseFlagValue(flag: string, spec: OptionSpec, text: string): un
 function fitsAsSeconds(flag: string, spec: OptionSpec, typed: string): boolean {
   if (spec.type !== 'number' || !/^--(?:duration|watch) <ms>$/u.test(flag)) return false;
   const ms = 1000 * (parseQuantity(typed, {}) ?? Number.NaN);
-  return ms >= (spec.min ?? 0) && ms <= (spec.max ?? 0);
+  return ms >= (spec.min ?? 0) && ms <= (spec.max ?? Infinity);
 }
 
 /** Splits assignments such as `n1=2,n2=1`, or returns null if the text has another form. */

@@ -10,7 +10,7 @@ import { asksForStability } from '../lab/result/false-elections.js';
 export type Watched = CellResult & { readonly stability: NonNullable<CellResult['stability']> };
 
 /** A Poisson process with this mean has no event in 5 % of its runs. */
-const zeroBound = 3;
+const zeroBound = -Math.log(0.05);
 
 export function isWatched(measured: CellResult): measured is Watched {
   return measured.stability !== undefined;

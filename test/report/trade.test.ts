@@ -132,3 +132,14 @@ test('the labels of neighbouring points go to opposite sides', (t) => {
     [-1, 1],
   );
 });
+
+test('regression: the suggested pauses grow with the timeout', (t) => {
+  const slow = { contention: 'none', electionTimeoutMs: 1000 };
+  const text = textOf(benchOf(caseOf('standard', 900, 0, slow), caseOf('etcd', 1100, 0, slow)));
+  t.regex(text, /--contention hog:~560\/~7000@all/u);
+});
+
+test('regression: a case is not called the fastest beside a faster one that the same load did not test', (t) => {
+  const shared = { contention: 'stop:20/1000' };
+  t.notRegex(headlineOf(caseOf('standard', 140, 0, shared), caseOf('hashicorp', 280, 0, shared)), /Fastest/u);
+});

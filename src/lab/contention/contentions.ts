@@ -158,6 +158,6 @@ export function checkEngine(
       load.takes === 'disk'
         ? 'disk:200/~1000@all (or set `storeDelay`)'
         : 'hog:~80/~1000@all, because virtual time has no CPU to compete for';
-    refuseOption('contention', load.text, `in a simulation to be a pause such as ${instead}`);
+    refuseOption('contention', text, `in a simulation to be a pause such as ${instead}`);
   }
 }

@@ -186,7 +186,11 @@ function checkDuration({ durationMs, engine, clients }: GivenOptions): void {
   const maxMs = isSimulated && !isGiven(clients) ? weekMs : hourMs;
   if (durationMs === undefined || durationMs <= maxMs) return;
   const where = isSimulated && isGiven(clients) ? ' with `clients`' : '';
-  refuseOption('durationMs', durationMs, `to be at most ${maxMs}${where}`);
+  refuseOption(
+    'durationMs',
+    durationMs,
+    `to be at most ${maxMs} (${maxMs === weekMs ? 'a week' : 'an hour'})${where}`,
+  );
 }
 
 /** Refuses the first option that is set but would have no effect in this cell. */

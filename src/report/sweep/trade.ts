@@ -1,4 +1,5 @@
 /** Words the trade between election latency and false elections in a simulated sweep. */
+import { maxBurdenMs } from '../../base/limits.js';
 import { formatRate, inMs } from '../../base/text/format.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
 import { faults } from '../../lab/model/faults.js';
@@ -116,6 +117,11 @@ function describeFastestStable(
     );
   const [best, next] = byLatency.filter(({ of }) => rateOf(of) === 0 && isTested(of) && !isCutShort(of));
   if (best === undefined || byLatency.length < 2) return null;
+  // One load can test some designs only. A slower one of those is not the fastest without a false election.
+  const fastest = byLatency.find(
+    ({ of }) => rateOf(of) === 0 && of.cell.contention === best.of.cell.contention && !isCutShort(of),
+  );
+  if (fastest !== best) return null;
   const isClear =
     next === undefined ||
     compareMedians(latenciesOf(best.of), latenciesOf(next.of), pairsLevel, figure).verdict === 'different';
@@ -141,7 +147,10 @@ export function tradeHint({ cells, options }: ComparedSweep): Block[] {
     ({ cell: { fault } }) => fault !== null && !['none', 'givesWay'].includes(faults[fault].leader),
   );
   if (!detectsFailure || cells.some(hasLoad) || !options.some(({ name }) => name === 'design')) return [];
-  const load = '--contention hog:~80/~1000@all';
+  // Pauses that are much shorter than the timeout would cost no design a leader, and so hide the trade.
+  const timeoutMs = Math.min(...cells.map(({ cell }) => cell.cluster.electionTimeoutMs));
+  const periodMs = Math.min(maxBurdenMs, Number(((1000 * timeoutMs) / 150).toPrecision(1)));
+  const load = `--contention hog:~${(80 * periodMs) / 1000}/~${periodMs}@all`;
   const text = cells.every(({ cell }) => cell.engine === 'simulation')
     ? `For false elections under pauses, add \`${load}\`.`
     : `For false elections, use \`--engine simulation ${load}\`.`;

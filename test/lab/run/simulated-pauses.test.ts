@@ -80,14 +80,14 @@ test('each design and timeout gets the same simulated pauses', (t) => {
 });
 
 for (const [options, message] of [
-  [{ contention: 'hog:1/10@all+burners:1' }, /such as hog:.*got .burners:1/u],
+  [{ contention: 'hog:1/10@all+burners:1' }, /such as hog:.*got .*burners:1/u],
   [{ contention: 'main:10/100' }, /such as hog:/u],
   [{ contention: 'disk:20', clients: 1 }, /such as disk:.*`storeDelay`/u],
   [{ contention: 'disk:20/100@all' }, /with `clients`/u],
   [{ contention: 'hog:~80/~1000@all', engine: 'threads' }, /as in hog:80\/~1000@all/u],
-  [{ durationMs: 604_800_001 }, /at most 604800000, got/u],
-  [{ durationMs: 3_600_001, clients: 1 }, /at most 3600000 with `clients`/u],
-  [{ durationMs: 3_600_001, engine: 'threads' }, /at most 3600000, got/u],
+  [{ durationMs: 604_800_001 }, /at most 604800000 \(a week\), got/u],
+  [{ durationMs: 3_600_001, clients: 1 }, /\(an hour\) with `clients`/u],
+  [{ durationMs: 3_600_001, engine: 'threads' }, /\(an hour\), got/u],
 ] as const)
   test(`the engine refuses ${JSON.stringify(options)}`, (t) => {
     t.throws(() => resolveCell({ engine: 'simulation', ...options }), { code: 'invalidOption', message });
