@@ -196,8 +196,11 @@ export type TlsSource = () => TlsOptions | Promise<TlsOptions>;
  */
 export interface ReplicaOptions
   extends OptionsOf<typeof table>, Omit<ClusterOptions, RefusedByReplica | 'rules'> {
-  /** Turns single protocol features on or off. Each defaults to its value in the design `standard`. */
-  readonly rules?: Omit<NonNullable<ClusterOptions['rules']>, ModelRule> | undefined;
+  /**
+   * Turns single protocol features on or off. Each defaults to its value in the design `standard`. A replica refuses
+   * the rules that only model other designs.
+   */
+  readonly rules?: ClusterOptions['rules'];
   /** The id of this replica. It must be a key of `members`. */
   readonly id: string;
   /** The name of the service, which must be the same on all of its replicas. */

@@ -29,6 +29,19 @@ testRequiring(history).serial(
   },
 );
 
+// A type that gains a key breaks a program that uses its `keyof` to index another, although neither has lost anything.
+test.serial('regression: the options that a replica shares with a cluster have the same keys', (t) => {
+  const user = project.createSourceFile(
+    join(root, 'dist/shared-keys.ts'),
+    `import type { ClusterOptions as C, ReplicaOptions as R, Rules } from './src/index.js';
+    type Lacking = { [K in keyof C & keyof R]: Exclude<keyof NonNullable<C[K]>, keyof NonNullable<R[K]>> };
+    export const none = (key: Lacking[keyof Lacking]): never => key;
+    export const rule = (options: C | R, name: keyof Rules) => options.rules?.[name];`,
+  );
+  const errors = project.getProgram().getSemanticDiagnostics(user);
+  t.is(project.formatDiagnosticsWithColorAndContext(errors), '');
+});
+
 test('comlink is pinned to one version', (t) => {
   // Its private messages are part of the protocol between replicas.
   t.regex(
