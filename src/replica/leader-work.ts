@@ -143,6 +143,8 @@ export class LeaderWork {
       throw error;
     } finally {
       this.#running.delete(running);
+      // Before Node.js 24, an enabled storage slows every promise of the process. `run` enables it again.
+      if (this.#running.size === 0) this.#within.disable();
       this.notify();
     }
   }
