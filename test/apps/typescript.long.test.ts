@@ -175,6 +175,32 @@ for (const [what, rest] of [
       },
     );
 
+/** Its result is 4 if the field is assigned, which calls the decorator's setter, and 2 if the field is defined. */
+const withDecoratedField = `const two = (target: object, key: string): void =>
+  void Object.defineProperty(target, key, { get: () => 2, set() {} });
+${counter('').replace('double(add)', 'this.factor * add').replace('query()', '@two factor = 1; query()')}`;
+
+for (const [compiler, options, result] of [
+  ['typescript', { target: 'es2021' }, 4],
+  ['typescript', {}, 4],
+  ['typescript', { module: 'nodenext' }, 2],
+  ['typescript', { target: 'es2021', useDefineForClassFields: true }, 2],
+  ['typescript', { target: 'esnext' }, 2],
+  ['tsx', { target: 'es2021' }, 4],
+  ['tsx', { target: 'esnext' }, 2],
+] as const)
+  test.serial(`regression: ${compiler} keeps the class fields of ${JSON.stringify(options)}`, async (t) => {
+    const files = {
+      ...manifest('module'),
+      'counter.ts': withDecoratedField,
+      'tsconfig.json': JSON.stringify({ compilerOptions: { experimentalDecorators: true, ...options } }),
+      'app.mjs': app(esm),
+    };
+    const folder = writeProgram(t, files, { [compiler]: await installed(compiler) });
+    const { stdout, stderr } = await runProgram(folder, [await node(24), 'app.mjs']);
+    t.is(stdout, `result ${result}\n`, stderr);
+  });
+
 for (const compiler of ['tsx', 'typescript'] as const)
   test.serial(`without type stripping, the project's ${compiler} compiles it`, async (t) => {
     const files = { ...manifest('module'), ...compiled, 'app.js': app(esm) };

@@ -12,11 +12,20 @@ interface Esbuild {
   buildSync(options: object): { outputFiles: readonly [{ text: string }] };
 }
 
+/** Parsed options, in which the values of TypeScript's enums are numbers. */
+interface CompilerOptions {
+  readonly target?: number;
+  readonly module?: number;
+}
+
 interface TypeScript {
+  readonly ScriptTarget: { readonly ES2022: number };
+  readonly ModuleKind: Readonly<Record<number, string>>;
+  getDefaultCompilerOptions(): { readonly target: number };
   readonly sys: { readonly fileExists: unknown; readonly readFile: unknown };
   findConfigFile(folder: string, exists: unknown): string | undefined;
   readConfigFile(path: string, read: unknown): { config: unknown };
-  parseJsonConfigFileContent(config: unknown, host: unknown, folder: string): { options: object };
+  parseJsonConfigFileContent(config: unknown, host: unknown, folder: string): { options: CompilerOptions };
   /** TypeScript 7 has no such function. */
   transpileModule?(
     source: string,
@@ -70,6 +79,7 @@ function withTypeScript(path: string, format: Format, isStrict: boolean): string
   const { options } = ts.parseJsonConfigFileContent(config, ts.sys, dirname(file ?? path));
   const compilerOptions = {
     target: 'es2022',
+    useDefineForClassFields: file === undefined || definesFieldsByDefault(ts, options),
     ...options,
     // The target `esnext` would keep the syntax that V8 has just refused.
     ...(isStrict && { target: 'es2022' }),
@@ -85,6 +95,13 @@ function withTypeScript(path: string, format: Format, isStrict: boolean): string
   if (mistake === undefined) return outputText;
   const host = { getCurrentDirectory: () => '', getCanonicalFileName: String, getNewLine: () => '' };
   throw new SyntaxError(ts.formatDiagnostic(mistake, host).replace(/^[^(]*/u, () => path));
+}
+
+/** Returns the default of `useDefineForClassFields` at the project's own target, which another target would change. */
+function definesFieldsByDefault(ts: TypeScript, { target, module = 0 }: CompilerOptions): boolean {
+  // The module kinds from `node16` to `nodenext` imply a target of ES2022 or later.
+  if (target === undefined && ts.ModuleKind[module]?.startsWith('Node')) return true;
+  return (target ?? ts.getDefaultCompilerOptions().target) >= ts.ScriptTarget.ES2022;
 }
 
 /**
