@@ -2,6 +2,10 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const findings: MutantsByFile = {
+  'lab/result/tails.ts': [
+    ['a tail is found in too few elections', 'minElections = 10', 'minElections = 1'],
+    ['any significant excess of slow elections is a tail', 'minShareRatio = 1.25', 'minShareRatio = 1'],
+  ],
   'lab/verdict/finding-table.ts': [
     ['the finding unsafe is missed', 'violations > 0', 'violations > 1'],
     ['the finding severalLeaders is missed', 'whySeveralLeaders(runs)', 'null'],
