@@ -162,9 +162,10 @@ export function conditions(result: Result): Block[] {
         : { system: cell.system.name, fault: cell.fault, ...cell.cluster },
     ),
   );
+  const otherFacts = others.map((facts) => new Set(facts.map(String)));
   // Skip empty values: the only case of an experiment has an empty name.
   const shared = first.filter(
-    (fact) => fact[1] !== '' && others.every((facts) => facts.some((each) => each.join() === fact.join())),
+    (fact) => fact[1] !== '' && otherFacts.every((facts) => facts.has(String(fact))),
   );
   return [
     ...onPage({ type: 'heading', text: 'Setup' }),

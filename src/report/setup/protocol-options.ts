@@ -9,6 +9,13 @@ import { listed } from '../../base/text/format.js';
 import { designDefaults, modelledBy } from '../../lab/result/case-design.js';
 import type { CellResult } from '../../lab/result/result.js';
 
+const plain = resolveClusterOptions({ electionTimeoutMs: 'adaptive' });
+
+/** The options that a setup line can name, and the text around the value of each. */
+const wordedOptions = optionLines(clusterOptionTable).flatMap(({ option, spec: { setupText } }) =>
+  setupText === undefined ? [] : [{ path: option.split('.'), around: setupText.split('%s') }],
+);
+
 /** Names the design, and says what it stands for. */
 export function describeDesign(cluster: ResolvedClusterOptions): string {
   const [design, model] = [designOf(cluster), modelledBy(cluster)];
@@ -38,7 +45,6 @@ export function describeRules(cluster: ResolvedClusterOptions): string[] {
 
 /** Returns one phrase for each other setting of the protocol that differs from the design. */
 export function describeTuning(cluster: ResolvedClusterOptions): string[] {
-  const plain = resolveClusterOptions({ electionTimeoutMs: 'adaptive' });
   const defaults = settingsOf({
     ...plain,
     ...designDefaults(cluster),
@@ -52,10 +58,8 @@ export function describeTuning(cluster: ResolvedClusterOptions): string[] {
 function settingsOf(cluster: ResolvedClusterOptions): string[] {
   // Without ranked successors, the setup line always shows the range of the timeout.
   const shown = cluster.rules.rankedSuccessors ? cluster : { ...cluster, electionJitterMs: null };
-  return optionLines(clusterOptionTable).flatMap(({ option, spec: { setupText } }) => {
-    const value = option.split('.').reduce<unknown>((group, name) => Object(group)[name] ?? null, shown);
-    return setupText === undefined || value === null
-      ? []
-      : [setupText.split('%s').join(plainText(String(value)))];
+  return wordedOptions.flatMap(({ path, around }) => {
+    const value = path.reduce<unknown>((group, name) => Object(group)[name] ?? null, shown);
+    return value === null ? [] : [around.join(plainText(String(value)))];
   });
 }

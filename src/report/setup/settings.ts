@@ -25,6 +25,9 @@ interface Setting {
   readonly importance: (typeof importances)[number];
 }
 
+const plainThreads = resolveClusterOptions({ placement: 'threads' });
+const plainProcesses = resolveClusterOptions({ placement: 'processes' });
+
 /** Lists all shared settings. */
 export function settingOf(cells: readonly CellResult[], machine: Machine): string {
   return withUnshared(setupLine(sharedSettings(cells, machine)), cells);
@@ -62,9 +65,9 @@ function setupLine(settings: readonly Setting[], isPartial = false): string {
 
 function sharedSettings(cells: readonly CellResult[], machine: Machine): Setting[] {
   const range = sharedRange(cells);
-  const plain = resolveClusterOptions({
-    placement: cells.some(({ cell }) => cell.cluster.placement === 'processes') ? 'processes' : 'threads',
-  });
+  const plain = cells.some(({ cell }) => cell.cluster.placement === 'processes')
+    ? plainProcesses
+    : plainThreads;
   const all = cells.map((each) => settingsOf(each, machine, range, plain));
   return (all[0] ?? []).flatMap(({ text }) => {
     const alike = all.flatMap((settings) => settings.find((each) => each.text === text) ?? []);
