@@ -2,6 +2,7 @@
  * What a `Cluster` keeps in the caller's thread: its supervisor thread, and its view of the nodes, the members and
  * the injected faults.
  */
+import type { AbsolutePaths } from '../base/options/paths.js';
 import { ElectorateError } from '../base/errors.js';
 import type { Cancel } from '../base/time/event-loop.js';
 import { PendingCalls } from '../base/pending-calls.js';
@@ -36,6 +37,8 @@ export interface Internals {
   readonly reusesThreads?: boolean;
   /** Makes virtual time run at this multiple of real time between the start and `stop`. Threads ignore it. */
   readonly speed?: number;
+  /** The relative path options, as they were resolved when the cluster or its experiment began. */
+  readonly paths?: AbsolutePaths | undefined;
   /** Takes the warnings about the nodes, which are otherwise warnings of this process. */
   readonly onWarning?: ((message: string) => void) | undefined;
 }
@@ -81,7 +84,7 @@ export class ClusterClient {
     const nodeIds = Object.freeze(nodes.map(asNodeId));
     this.#thread = new SupervisorThread<Supervisor, FromClusterSupervisor, SupervisorInit>(
       {
-        options,
+        options: { ...options, ...internals.paths },
         group,
         founded,
         nodes: nodeIds,

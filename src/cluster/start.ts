@@ -3,6 +3,7 @@ import { closeSync, openSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runInThisContext } from 'node:vm';
+import { absolutePaths } from '../base/options/paths.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { checkNotBundled } from '../base/installation.js';
 import { packageFiles } from '../base/package-files.js';
@@ -52,7 +53,8 @@ export async function startClient(
   if (onEvent !== undefined) checkListener('onEvent', onEvent);
   const options = resolveClusterOptions(given);
   checkNiceness(options.niceness);
-  checkVoteLog(options.voteLog);
+  const paths = internals.paths ?? absolutePaths(options);
+  if (options.voteLog !== null) checkVoteLog(options.voteLog, paths.voteLog);
   // An experiment warns once for all of its clusters.
   if (internals.isMeasured !== true) warnOfIdleOptions([{ given, rules: options.rules }]);
   warn(raisedTimeoutWarning(given, options));
@@ -60,7 +62,7 @@ export async function startClient(
     options.engine === 'simulation' ? await loadSimulation(options, start.signal) : threadsEngine;
   return await limitedCall(
     start,
-    ({ signal }) => startOn(engine, options, internals, { onEvent, signal }),
+    ({ signal }) => startOn(engine, options, { ...internals, paths }, { onEvent, signal }),
     () => unfinished + engine.origin,
     engine.platform,
   );
@@ -115,7 +117,7 @@ async function startOn(
   if (engine === threadsEngine) {
     await checkRuntime();
     if (options.hosts === null) warn(overloadWarning(options));
-    dataDir = await prepareDataDir(options);
+    dataDir = await prepareDataDir({ ...options, ...internals.paths });
   }
   const used = Object.freeze({ engine: 'threads' as const, ...options, dataDir: dataDir?.path ?? null });
   const client = new ClusterClient(used, engine, dataDir, internals);
@@ -147,8 +149,7 @@ async function prepareDataDir(options: ResolvedClusterOptions): Promise<DataDir 
 }
 
 /** Checks that the vote log is writable before any thread starts, because otherwise every node would fail. */
-function checkVoteLog(path: string | null): void {
-  if (path === null) return;
+function checkVoteLog(given: string, path: string = given): void {
   try {
     closeSync(openSync(path, 'a'));
     // Windows opens a folder for appending too.
@@ -156,5 +157,5 @@ function checkVoteLog(path: string | null): void {
   } catch {
     // Refused below.
   }
-  refuseOption('voteLog', path, 'to be the path of a writable file');
+  refuseOption('voteLog', given, 'to be the path of a writable file');
 }

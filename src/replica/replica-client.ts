@@ -1,4 +1,5 @@
 /** The part of a replica on the service's thread: it starts the supervisor thread, serves its messages and stops it. */
+import { absolutePaths, type AbsolutePaths } from '../base/options/paths.js';
 import { callerEventLoop } from '../base/time/clock.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
 import { isCpuScarce, watchBatchInterval } from '../base/cpu/scarce-cpu.js';
@@ -54,7 +55,7 @@ export class ReplicaClient {
   #renewal: CertificateRenewal | null = null;
   #stopped: Promise<void> | null = null;
 
-  private constructor(options: ResolvedReplicaOptions, store: string) {
+  private constructor(options: ResolvedReplicaOptions, store: string, nodePaths: AbsolutePaths) {
     this.id = options.id;
     this.options = options;
     this.store = store;
@@ -73,7 +74,12 @@ export class ReplicaClient {
       (term, reason) => this.#emitIgnored(term, reason),
     );
     this.thread = new SupervisorThread<ReplicaSupervisor, FromReplica, ReplicaInit>(
-      { options, store, lease, cancelWait: this.#cancelWait },
+      {
+        options: { ...options, node: { ...options.node, ...nodePaths } },
+        store,
+        lease,
+        cancelWait: this.#cancelWait,
+      },
       packageFiles.replica().href,
       {
         onMessage: (message) => this.#receive(message),
@@ -103,11 +109,15 @@ export class ReplicaClient {
     const signalled = new AbortController();
     using _ =
       given?.stopOnSigterm === false ? null : { [Symbol.dispose]: stopOnSignal(() => signalled.abort()) };
+    const { dataDir, ...nodePaths } = absolutePaths(given);
     const options = resolveReplicaOptions(await withFirstCertificate(given));
     await checkRuntime();
     const certificate = options.credentials && (await checkCertificate(options.credentials));
-    const { path, identity } = await openDataDir(options.dataDir, { voters: [options.id], learners: [] });
-    const client = new ReplicaClient({ ...options, dataDir: path }, identity.group);
+    const { path, identity } = await openDataDir(dataDir ?? options.dataDir, {
+      voters: [options.id],
+      learners: [],
+    });
+    const client = new ReplicaClient({ ...options, dataDir: path }, identity.group, nodePaths);
     const endWait = (): void => client.#endWait();
     signalled.signal.addEventListener('abort', endWait);
     const forgetSignal = onAbort(signal, endWait);

@@ -2,6 +2,7 @@
  * Recommends timeouts and validates them: measures the machine, computes the advice, predicts its latency,
  * and then measures that latency. Each step is an experiment of one or two cases.
  */
+import { absolutePaths } from '../../base/options/paths.js';
 import { readContention } from '../contention/contentions.js';
 import { fixedDelay, type Delay } from '../../base/options/delay.js';
 import { ElectorateError } from '../../base/errors.js';
@@ -42,6 +43,7 @@ export async function adviseTimeouts(options: AdviseOptions = {}, run: Experimen
   const { given, engine, nodes, profile, seed, watchMs, contention } = settings;
   const { store, hosts, certificate } = settings;
   const placement = { store, hosts, certificate };
+  const paths = absolutePaths(placement);
   const isAborted = (): boolean => run.signal?.aborted === true;
   const cells: CellResult[] = [];
   let last: Result | null = null;
@@ -53,10 +55,16 @@ export async function adviseTimeouts(options: AdviseOptions = {}, run: Experimen
   ): Promise<CellResult[]> => {
     // A caller may build the partial result after this step has been added to `cells`.
     const earlier = [...cells];
-    const part = partOf(run, fromShare, untilShare, (result) => ({
-      ...result,
-      cells: [...earlier, ...result.cells],
-    }));
+    const part = partOf(
+      run,
+      fromShare,
+      untilShare,
+      (result) => ({
+        ...result,
+        cells: [...earlier, ...result.cells],
+      }),
+      paths,
+    );
     const result = await runExperiment('advise', steps, part);
     last = { ...result, machine: withLaterStep(last?.machine, result.machine) };
     cells.push(...result.cells);

@@ -2,6 +2,7 @@
  * Collects the measurements of one cell. All elections are kept, but only the slowest keep their timelines,
  * so that result files stay small.
  */
+import type { AbsolutePaths } from '../../base/options/paths.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import type { ElectorateError } from '../../base/errors.js';
 import type { Cluster } from '../../cluster/cluster.js';
@@ -28,6 +29,8 @@ export type SnapshotUse = 'taken' | 'restored';
 
 /** One turn of a cell: what to measure, and the callbacks that receive the measurements. */
 export interface Task {
+  /** The relative path options of the case, as they were resolved when the experiment began. */
+  readonly paths?: AbsolutePaths | undefined;
   /** The number of the turn's first run. */
   readonly run: number;
   readonly elections: number;

@@ -30,6 +30,7 @@ import { loadPeriodOf } from '../faults/fault-moments.js';
 import { electionLimitMs } from '../watch/waiting.js';
 import { faults } from '../model/faults.js';
 import { settleLimitMs } from '../faults/settle.js';
+import { withPaths } from './data-folders.js';
 
 /**
  * The time that a run may take in addition to its duration, for starting the cluster, stopping the burners
@@ -75,7 +76,12 @@ export async function contend(cell: Cell, task: Task): Promise<void> {
   const held = await RunProcess.start(watchdog);
   let left: ElectorateError | null;
   try {
-    const report = await held.measure({ cell, run, seed, cores, elections }, contention, task, found);
+    const report = await held.measure(
+      { cell: withPaths(cell, task.paths), run, seed, cores, elections },
+      contention,
+      task,
+      found,
+    );
     report.found.forEach(found);
     task.recordRun(report.run);
     if (report.unsettled !== null) task.giveUp(new ElectorateError('trialTimedOut', report.unsettled));

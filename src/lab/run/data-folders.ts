@@ -5,6 +5,7 @@
 import { constants, existsSync, lstatSync, mkdtempSync, rmdirSync } from 'node:fs';
 import { chmod, copyFile, mkdir, open, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import type { AbsolutePaths } from '../../base/options/paths.js';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { isSystemFile } from '../../base/files/system-files.js';
 import { stateFormOf } from '../../runtime/machine/state-machine-host.js';
@@ -17,6 +18,11 @@ import type { Cell } from '../model/cell.js';
 /** Returns the URL of the state machine of a case with `writes`. */
 export function builtInMap(): string {
   return new URL('../../machine/map.js', import.meta.url).href;
+}
+
+/** Returns the case with the paths to use. A result keeps those that were given. */
+export function withPaths(cell: Cell, paths: AbsolutePaths | undefined): Cell {
+  return { ...cell, cluster: { ...cell.cluster, ...paths } };
 }
 
 /**

@@ -3,6 +3,7 @@
  * affects all cases alike.
  */
 import { randomInt } from 'node:crypto';
+import { absolutePaths, type AbsolutePaths } from '../../base/options/paths.js';
 import { warn } from '../../base/warn.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { deriveSeed } from '../../runtime/supervision/seeds.js';
@@ -21,7 +22,7 @@ import { resolveCell } from './cell.js';
 import type { CellOptions } from './cell-options.js';
 import { CellLog, type Task } from './cell-log.js';
 import { contend } from './contended.js';
-import { inspectDataDir } from './data-folders.js';
+import { inspectDataDir, withPaths } from './data-folders.js';
 import { ineffectiveOptions } from './ineffective-options.js';
 import type { Election } from '../result/election.js';
 import { describeMachine, observeMachine, watchWithheldCpu } from '../result/machine.js';
@@ -66,6 +67,12 @@ export interface ExperimentRun {
    * nothing is left running.
    */
   readonly signal?: AbortSignal | undefined;
+}
+
+/** The run of an experiment that may be one stage of a larger one. */
+interface StageRun extends ExperimentRun {
+  /** The paths that the larger experiment resolved when it began. */
+  readonly sharedPaths?: AbsolutePaths | undefined;
 }
 
 /** The progress of a running experiment. */
@@ -174,9 +181,12 @@ export async function runCells(
     onCluster,
     onResult,
     signal = new AbortController().signal,
-  }: ExperimentRun,
+    sharedPaths,
+  }: StageRun,
 ): Promise<Result> {
   checkNotBundled();
+  const paths = new Map(cells.map((cell) => [cell, sharedPaths ?? absolutePaths(cell.cluster)]));
+  const located = (cell: Cell): Cell => withPaths(cell, paths.get(cell));
   const warned = new Set<string>();
   const warnOnce = (text: string | null): void => {
     if (text === null || warned.has(text)) return;
@@ -191,7 +201,7 @@ export async function runCells(
   await realImmediate();
   const logs = cells.map((cell) => new CellLog(cell, cells.length));
   const isReal = cells.some(({ engine }) => engine === 'threads');
-  const machine = isReal ? await observeMachine(cells) : describeMachine();
+  const machine = isReal ? await observeMachine(cells.map(located)) : describeMachine();
   const withheldCpu = isReal ? watchWithheldCpu() : () => ({});
   const resultSoFar = (complete: boolean): Result => ({
     schema: 'electorate/1',
@@ -210,7 +220,7 @@ export async function runCells(
       const progress = (): ExperimentProgress => {
         return { cell: log.cell, share: logs.reduce((sum, each) => sum + each.progress, 0) / logs.length };
       };
-      const { isPrepared, warning } = await inspectDataDir(log.cell);
+      const { isPrepared, warning } = await inspectDataDir(located(log.cell));
       log.hasPreparedData ||= isPrepared;
       warnOnce(warning);
       onTurn?.(progress());
@@ -221,6 +231,7 @@ export async function runCells(
       try {
         signal.throwIfAborted();
         const task: Task = {
+          paths: paths.get(log.cell),
           run: log.nextRun,
           ...nextTurnSize(log, logs.length),
           // Later turns get a derived seed. The same seed would repeat the same fault timings.
@@ -303,12 +314,14 @@ export function partOf(
   fromShare: number,
   untilShare: number,
   whole: (part: Result) => Result,
-): ExperimentRun {
+  sharedPaths?: AbsolutePaths,
+): StageRun {
   const scaled = (progress: ExperimentProgress): ExperimentProgress => {
     return { ...progress, share: fromShare + progress.share * (untilShare - fromShare) };
   };
   return {
     signal,
+    sharedPaths,
     onCluster,
     onTurn: (progress) => onTurn?.(scaled(progress)),
     onProgress: (progress) => onProgress?.(scaled(progress)),

@@ -50,6 +50,7 @@ export async function measureElections(cell: Cell, task: Task): Promise<void> {
     optionsToStart(cell.cluster, task.seed),
     {
       signal: task.signal,
+      paths: task.paths,
       recordTrouble: task.recordTrouble,
       recordSnapshot: task.recordSnapshot,
       onEvent: (event) => recording.recorder.see(event),
@@ -73,7 +74,7 @@ export function mayReuseThreads({ placement, rules, stateMachine }: ResolvedClus
 }
 
 type MeasuredStart = Pick<StartOptions, 'signal' | 'onEvent'> &
-  Pick<Internals, 'onWarning'> &
+  Pick<Internals, 'onWarning' | 'paths'> &
   Pick<Task, 'recordTrouble' | 'recordSnapshot'>;
 
 /** A cluster under measurement. Disposing of it stops the cluster. */
@@ -96,11 +97,11 @@ interface StartedCluster extends AsyncDisposable {
  */
 export async function startMeasured(
   options: ClusterOptions,
-  { signal, onEvent, onWarning, recordTrouble, recordSnapshot }: MeasuredStart,
+  { signal, onEvent, onWarning, paths, recordTrouble, recordSnapshot }: MeasuredStart,
   reusesThreads = false,
 ): Promise<StartedCluster> {
-  const dataDir =
-    options.dataDir && (await nextDataDir(options.dataDir, resolveClusterOptions(options), signal));
+  const { dataDir: parent = options.dataDir, ...otherPaths } = paths ?? {};
+  const dataDir = parent && (await nextDataDir(parent, resolveClusterOptions(options), signal));
   const watch = new TroubleWatch(recordTrouble);
   const check = new FinalCheck();
   const snapshots = new Set<'taken' | 'restored'>();
@@ -121,7 +122,7 @@ export async function startMeasured(
   };
   const cluster = await startWith(
     { ...options, dataDir },
-    { isMeasured: true, reusesThreads, onWarning },
+    { isMeasured: true, reusesThreads, onWarning, paths: paths && otherPaths },
     { signal, onEvent: see },
   );
   let untested: readonly Trouble[] = [];
@@ -183,6 +184,7 @@ async function measureStart({ cluster: options }: Cell, task: Task, monitor: Sta
   let atMs = Number.POSITIVE_INFINITY;
   await using started = await startMeasured(optionsToStart(options, task.seed), {
     signal: task.signal,
+    paths: task.paths,
     recordTrouble: task.recordTrouble,
     recordSnapshot: task.recordSnapshot,
     // Subscribe from the very start, because the election may finish before `Cluster.start` resolves.

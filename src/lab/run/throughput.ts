@@ -40,7 +40,12 @@ export async function measureThroughput(cell: Cell, task: Task): Promise<void> {
   const { run, seed, signal, began, wrote, recordTrouble, recordSnapshot } = task;
   const options = { ...optionsToStart(cell.cluster, seed), stateMachine: builtInMap() };
   await using monitor = await StallMonitor.start();
-  await using started = await startMeasured(options, { signal, recordTrouble, recordSnapshot });
+  await using started = await startMeasured(options, {
+    signal,
+    paths: task.paths,
+    recordTrouble,
+    recordSnapshot,
+  });
   const { cluster } = started;
   using settings = new InjectedSettings(cluster);
   began(cluster);

@@ -1,4 +1,5 @@
 /** `record(cluster)`: the elections, the log and the replayable page of a script's own run. */
+import { absolutePath } from '../../base/options/paths.js';
 import { setRetryPause } from '../../base/time/retry-pause.js';
 import { warn } from '../../base/warn.js';
 import { clientOf, type Cluster } from '../../cluster/cluster.js';
@@ -121,11 +122,12 @@ export function record<M>(cluster: Cluster<M>): Recording {
     async save(file) {
       if (file instanceof URL ? file.protocol !== 'file:' : typeof file !== 'string' || file === '')
         refuseOption('file', file, 'to be a path or a `file:` URL');
+      const path = absolutePath(file);
       await catchUp();
       const failed = failure();
       const heading = failed === null ? { origin } : { origin, failure: failed };
       const { savePage } = await engine.freeze(() => import('./save-page.js'));
-      await engine.freeze(() => savePage(file, timeline, lines(), timeSince(startMs), heading));
+      await engine.freeze(() => savePage({ file, path }, timeline, lines(), timeSince(startMs), heading));
     },
     stop,
     [Symbol.asyncDispose]: stop,

@@ -7,9 +7,12 @@ import { lineEvent } from './feed.js';
 import { livePage, serializeEvents } from './page.js';
 import { pageEnd } from './recording.js';
 
-/** @param since Converts a time on the cluster's clock to one on the timeline. */
+/**
+ * Writes to `path`. An error names `file`, which is that path as the user gave it.
+ * @param since Converts a time on the cluster's clock to one on the timeline.
+ */
 export async function savePage(
-  file: string | URL,
+  { file, path }: Readonly<Record<'file' | 'path', string | URL>>,
   { first, firstMs, events }: ClusterTimeline,
   lines: readonly LogLine[],
   since: (atMs: number) => number,
@@ -27,7 +30,7 @@ export async function savePage(
     ...events,
     ...lines.map((line) => lineEvent(line, since)).filter(({ atMs }) => atMs >= firstMs),
   ].toSorted((a, b) => a.atMs - b.atMs);
-  await writeFile(file, `${await livePage()}\n${serializeEvents(story)}${pageEnd}`).catch(
+  await writeFile(path, `${await livePage()}\n${serializeEvents(story)}${pageEnd}`).catch(
     (error: unknown) => {
       throw unwritable(String(file), error);
     },

@@ -1,4 +1,5 @@
 /** `writeReport` of `electorate/lab`. It loads the renderers on its first call, because most scripts need none. */
+import { absolutePath } from '../../base/options/paths.js';
 import type { Result } from '../../lab/result/result.js';
 import type { ReportOptions } from './report-options.js';
 
@@ -25,6 +26,9 @@ import type { ReportOptions } from './report-options.js';
  * ```
  */
 export async function writeReport(result: Result, options: ReportOptions = {}): Promise<string> {
+  const [json, html, svg, csv] = [options.json, options.html, options.svg, options.csv].map((path) =>
+    typeof path === 'string' && path !== '-' && !path.startsWith('file://') ? absolutePath(path) : path,
+  );
   const { writeScriptReport } = await import('./script-report.js');
-  return await writeScriptReport(result, options);
+  return await writeScriptReport(result, { json, html, svg, csv, force: options.force });
 }
