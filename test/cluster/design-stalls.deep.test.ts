@@ -48,8 +48,9 @@ function lostByCore(design: Design, stalled: Stalled, forMs: number) {
   let lost = 0;
   for (let seed = 0; seed < trials; seed += 1) {
     const world = createWorld({ seed, core: coreOptions({ design, electionTimeoutMs: T }) });
-    world.run(5 * T + waitMs(seed));
+    world.run(5 * T);
     const leader = leaderOf(world);
+    world.run(waitMs(seed));
     const term = leader.state.currentTerm;
     if (stalled === 'the leader') world.stall(leader.id, forMs);
     else {
