@@ -71,7 +71,8 @@ for (const [design, stalled, timeouts, min, max] of [
   ['hashicorp', "the leader's disk", 4, 0, 0],
   ['hashicorp', 'all disks', 3, 0, 0],
   ['hashicorp', 'the leader', 0.42, 0, 0],
-  ['hashicorp', 'the leader', 0.6, 20, 20],
+  // A leader survives if replies were on their way when it paused, which is so for 2 % of the time.
+  ['hashicorp', 'the leader', 0.6, 19, 20],
   ['sofajraft', "the leader's disk", 4, 0, 0],
   ['sofajraft', "the followers' disks", 12, 0, 0],
   ['vanilla', "the leader's disk", 1.5, 0, 0],
