@@ -393,8 +393,8 @@ export function checkRules(
   checkOption(
     'rules.heartbeatsIgnoreDisk',
     rules.heartbeatsIgnoreDisk,
-    !(rules.heartbeatsIgnoreDisk && rules.pauseWhileWriting),
-    'to be off with `rules.pauseWhileWriting`, which stops the heartbeats during a write',
+    unsafeCombination || !(rules.heartbeatsIgnoreDisk && rules.pauseWhileWriting),
+    'to be off with `rules.pauseWhileWriting`, which overrides it, unless `unsafeCombination` is set',
   );
   checkOption(
     'voteTimeoutMs',
