@@ -53,6 +53,7 @@ for (const [design, options, isOutside] of [
   ['hashicorp', { fault: 'transfer', engine: 'simulation' }, true],
   ['hashicorp', { contention: 'disk:300' }, true],
   ['hashicorp', { fault: 'shutdown' }, true],
+  ['hashicorp', { contention: 'stop:700/2000' }, true],
   ['hashicorp', { storeDelay: fixed(300) }, true],
   ['hashicorp', { contention: 'hog:100/1000@all' }, false],
   ['hashicorp', { contention: 'hog:100/1000@all', clients: 1 }, true],

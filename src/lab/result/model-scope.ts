@@ -55,7 +55,8 @@ export const modelScopes: Readonly<Partial<Record<Design, ModelScope>>> = {
     maxLinkDelay: 0.2,
     maxLinkLoss: 0.1,
     maxStoreDelay: 0.02,
-    loads: [...pauses, 'disk'],
+    // After a pause of all nodes, the library's overdue heartbeats often beat its lease check.
+    loads: ['hog', 'stop', 'disk'],
     loadsWithClients: ['disk'],
   },
 };
@@ -142,7 +143,7 @@ function isWithin(scope: ModelScope, cell: Cell): boolean {
     linkLoss <= scope.maxLinkLoss &&
     inTimeouts(cell, cell.storeDelay) <= scope.maxStoreDelay &&
     declaredLoads(cell.contention ?? 'none').every(
-      (load) => loads.includes(load.kind) && isCheckedStall(load, voters.length),
+      (load) => loads.includes(scopeKindOf(load)) && isCheckedStall(load, voters.length),
     )
   );
 }
@@ -155,6 +156,11 @@ function isCheckedStall({ text, selector, periodMs }: DeclaredLoad, nodes: numbe
   if (periodMs === undefined) return false;
   if (selector === 'all') return pauseLengthsMs(text).every((forMs) => forMs * nodes <= periodMs);
   return selector === null || selector === 'leader' || selector === 'current-leader';
+}
+
+/** Without a selector, `stop` pauses the whole process, as `freeze` does. */
+function scopeKindOf({ kind, selector }: DeclaredLoad): string {
+  return kind === 'stop' && selector === null ? 'freeze' : kind;
 }
 
 function loadsOf({ contention }: Cell): string[] {
