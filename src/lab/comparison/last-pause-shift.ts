@@ -18,10 +18,12 @@ export function cutShortIn(measured: readonly CellResult[]): CellResult | undefi
 export function shiftByLastPause({ figure }: ComparedFigure, { a }: Pick<Table, 'a'>): number {
   const older = a.find((each) => missedPausesMs(each).length > 0);
   if (older === undefined) return 0;
-  const { cluster, durationMs } = older.cell;
+  const { cluster, durationMs, system } = older.cell;
   const pausesMs = missedPausesMs(older);
   const runsPerMinute = 60_000 / (durationMs ?? Infinity);
-  const outageMs = Math.max(...pausesMs) + cluster.electionTimeoutMs + cluster.electionJitterMs;
+  // A system's case records no jitter. Raft usually draws its timeouts from T to 2T.
+  const jitterMs = system === undefined ? cluster.electionJitterMs : cluster.electionTimeoutMs;
+  const outageMs = Math.max(...pausesMs) + cluster.electionTimeoutMs + jitterMs;
   switch (figure) {
     case 'needless':
     case 'interruptions':

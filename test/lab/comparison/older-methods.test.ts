@@ -6,7 +6,7 @@ import type { CellResult } from '../../../src/lab/result/result.js';
 import type { Design } from '../../../src/index.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { verdictOf } from '../../../src/report/compare/compare.js';
-import { cellOf, electionOf, needlessOf, runOf } from '../../report/fixture.js';
+import { cellOf, clientsOf, electionOf, needlessOf, runOf } from '../../report/fixture.js';
 import { resultWith, withRuns } from '../verdict/kinds.js';
 import { watchWarnings } from '../warnings.js';
 import { overviewTable } from '../../../src/report/compare/tables.js';
@@ -224,6 +224,27 @@ for (const [load, durationMs, perRun, outcome] of [
     const now = { ...stressed(load, durationMs, perRun), lastPause: 'judged' } as const;
     t.is(outcomeOf(before, now), outcome);
     t.is(outcomeOf({ ...before, lastPause: 'judged' }, now), 'regressed');
+  });
+
+function waited(side: string, longestWaitMs: number, lastPause?: 'judged'): CellResult {
+  const { cell, runs, ...rest } = stressed(following, 10_000, 0);
+  const { voters, electionTimeoutMs, heartbeatMs, seed } = cell.cluster;
+  const ofSystem = {
+    system: { name: 'etcd', about: '', askEveryMs: 5 },
+    cluster: { voters, electionTimeoutMs, heartbeatMs, seed } as typeof cell.cluster,
+  };
+  return {
+    ...rest,
+    lastPause,
+    cell: { ...cell, ...(side === 'system' && ofSystem) },
+    runs: runs.map((run) => ({ ...run, clients: { ...clientsOf(5), longestWaitMs } })),
+  };
+}
+
+for (const side of ['cluster', 'system'])
+  test(`regression: the last pause excuses a client wait of its own length for a ${side}`, (t) => {
+    t.is(outcomeOf(waited(side, 5), waited(side, 500, 'judged')), 'held note');
+    t.is(outcomeOf(waited(side, 5), waited(side, 2000, 'judged')), 'regressed note');
   });
 
 /** Returns a case of a model at a timeout of one second, as 1.1.0 or as this release records it. */

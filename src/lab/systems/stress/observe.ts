@@ -5,13 +5,14 @@ import { sharedNowMs } from '../../../base/time/clock.js';
 import { heldEventLoop } from '../../../base/time/held-timers.js';
 import type { Span } from '../../watch/spans.js';
 import { ScheduledClient, writeDeadlineMs, type ClientReport } from '../../client/scheduled-client.js';
-import { electionLimitMs, pause } from '../../watch/waiting.js';
+import { pause } from '../../watch/waiting.js';
 import { isLoadedBench } from '../../model/cell.js';
 import { watchWithheldCpu } from '../../result/machine.js';
 import type { Run, SystemRun } from '../../result/run.js';
 import type { Found } from '../../run/cell-log.js';
 import { asNodeId, type NodeId } from '../../../raft/brands.js';
 import { plainText } from '../../../base/text/plain-text.js';
+import { leaderLimitMs } from '../adapter.js';
 import { GroupObserver } from '../group-observer.js';
 import { inTime, scoped } from '../scoped.js';
 import { benchmarkUnderLoad, injectFaults, type RunningGroup } from './faults.js';
@@ -125,10 +126,11 @@ export async function observe(loaded: LoadedGroup, leader: NodeId): Promise<Obse
   const hasStopped = probedMs === null && ackedMs < untilMs;
   const wasPaused = lastPauses.own.length > 0;
   const relievedMs = sharedNowMs();
-  const final =
+  const hasRecovered =
     wasPaused && ending !== null && !hasStopped
-      ? await awaitLastElection(loaded).then(readCount).catch(unlessInterrupted)
+      ? await awaitLastElection(loaded, prober).catch(unlessInterrupted)
       : null;
+  const final = hasRecovered ? await readCount() : null;
   const first = await firstReading;
   if (!task.signal.aborted) signal.throwIfAborted();
   processes.onExit = () => {};
@@ -147,6 +149,7 @@ export async function observe(loaded: LoadedGroup, leader: NodeId): Promise<Obse
   const counted = countBefore === null || after.count === null ? null : after.count - countBefore;
   const excess = later.filter(({ atMs }) => atMs <= after.atMs).length;
   const exact = counted !== null && counted >= 0;
+  const waitedMs = hasStopped ? writeDeadlineMs : leaderLimitMs(cell);
   const lastError = prober.lastProblem === 'none' ? '' : ` (${prober.lastProblem})`;
   return {
     measured: { fromMs, untilMs },
@@ -159,26 +162,29 @@ export async function observe(loaded: LoadedGroup, leader: NodeId): Promise<Obse
     lastPauses,
     // Only the polls see a leadership that ended without a successor.
     interruptions: { count: Math.max(polled, (counted ?? 0) - excess), exact },
-    stoppedServing: hasStopped
-      ? plainText(
-          `${group.writes === 'none' ? 'no member led' : 'no write was acknowledged'} in ${writeDeadlineMs / 1000} s${lastError}`,
-        )
-      : null,
+    stoppedServing:
+      hasStopped || hasRecovered === false
+        ? plainText(
+            `${group.writes === 'none' ? 'no member led' : 'no write was acknowledged'} in ${waitedMs / 1000} s${lastError}`,
+          )
+        : null,
   };
 }
 
-/** Ends the load, and waits until an election that its last pause caused is over and the polls have seen it. */
-async function awaitLastElection({
-  cell: { cluster },
-  group,
-  processes: { signal },
-  relieve,
-}: LoadedGroup): Promise<void> {
+/**
+ * Ends the load, and waits until an election that its last pause caused is over and the polls have seen it.
+ * @returns Whether the system served again in time.
+ */
+async function awaitLastElection(
+  { cell, processes: { signal }, relieve }: LoadedGroup,
+  prober: GroupObserver,
+): Promise<boolean> {
   await relieve();
-  const prober = new GroupObserver(group, pollMs);
-  await inTime(signal, (limit) => prober.firstWrite(cluster.voters, limit), electionLimitMs(cluster));
+  const write = (limit: AbortSignal): Promise<number> => prober.firstWrite(cell.cluster.voters, limit);
+  if ((await inTime(signal, write, leaderLimitMs(cell))) === null) return false;
   // One round of polls finds that the leader is gone, and the next finds its successor.
   await pause(2 * pollMs, signal);
+  return true;
 }
 
 /** Returns what is known of a group that has been trying to start since `fromMs`. */

@@ -1,4 +1,5 @@
 /** Ends whole stress runs in, with and just before a pause of each kind. */
+import { fileURLToPath } from 'node:url';
 import ava, { type ExecutionContext } from 'ava';
 import { readResult } from '../../../../src/lab.js';
 import { whyUnavailable } from '../../../../src/lab/contention/availability.js';
@@ -70,4 +71,10 @@ test('a later pause adds no interruption of a system', async (t) => {
   const load = 'stop:1200/1500@current-leader';
   const { lost } = await measure(t, `${load} --system electorate --election-timeout 400 --duration 1800`);
   t.is(lost, 1);
+});
+
+test('regression: a system that its last pause breaks has stopped serving, and the run ends', async (t) => {
+  const adapter = fileURLToPath(new URL('../../systems/fails-on-resume.js', import.meta.url));
+  const { system } = await measure(t, `stop:2500/3000@n3 --system ${adapter} --duration 1000`);
+  t.regex(system?.stoppedServing ?? '', /^no write was acknowledged in 60 s .*broken by the pause/u);
 });
