@@ -59,7 +59,7 @@ func (o *observer) view() view {
 	return view{leader: leader, elections: len(o.elections), changes: o.changes}
 }
 
-// lastStepDown returns when a leader last gave up its role.
+// lastStepDown returns when a leader last stepped down.
 func (o *observer) lastStepDown() time.Time {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()

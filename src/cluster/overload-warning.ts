@@ -4,7 +4,7 @@
  */
 import { availableParallelism } from 'node:os';
 import type { ResolvedClusterOptions } from '../base/options/cluster-options.js';
-import { timesOf } from '../base/options/designs.js';
+import { formerHashicorpHeartbeatMs, timesOf } from '../base/options/designs.js';
 import { counted } from '../base/text/format.js';
 
 /** The CPU time that an idle node uses per heartbeat, in ms. Measured with 5 to 51 nodes. */
@@ -40,5 +40,5 @@ export function overloadWarning(
 function judgedIntervalMs({ design, electionTimeoutMs, heartbeatMs, rules }: ResolvedClusterOptions): number {
   const isShortened =
     design === 'hashicorp' && heartbeatMs === timesOf(design, electionTimeoutMs, rules).heartbeatMs;
-  return isShortened ? Math.max(heartbeatMs, (3 * electionTimeoutMs) / 20) : heartbeatMs;
+  return isShortened ? Math.max(heartbeatMs, formerHashicorpHeartbeatMs(electionTimeoutMs)) : heartbeatMs;
 }

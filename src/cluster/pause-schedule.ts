@@ -45,7 +45,7 @@ export interface BegunPause<Target> {
 }
 
 /** A running schedule. */
-export interface ScheduledPauses<Target> {
+interface ScheduledPauses<Target> {
   /** Returns the recent pauses of each target, also after `end`. */
   pauses(): BegunPause<Target>[];
   end(): Promise<void>;

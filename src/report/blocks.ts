@@ -187,7 +187,7 @@ export interface TrendPoint {
 }
 
 /** One case in a chart of a rate against a latency. Here `tail` is that of `x`, and only those two can be infinite. */
-export interface TradePoint extends TrendPoint {
+interface TradePoint extends TrendPoint {
   /** The text beside the point. */
   readonly label: string;
 }

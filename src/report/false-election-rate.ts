@@ -31,7 +31,7 @@ export function hoursOf({ stability }: Watched): number {
 
 /** Returns the false elections per hour. */
 export function rateOf(measured: Watched): number {
-  return measured.stability.falseElections / hoursOf(measured);
+  return (3_600_000 * measured.stability.falseElections) / measured.stability.durationMs;
 }
 
 /** Returns the 95 % Poisson interval of the rate, by Byar's approximation. That of a count of 0 is one-sided. */

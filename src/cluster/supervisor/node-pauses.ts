@@ -5,13 +5,7 @@
 import type { EventLoop } from '../../base/time/event-loop.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { NodeSupervisor } from '../../runtime/supervision/node-supervisor.js';
-import {
-  passedOn,
-  schedulePauses,
-  type BegunPause,
-  type DutyCycle,
-  type ScheduledPauses,
-} from '../pause-schedule.js';
+import { passedOn, schedulePauses, type BegunPause, type DutyCycle } from '../pause-schedule.js';
 import type { SupervisorObservation } from '../../runtime/supervision/events.js';
 
 /** One periodic load. */
@@ -36,7 +30,7 @@ export class NodePauses {
   leader: NodeId | null = null;
   readonly #loop: EventLoop;
   readonly #nodes: ReadonlyMap<NodeId, NodeSupervisor>;
-  readonly #loads: ScheduledPauses<readonly NodeId[]>[] = [];
+  readonly #loads: ReturnType<typeof schedulePauses<readonly NodeId[]>>[] = [];
   readonly #current = new Set<Pause>();
 
   constructor(loop: EventLoop, nodes: ReadonlyMap<NodeId, NodeSupervisor>) {

@@ -14,7 +14,7 @@ import { isOfNode, type KeptEvent } from '../watch/recorder.js';
 import { timelineOf } from './timeline.js';
 import { lastUntil, timeoutAt, type WatchedRun } from '../watch/watched-run.js';
 import { toleratedShare } from '../result/tolerance.js';
-import type { Silence } from '../contention/last-pauses.js';
+import type { LeaderGap } from '../contention/last-pauses.js';
 
 /** A fault that was injected into a leader. */
 export interface InjectedLeaderFault {
@@ -290,11 +290,11 @@ function blameOf(
   return blameFor(run, { node: node ?? leader, leaderId: leader, atMs: untilMs, silentMs });
 }
 
-/** Returns the silence that led to an election. Without a follower's timeout, it is taken to be one timeout long. */
-export function silenceBefore(
+/** Returns the gap that led to an election. Without a follower's timeout, it is taken to be one timeout long. */
+export function gapBefore(
   run: WatchedRun,
   { analysis: { loss }, events: [first] }: FoundElection,
-): Silence {
+): LeaderGap {
   const untilMs = loss.atMs;
   return first?.type === 'suspected'
     ? { fromMs: untilMs - first.sharedSilentMs, untilMs, leader: loss.leader }

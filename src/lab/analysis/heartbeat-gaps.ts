@@ -7,7 +7,7 @@ import type { Run } from '../result/run.js';
 import { summarize } from '../result/statistics.js';
 import type { InjectedLeaderFault } from './find-elections.js';
 import { eventsOf, timeoutAt, type WatchedRun } from '../watch/watched-run.js';
-import type { Silence } from '../contention/last-pauses.js';
+import type { LeaderGap } from '../contention/last-pauses.js';
 
 /** What the followers reported about their leader's messages. */
 export interface Heartbeats {
@@ -38,7 +38,7 @@ export function heartbeatGapsOf(
   run: WatchedRun,
   { onTime, late, nearMisses }: Heartbeats,
   injected: readonly InjectedLeaderFault[],
-  isOfRun: (gap: Silence) => boolean = () => true,
+  isOfRun: (gap: LeaderGap) => boolean = () => true,
 ): Pick<Run, 'heartbeatGaps' | 'timedOutGaps' | 'nearMisses'> & { readonly long: Iterable<LongGap> } {
   const { measured, cluster } = run;
   const faultsMs = faultsByTerm(run, injected);

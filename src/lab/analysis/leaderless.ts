@@ -3,7 +3,7 @@ import type { NodeId, Term } from '../../raft/brands.js';
 import type { KeptEvent } from '../watch/recorder.js';
 import { lengthOf, type Span } from '../watch/spans.js';
 import type { WatchedRun } from '../watch/watched-run.js';
-import type { Silence } from '../contention/last-pauses.js';
+import type { LeaderGap } from '../contention/last-pauses.js';
 
 /** The leader that a node follows. A leader follows itself. */
 interface Following {
@@ -20,7 +20,10 @@ interface Leadership extends Span {
  * Returns the total time in which no working leader had a majority of voters behind it.
  * @param counts Selects among the periods without a leader, each of which names the former one.
  */
-export function withoutLeaderMs(run: WatchedRun, counts: (period: Silence) => boolean = () => true): number {
+export function withoutLeaderMs(
+  run: WatchedRun,
+  counts: (period: LeaderGap) => boolean = () => true,
+): number {
   return lengthOf(
     leadershipsOf(run).filter(
       (span, at, all) => span.leader === null && counts({ ...span, leader: all[at - 1]?.leader ?? null }),

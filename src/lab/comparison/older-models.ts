@@ -1,4 +1,5 @@
 /** Finds the measurements that ran a model of 1.1.0, beside one that ran the corrected model. No side effects. */
+import { formerHashicorpHeartbeatMs } from '../../base/options/designs.js';
 import { dependsOnDisks, ranOlderModel } from '../result/model-scope.js';
 import type { CellResult } from '../result/result.js';
 
@@ -16,7 +17,7 @@ export function slowerHeartbeatIn(measured: readonly CellResult[]): CellResult |
   const older = olderModelIn(measured);
   if (older?.cell.cluster.design !== 'hashicorp') return undefined;
   const { heartbeatMs, electionTimeoutMs } = older.cell.cluster;
-  const wasDefault = heartbeatMs === (3 * electionTimeoutMs) / 20;
+  const wasDefault = heartbeatMs === formerHashicorpHeartbeatMs(electionTimeoutMs);
   return wasDefault && measured.some(({ cell }) => cell.cluster.heartbeatMs < heartbeatMs)
     ? older
     : undefined;

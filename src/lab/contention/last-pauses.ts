@@ -11,7 +11,7 @@ import { passed, type RunningLoad } from './running-load.js';
 export type LoadPause = BegunPause<readonly string[] | null> & { readonly text: string };
 
 /** A period in which a leader and its followers had no contact, on the shared clock. */
-export interface Silence {
+export interface LeaderGap {
   readonly fromMs: number;
   readonly untilMs: number;
   /** The leader that was missed, or null if that is unknown or the leader missed its followers. */
@@ -80,17 +80,17 @@ export class LastPauses {
   }
 
   /**
-   * Whether a silence belongs to the run. One that ends after the run goes with the pause that covers most of it.
+   * Whether a gap belongs to the run. One that ends after the run goes with the pause that covers most of it.
    * Without any pause, as under a steady load, it must have begun in the run.
    */
-  includes({ fromMs, untilMs, leader }: Silence): boolean {
+  includes({ fromMs, untilMs, leader }: LeaderGap): boolean {
     if (untilMs <= this.#untilMs) return true;
     const coveredMs = (pause: LoadPause): number =>
       Math.min(untilMs, pause.untilMs) - Math.max(fromMs, pause.fromMs);
     const suspects = [...this.#known.values()]
       .filter((pause) => coveredMs(pause) > 0 && pause.target?.length !== 0)
       .toSorted((a, b) => coveredMs(b) - coveredMs(a) || a.fromMs - b.fromMs);
-    // A follower's pause or a disk stall can cover a silence that began because the leader was halted.
+    // A follower's pause or a disk stall can cover a gap that began because the leader was halted.
     const ofLeader = suspects.filter(
       (pause) =>
         leader !== null &&

@@ -23,7 +23,7 @@ export type LoadGenerator = {
   /** The resource that this load takes away. Waits for any other resource are attributed to the machine. */
   readonly takes: Resource;
   /** What the load does in virtual time. Absent if it needs a real machine. */
-  readonly simulated?: SimulatedLoad;
+  readonly simulated?: Omit<SimulatedLoad, 'text' | 'nodes'>;
 } & (Restricted | { readonly refusal?: never }) &
   (
     | {
@@ -101,6 +101,8 @@ export interface ExternalLoad extends AsyncDisposable, Pick<RunningLoad, 'pauses
 
 /** A load that consists only of pauses. */
 export interface SimulatedLoad {
+  readonly text: string;
+  readonly nodes: NodeChoice;
   readonly pauses: 'node' | 'disk';
   readonly cycle: DutyCycle;
   /** Whether its nodes pause at the same time, instead of taking turns. */

@@ -30,8 +30,8 @@ export async function startContention(
     commands,
   }: { readonly leader: NodeId; readonly seed: number; readonly commands: CommandSource },
 ): Promise<RunningContention> {
-  const running: RunningLoad[] = [];
   const begun: { text: string; load: RunningLoad }[] = [];
+  const endLoads = (): ReturnType<typeof endAll> => endAll(begun.map(({ load }) => load));
   try {
     for (const generator of generators) {
       if (!('begin' in generator)) continue;
@@ -46,17 +46,16 @@ export async function startContention(
         followsLeader,
         seed: seedOf(seed, generator.text),
       });
-      running.push(load);
       begun.push({ text: generator.text, load });
     }
   } catch (error) {
-    await endAll(running);
+    await endLoads();
     throw error;
   }
   return {
     pauses: () => pausesOf(begun),
     end: async () => {
-      const failure = (await endAll(running)).find(({ status }) => status === 'rejected');
+      const failure = (await endLoads()).find(({ status }) => status === 'rejected');
       if (failure?.status === 'rejected') throw failure.reason;
     },
     evaluate: (pressure) => {

@@ -54,7 +54,7 @@ export function stallsOf(
 
 /**
  * Returns the longest stall that must cause no election. The sampled stalls of threads do not suffice under a load: a
- * stalled disk silences a leader whose thread keeps running, and a rare pause can miss the sample.
+ * stalled disk stops the heartbeats of a leader whose thread keeps running, and a rare pause can miss the sample.
  */
 export function toleratedStallOf(measured: readonly CellResult[], { contention, wishes }: Settings): number {
   const runs = measured.flatMap((each) => each.runs);

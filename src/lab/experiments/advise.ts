@@ -155,8 +155,8 @@ function crashes(elections: number, timeoutMs: number, contention: string): Cell
 }
 
 /**
- * Returns the load under which the usual time of a write is measured. The few writes of that step would meet periodic
- * disk stalls only by chance, so the step with clients measures those.
+ * Returns the load under which the usual time of a write is measured. The few writes of that step can miss periodic
+ * disk stalls, so the step with clients measures those.
  */
 function withoutDiskStalls(contention: string): string {
   const others = readContention(contention).generators.filter(({ kind }) => kind !== 'stalled disk');

@@ -3,7 +3,7 @@
  * against the libraries, and docs/reference/designs.md repeats it. No side effects.
  */
 import { medianDelayMs, type Delay } from '../../base/options/delay.js';
-import type { Design } from '../../base/options/designs.js';
+import { formerHashicorpHeartbeatMs, type Design } from '../../base/options/designs.js';
 import type { Rules } from '../../raft/options.js';
 import { declaredLoads, pauseLengthsMs } from '../contention/contentions.js';
 import type { DeclaredLoad } from '../contention/declared-load.js';
@@ -26,7 +26,7 @@ interface ModelScope {
   readonly loadsWithClients: readonly string[];
 }
 
-const silences = ['crash', 'kill', 'hang', 'isolate', 'cut-out'] as const;
+const heartbeatFaults = ['crash', 'kill', 'hang', 'isolate', 'cut-out'] as const;
 const pauses = ['hog', 'stop', 'freeze'];
 
 /** The scope of each design that models a library. */
@@ -41,7 +41,7 @@ export const modelScopes: Readonly<Partial<Record<Design, ModelScope>>> = {
     loadsWithClients: [],
   },
   etcd: {
-    faults: [...silences, 'cut-in', 'disk-stall', 'transfer', 'start'],
+    faults: [...heartbeatFaults, 'cut-in', 'disk-stall', 'transfer', 'start'],
     maxNodes: 9,
     maxLinkDelay: 0.2,
     maxLinkLoss: 0.1,
@@ -50,7 +50,7 @@ export const modelScopes: Readonly<Partial<Record<Design, ModelScope>>> = {
     loadsWithClients: [...pauses, 'disk'],
   },
   hashicorp: {
-    faults: [...silences, 'disk-stall', 'start'],
+    faults: [...heartbeatFaults, 'disk-stall', 'start'],
     maxNodes: 9,
     maxLinkDelay: 0.2,
     maxLinkLoss: 0.1,
@@ -122,7 +122,10 @@ function hasUncheckedTimes(measured: Measured): boolean {
   const times = ['electionJitterMs', 'quorumPatience', 'quorumCheckMs', 'stallGraceMs'] as const;
   // The first model of hashicorp/raft sent a third of the heartbeats by default.
   const isSparse = cluster.design === 'hashicorp' && ranOlderModel(measured);
-  const maxHeartbeatMs = Math.max(defaults.heartbeatMs, isSparse ? (3 * cluster.electionTimeoutMs) / 20 : 0);
+  const maxHeartbeatMs = Math.max(
+    defaults.heartbeatMs,
+    isSparse ? formerHashicorpHeartbeatMs(cluster.electionTimeoutMs) : 0,
+  );
   return (
     cluster.heartbeatMs > maxHeartbeatMs ||
     times.some((name) => (cluster[name] ?? defaults[name]) !== defaults[name])

@@ -8,7 +8,7 @@ import type { ElectorateError } from '../../base/errors.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { faultTimingOf } from '../faults/fault-moments.js';
 import { isFaultInduced, type Election, type Timeline } from '../result/election.js';
-import { isLoadedBench, type Cell } from '../model/cell.js';
+import { isLoadedBench, isStressCase, type Cell } from '../model/cell.js';
 import type { Run } from '../result/run.js';
 import type { CellResult, Costs, MemberExit, Throughput } from '../result/result.js';
 import { summarizeCell } from '../result/summary.js';
@@ -262,8 +262,7 @@ export class CellLog {
       ...(stability && { stability }),
       ...(this.lostLeaders !== undefined && { lostLeaders: this.lostLeaders }),
       ...((contention ?? 'none') !== 'none' && { loadSchedule: 'wholeRun' as const }),
-      ...((contention ?? 'none') !== 'none' &&
-        this.cell.durationMs !== null && { lastPause: 'judged' as const }),
+      ...((contention ?? 'none') !== 'none' && isStressCase(this.cell) && { lastPause: 'judged' as const }),
       ...(faultTiming && { faultTiming }),
       ...(this.droppedTrials > 0 && { droppedTrials: this.droppedTrials }),
       ...(this.#suspensionsMs.length > 0 && { suspensionsMs: [...this.#suspensionsMs] }),

@@ -22,7 +22,7 @@ import { ScheduledClient } from '../client/scheduled-client.js';
 import { toMicrosecond, type Election } from '../result/election.js';
 import {
   findElections,
-  silenceBefore,
+  gapBefore,
   withTimeline,
   type InjectedLeaderFault,
 } from '../analysis/find-elections.js';
@@ -47,7 +47,7 @@ import { mayReuseThreads, optionsToStart, startMeasured } from './threads.js';
 import { timeoutAt, type WatchedRun } from '../watch/watched-run.js';
 import { defaultFault } from '../model/faults.js';
 import { recoveryMs } from '../result/observed-time.js';
-import { LastPauses, type LoadPause, type Silence } from '../contention/last-pauses.js';
+import { LastPauses, type LoadPause, type LeaderGap } from '../contention/last-pauses.js';
 import { awaitOpenGaps } from './open-gaps.js';
 
 export interface ContendedTask {
@@ -226,7 +226,7 @@ export async function runUnderContention(
     await last.update();
     await awaitOpenGaps(cluster, blockMs + electionLimitMs(cluster.options, minLastElectionMs), stopped);
   }
-  const isOfRun = (silence: Silence): boolean => last?.includes(silence) ?? silence.untilMs <= untilMs;
+  const isOfRun = (gap: LeaderGap): boolean => last?.includes(gap) ?? gap.untilMs <= untilMs;
   const counted = await watch.end();
   const served = await draining;
   const relievedMs = sharedNowMs();
@@ -252,7 +252,7 @@ export async function runUnderContention(
   const acknowledged = client && writer.firstWrites;
   const found = findElections(seen, [...injected, ...recovered], { run: number, acknowledged })
     // An election that a pause after the run caused belongs neither to the run nor to the recovery.
-    .filter((each) => (each.analysis.loss.atMs < relievedMs ? isOfRun(silenceBefore(seen, each)) : recovers));
+    .filter((each) => (each.analysis.loss.atMs < relievedMs ? isOfRun(gapBefore(seen, each)) : recovers));
   const judged = { ...seen, measured: { fromMs, untilMs: isFinal ? untilMs : relievedMs } };
   const during = { ...seen, measured: { fromMs, untilMs } };
   const { long: gaps, ...gapFigures } = heartbeatGapsOf(judged, counted.heartbeats, injected, isOfRun);

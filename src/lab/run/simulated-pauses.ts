@@ -6,17 +6,11 @@ import { attemptsPerPeriod, startsOf } from '../../cluster/pause-schedule.js';
 import type { NodeId } from '../../raft/brands.js';
 import { drawBetween } from '../../raft/random.js';
 import { readContention } from '../contention/contentions.js';
-import { chosenNodes, type NodeChoice } from '../contention/level.js';
+import { chosenNodes } from '../contention/level.js';
 import type { SimulatedLoad } from '../contention/load-generator.js';
 import type { SimulatedNode } from '../core-simulator/node.js';
 import type { World } from '../core-simulator/world.js';
 import type { Cell } from '../model/cell.js';
-
-/** One part of a simulated case's contention. */
-export interface PauseLoad extends SimulatedLoad {
-  readonly text: string;
-  readonly nodes: NodeChoice;
-}
 
 /** The part of a schedule that one cluster gets. */
 interface Excerpt {
@@ -31,7 +25,7 @@ interface Excerpt {
 }
 
 /** Returns the loads of a simulated case, in the order of its contention. */
-export function pauseLoadsOf({ contention }: Cell): PauseLoad[] {
+export function pauseLoadsOf({ contention }: Cell): SimulatedLoad[] {
   return readContention(contention ?? 'none').generators.flatMap(({ simulated, text, nodes }) =>
     simulated === undefined ? [] : { ...simulated, text, nodes: nodes ?? 'all' },
   );
@@ -40,7 +34,7 @@ export function pauseLoadsOf({ contention }: Cell): PauseLoad[] {
 /** Pauses the nodes and disks of a world from construction on, while the caller runs that world. */
 export class SimulatedPauses {
   /** The loads that have paused a node or delayed a write. */
-  readonly exerted: Set<PauseLoad> = new Set();
+  readonly exerted: Set<SimulatedLoad> = new Set();
   /** When the pauses that have begun will all have ended, in the world's time. */
   lastEndMs: number = -Infinity;
   readonly #world: World;
@@ -50,7 +44,7 @@ export class SimulatedPauses {
   readonly #shortestExactPeriodMs: number;
   #unfinishedTurns = 0;
 
-  constructor(world: World, loads: readonly PauseLoad[], excerpt: Excerpt) {
+  constructor(world: World, loads: readonly SimulatedLoad[], excerpt: Excerpt) {
     this.#world = world;
     this.#excerpt = excerpt;
     this.#originMs = world.nowMs - excerpt.fromMs;
@@ -71,7 +65,7 @@ export class SimulatedPauses {
   }
 
   /** Schedules the pauses of one of the targets that take turns. */
-  #schedule(load: PauseLoad, group: readonly SimulatedNode[], turn: number, turns: number): void {
+  #schedule(load: SimulatedLoad, group: readonly SimulatedNode[], turn: number, turns: number): void {
     const world = this.#world;
     const { seed, fromMs, untilMs } = this.#excerpt;
     const { cycle, text } = load;
@@ -116,7 +110,7 @@ export class SimulatedPauses {
     return drawBetween(streamOf(this.#excerpt.seed, `delay of period ${period}`), 0, maxMs);
   }
 
-  #pause(load: PauseLoad, node: SimulatedNode, forMs: number): void {
+  #pause(load: SimulatedLoad, node: SimulatedNode, forMs: number): void {
     if (!node.up) return;
     const world = this.#world;
     const endMs = world.nowMs + forMs;

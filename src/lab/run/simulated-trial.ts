@@ -19,7 +19,8 @@ import { injectors } from '../faults/injectors.js';
 import { drawPhaseWaitMs } from '../model/timer-phases.js';
 import { hasOutlasted, mayKeepLeader } from '../faults/kept-leader.js';
 import { streamOf } from '../../base/random-streams.js';
-import { pauseLoadsOf, SimulatedPauses, type PauseLoad } from './simulated-pauses.js';
+import { pauseLoadsOf, SimulatedPauses } from './simulated-pauses.js';
+import type { SimulatedLoad } from '../contention/load-generator.js';
 import { createWorld, delaysOf, exitNoticeDelayMs } from './simulated-world.js';
 
 /** Returns the function that simulates the trial of one seed. */
@@ -72,7 +73,7 @@ function simulateStart(cell: Cell, seed: number, log: WorldLog): ObservedElectio
  */
 function simulateLoss(
   cell: Cell,
-  loads: readonly PauseLoad[],
+  loads: readonly SimulatedLoad[],
   seed: number,
   log: WorldLog,
 ): ObservedElection {
@@ -104,7 +105,7 @@ function simulateLoss(
   if (loads.length > 0) {
     joinSchedule(world, loads, { seed, leader: leader.id, log });
     (clients ?? world).run(timeUnderLoadMs(loads, cluster.electionTimeoutMs));
-    // The fault hits whoever leads now. Starting over would favor the leaders that no pause has hit.
+    // The fault hits the current leader. Starting over would favor the leaders that no pause has hit.
     leader = currentLeader(world, clients ?? world, cell, random);
     log.forgetEarlierElections();
   }
@@ -159,7 +160,7 @@ const joinedPeriods = 4;
 /** Starts the loads at a random phase of their schedule, so that a long period makes a trial no longer. */
 function joinSchedule(
   world: World,
-  loads: readonly PauseLoad[],
+  loads: readonly SimulatedLoad[],
   { seed, leader, log }: { readonly seed: number; readonly leader: NodeId; readonly log: WorldLog },
 ): SimulatedPauses {
   const periodMs = Math.max(...loads.map(({ cycle }) => cycle.everyMs));
@@ -178,7 +179,7 @@ const timeoutsAfterPause = 3;
 const meansPerLongPause = 5;
 
 /** Returns how long the loads run before the fault, so that it can meet any part of a pause or of its election. */
-function timeUnderLoadMs(loads: readonly PauseLoad[], timeoutMs: number): number {
+function timeUnderLoadMs(loads: readonly SimulatedLoad[], timeoutMs: number): number {
   return Math.max(
     ...loads.flatMap(({ cycle: { forMs, hasRandomLength } }) => [
       forMs + timeoutsAfterPause * timeoutMs,

@@ -1,6 +1,6 @@
 /** Draws a rate against the median and the tail of a latency, in two panels that share the axis of the rate. */
 import * as Plot from '../../base/libraries/plot.cjs';
-import type { Chart, TradePoint } from '../blocks.js';
+import type { Chart } from '../blocks.js';
 import { seriesColour } from './palette.js';
 import type { Plan } from './plan.js';
 import { placeLabels } from './point-labels.js';
@@ -134,7 +134,7 @@ interface Axis {
 }
 
 /** A logarithmic axis has no 0, so a rate of 0 is drawn at `floor`, clearly below all others. */
-function rateAxisOf(points: readonly TradePoint[]): Axis & { readonly floor: number } {
+function rateAxisOf(points: Trade['lines'][number]['points']): Axis & { readonly floor: number } {
   // The interval of a count of 1 or 2 reaches almost to 0, and would take most of the axis.
   const rates = points
     .flatMap(({ y, interval }) => (interval ?? [y]).map((bound) => Math.max(bound, y / 3)))

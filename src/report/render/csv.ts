@@ -11,6 +11,7 @@ import { campaignOf } from '../../lab/result/latency.js';
 import { casesOutsideLayout, layoutOf } from '../../lab/result/layout.js';
 import type { Calls, CellResult, Result } from '../../lab/result/result.js';
 import { appliesTo, runFigures, samplesOf, valueInRun } from '../../lab/result/run-figures.js';
+import { isWatched, rateOf } from '../false-election-rate.js';
 import { areExternal } from '../setup/external.js';
 import { modelCaveat } from '../setup/model-caveat.js';
 
@@ -150,11 +151,12 @@ function electionRows({ cell, elections }: CellResult, { select, from }: Piece):
 }
 
 /** The false elections of a simulation have no rows of their own, so each row of the case repeats their total. */
-function stabilityColumns({ stability }: CellResult): Row {
+function stabilityColumns(measured: CellResult): Row {
+  const { stability } = measured;
   return {
     stabilityMs: stability?.durationMs,
     stabilityFalseElections: stability?.falseElections,
-    falseElectionsPerHour: stability && (3_600_000 * stability.falseElections) / stability.durationMs,
+    falseElectionsPerHour: isWatched(measured) ? rateOf(measured) : undefined,
   };
 }
 

@@ -6,7 +6,7 @@ import { faults, type FaultName } from '../../lab/model/faults.js';
 import { listed } from '../../base/text/format.js';
 import type { Machine } from '../../lab/result/machine.js';
 import { countLeaderless } from '../../lab/result/kept-leader.js';
-import { stressRunsOf } from '../../lab/result/loads.js';
+import { completedRuns, stressRunsOf } from '../../lab/result/loads.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { describeCommands } from '../../lab/result/client-commands.js';
 import { caseAlert, resultAlerts } from '../findings/alerts.js';
@@ -46,7 +46,7 @@ export function endedEarly(result: Result): Block[] {
 
 /** Returns a sentence about the case's run that the interruption cut short, or nothing. */
 function shortenedRun({ cell, runs, throughput, stability }: CellResult): string {
-  const run = [...runs.filter(({ missing }) => missing === null), ...(stability ? [stability] : [])].find(
+  const run = [...completedRuns(runs), ...(stability ? [stability] : [])].find(
     ({ durationMs }) => durationMs < (cell.durationMs ?? 0),
   );
   const subject = ` The last run${cell.name === '' ? '' : ` (${cell.name})`}`;

@@ -1,0 +1,184 @@
+/** The verdict on a sweep. It judges a setting by its false elections and by what its clients got. */
+import { minOutageMs } from '../../lab/watch/outages.js';
+import { describeLimitation } from '../../lab/verdict/words.js';
+import { inMs, listed } from '../../base/text/format.js';
+import {
+  contentionsOf,
+  describeCount,
+  falseElectionsOf,
+  formatCount,
+  isExact,
+  isTested,
+  loadPhrase,
+  withoutControls,
+  type Contended,
+} from './cases.js';
+import { describeService, formatShare, servesBetter, serviceOf } from './clients.js';
+import { timeoutOption, type Grid } from './grid.js';
+import {
+  failureOf,
+  instabilityOf,
+  missingMarginOf,
+  settingsOf,
+  withEquals,
+  type Setting,
+} from './settings.js';
+import { clientsOf, countVerdict, type Verdict } from './count-verdict.js';
+
+/** A smaller share of acknowledged writes is an outage, however short each wait was. */
+const minShare = 0.9;
+
+export const pollingCaveat = 'polling can miss interruptions';
+export const unknownMargin = 'The margin is unknown, because the heartbeat gaps were not measured.';
+
+/** Returns null if the sweep varies no setting of the nodes, or tested no load. */
+export function sweepVerdict(all: readonly Contended[], grid: Grid, isComplete: boolean): Verdict | null {
+  if (!grid.isSetting) return null;
+  const cases = withoutControls(all);
+  const loads = contentionsOf(cases);
+  // If a load missed the leader at one timeout, the timeouts did not have the same load.
+  const limited = grid.option === timeoutOption ? cases.filter((each) => each.limitation !== null) : [];
+  const judged = contentionsOf(cases.filter(isTested)).filter(
+    (load) => !contentionsOf(limited).includes(load),
+  );
+  if (judged.length === 0) return limitedVerdict(cases, limited);
+  const settings = settingsOf(grid, judged, isComplete);
+  const places = [
+    ` ${loadPhrase(listed(judged))}`,
+    ...(judged.length < loads.length
+      ? [` under ${judged.length} of ${loads.length} loads`]
+      : [...(loads.length > 1 ? [` under ${loads.length} loads`] : []), '']),
+  ];
+  const fixed = settings.filter(({ timeoutMs }) => timeoutMs !== null);
+  const stable = fixed.filter(({ variant }, at) =>
+    fixed.slice(at).every((each) => each.variant !== variant || instabilityOf(each) === null),
+  );
+  // The setting that stability alone would select is the one that another has to beat.
+  const choice = stable[0] ?? fixed.at(-1);
+  if (choice === undefined)
+    return clientVerdict(settings, settings, places) ?? { ...countVerdict(all), notes: tieNote(settings) };
+  const verdict = clientVerdict(settings, [choice], places) ?? {
+    wordings: timeoutWordings(withEquals(choice, fixed, stable), places),
+    notes:
+      stable.length === 0
+        ? []
+        : [
+            ...marginNotes(choice, fixed.slice(0, fixed.indexOf(choice))),
+            ...tieNote(stable.filter(({ timeoutMs }) => timeoutMs === choice.timeoutMs)),
+          ],
+  };
+  return { ...verdict, stable: stable[0] };
+}
+
+/** Says why no load could confirm a timeout. Returns null if no case was limited. */
+function limitedVerdict(cases: readonly Contended[], limited: readonly Contended[]): Verdict | null {
+  const limitation = limited[0]?.limitation ?? null;
+  if (limitation === null) return null;
+  const loads = contentionsOf(limited.filter((each) => each.limitation === limitation));
+  const figures = figuresOf(cases.filter(({ contention }) => loads.includes(contention)));
+  const claims = [`the load${loads.length > 1 ? 's' : ''} ${listed(loads)}`, 'the load'].map(
+    (subject) => `No timeout is confirmed, because ${describeLimitation(limitation, subject)}`,
+  );
+  return { wordings: [` (${figures}).`, '.'].flatMap((end) => claims.map((claim) => `${claim}${end}`)) };
+}
+
+/** @param choice The shortest stable timeout, or the longest timeout if none is stable. */
+function timeoutWordings(choice: Setting, places: readonly string[]): string[] {
+  const instability = instabilityOf(choice);
+  const complaints = [complaintOf(choice) ?? [], isExact(choice.cases) ? [] : pollingCaveat].flat();
+  const complaint = complaints.length === 0 ? null : listed(complaints);
+  const claim = (name: string, place: string): string =>
+    instability === null
+      ? `The shortest stable timeout${place} is ${name}${complaint === null ? '' : `, but ${complaint}`}`
+      : `No timeout is confirmed${place}: a timeout of ${name} ${instability}`;
+  const figures =
+    (instability ?? complaint) === null ? ` (${figuresOf(choice.cases)})` : clientsOf(choice.cases);
+  const names = [choice.name, `${choice.timeoutMs} ms${choice.variant === '' ? '' : ' in some variants'}`];
+  return [figures, ''].flatMap((end) =>
+    names.flatMap((name) => places.map((place) => `${claim(name, place)}${end}.`)),
+  );
+}
+
+/** Says how clients suffered, or returns null. */
+function complaintOf({ cases }: Setting): string | null {
+  const service = serviceOf(cases);
+  if (service === null) return null;
+  if (service.share < minShare) return 'writes failed';
+  return service.delayMs > minOutageMs ? 'writes were slow' : null;
+}
+
+/** Explains why the next shorter timeout lost although the table shows no false election, and an unknown margin. */
+function marginNotes(choice: Setting, shorter: readonly Setting[]): string[] {
+  const next = shorter.findLast(({ variant }) => variant === choice.variant);
+  return [
+    ...(next === undefined || falseElectionsOf(next.cases) > 0
+      ? []
+      : [`A timeout of ${next.name} ${instabilityOf(next)}.`]),
+    ...(choice.cases.some(({ gapShare }) => gapShare === null) ? [unknownMargin] : []),
+  ];
+}
+
+/** Names the settings as a tie if each was tested, and none served clients clearly better than another. */
+function tieNote(settings: readonly Setting[]): string[] {
+  const isTie =
+    settings.length > 1 &&
+    settings.every(
+      (each) =>
+        failureOf(each) === null &&
+        each.service !== null &&
+        !settings.some(({ service }) => servesBetter(service, each.service)),
+    );
+  const names = listed(settings.map(({ name }) => name));
+  return isTie ? [`For clients, it is a tie between ${names}.`] : [];
+}
+
+/** Sets the setting that served clients best against a rival, if it clearly beat one. */
+export function clientVerdict(
+  settings: readonly Setting[],
+  rivals: readonly Setting[],
+  places: readonly string[],
+): Verdict | null {
+  const beatenBy = ({ service }: Setting): Setting | undefined =>
+    rivals.findLast((rival) => rival.isComplete && servesBetter(service, rival.service));
+  const better = settings
+    .filter((each) => failureOf(each) === null && beatenBy(each) !== undefined)
+    .filter((each) => each.timeoutMs === null || missingMarginOf(each) === null)
+    .toSorted((a, b) => falseElectionsOf(a.cases) - falseElectionsOf(b.cases));
+  const best =
+    better.find((each) => !better.some(({ service }) => servesBetter(service, each.service))) ?? better[0];
+  const rival = best && beatenBy(best);
+  if (best === undefined || rival === undefined || rival.service === null) return null;
+  const winners = better.filter((each) => areEqual(each, best) && servesBetter(each.service, rival.service));
+  const [name, cases] = [listed(winners.map((each) => each.name)), winners.flatMap((each) => each.cases)];
+  const isOnlyLoser = !rivals.some(
+    (each) =>
+      each !== rival && each.isComplete && areEqual(each, rival) && servesBetter(best.service, each.service),
+  );
+  const figures = figuresOf(cases);
+  const others = `${formatCount(rival.cases)}, ${inMs(rival.service.delayMs)}, ${formatShare(rival.service)} %`;
+  return {
+    wordings: [
+      ...(isOnlyLoser ? places : []).map(
+        (place) =>
+          `Clients did better${place} with ${name} (${figures}) than with ${rival.name} (${others}).`,
+      ),
+      ...places.map((place) => `Clients did best${place} with ${name} (${figures}).`),
+      `Clients did best with ${winners.length === 1 ? 'one' : winners.length} of ${settings.length} settings (${figures}).`,
+    ],
+    held: falseElectionsOf(cases) === 0 ? cases : [],
+  };
+}
+
+/** Whether two settings had equally many false elections, and neither served clients clearly better. */
+function areEqual(a: Setting, b: Setting): boolean {
+  return (
+    falseElectionsOf(a.cases) === falseElectionsOf(b.cases) &&
+    !servesBetter(a.service, b.service) &&
+    !servesBetter(b.service, a.service)
+  );
+}
+
+function figuresOf(cases: readonly Contended[]): string {
+  const service = serviceOf(cases);
+  return `${describeCount(cases)}${service === null ? '' : `, ${describeService(service)}`}`;
+}
