@@ -201,6 +201,32 @@ for (const [compiler, options, result] of [
     t.is(stdout, `result ${result}\n`, stderr);
   });
 
+const project = (file: string, compilerOptions: object): string =>
+  JSON.stringify({ files: [file], compilerOptions: { composite: true, ...compilerOptions } });
+
+for (const [target, result] of [
+  ['es2021', 4],
+  ['es2022', 2],
+] as const)
+  test.serial(`regression: a referenced project for ${target} decides the class fields`, async (t) => {
+    const references = ['./missing', './tsconfig.other.json', './tsconfig.app.json'].map((path) => ({
+      path,
+    }));
+    const files = {
+      ...manifest('module'),
+      'counter.ts': withDecoratedField,
+      'tsconfig.json': JSON.stringify({ files: [], references }),
+      'tsconfig.other.json': project('other.ts', {}),
+      'tsconfig.app.json': project('counter.ts', { target, experimentalDecorators: true }),
+      'app.mjs': app(esm),
+    };
+    const folder = writeProgram(t, files, { typescript: await installed('typescript') });
+    for (const program of [process.execPath, await node(24)]) {
+      const { stdout, stderr } = await runProgram(folder, [program, 'app.mjs']);
+      t.is(stdout, `result ${result}\n`, stderr);
+    }
+  });
+
 for (const compiler of ['tsx', 'typescript'] as const)
   test.serial(`without type stripping, the project's ${compiler} compiles it`, async (t) => {
     const files = { ...manifest('module'), ...compiled, 'app.js': app(esm) };

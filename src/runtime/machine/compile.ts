@@ -1,8 +1,8 @@
 /** Compiles one TypeScript file with a compiler that the user's project has installed. */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { compilerOptionsOf, type ConfigReader } from './tsconfig.js';
 
 interface Rolldown {
   transformSync(path: string, source: string): { code: string; errors: readonly { message: string }[] };
@@ -12,20 +12,7 @@ interface Esbuild {
   buildSync(options: object): { outputFiles: readonly [{ text: string }] };
 }
 
-/** Parsed options, in which the values of TypeScript's enums are numbers. */
-interface CompilerOptions {
-  readonly target?: number;
-  readonly module?: number;
-}
-
-interface TypeScript {
-  readonly ScriptTarget: { readonly ES2022: number };
-  readonly ModuleKind: Readonly<Record<number, string>>;
-  getDefaultCompilerOptions(): { readonly target: number };
-  readonly sys: { readonly fileExists: unknown; readonly readFile: unknown };
-  findConfigFile(folder: string, exists: unknown): string | undefined;
-  readConfigFile(path: string, read: unknown): { config: unknown };
-  parseJsonConfigFileContent(config: unknown, host: unknown, folder: string): { options: CompilerOptions };
+interface TypeScript extends ConfigReader {
   /** TypeScript 7 has no such function. */
   transpileModule?(
     source: string,
@@ -74,13 +61,9 @@ function withEsbuild(path: string, format: Format): string | null {
 function withTypeScript(path: string, format: Format, isStrict: boolean): string | null {
   const ts = installed<TypeScript>(path, [], 'typescript');
   if (ts?.transpileModule === undefined) return null;
-  const file = ts.findConfigFile(dirname(path), ts.sys.fileExists);
-  const { config } = file === undefined ? { config: {} } : ts.readConfigFile(file, ts.sys.readFile);
-  const { options } = ts.parseJsonConfigFileContent(config, ts.sys, dirname(file ?? path));
   const compilerOptions = {
     target: 'es2022',
-    useDefineForClassFields: file === undefined || definesFieldsByDefault(ts, options),
-    ...options,
+    ...compilerOptionsOf(ts, path),
     // The target `esnext` would keep the syntax that V8 has just refused.
     ...(isStrict && { target: 'es2022' }),
     module: format === 'module' ? 'es2022' : 'commonjs',
@@ -95,13 +78,6 @@ function withTypeScript(path: string, format: Format, isStrict: boolean): string
   if (mistake === undefined) return outputText;
   const host = { getCurrentDirectory: () => '', getCanonicalFileName: String, getNewLine: () => '' };
   throw new SyntaxError(ts.formatDiagnostic(mistake, host).replace(/^[^(]*/u, () => path));
-}
-
-/** Returns the default of `useDefineForClassFields` at the project's own target, which another target would change. */
-function definesFieldsByDefault(ts: TypeScript, { target, module = 0 }: CompilerOptions): boolean {
-  // The module kinds from `node16` to `nodenext` imply a target of ES2022 or later.
-  if (target === undefined && ts.ModuleKind[module]?.startsWith('Node')) return true;
-  return (target ?? ts.getDefaultCompilerOptions().target) >= ts.ScriptTarget.ES2022;
 }
 
 /**
