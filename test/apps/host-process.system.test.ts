@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { freePorts } from '../runtime/network/support.js';
+import { testRequiring } from '../support/requirements.js';
 import { runProgram, sumMembers, writeProgram } from './program.js';
 
 /** Runs a program, checks what it prints, and returns its folder. */
@@ -69,14 +70,28 @@ for (const [what, body] of Object.entries({
     await replica.lead(() => replica.stop());
     console.log(replica.options.node.voteLog);`,
   'an experiment and its report': `
-    import { runExperiment, writeReport } from 'electorate/lab';
+    import { readResult, runExperiment, writeReport } from 'electorate/lab';
     const shown = new Set();
     const onCluster = ({ options }) => shown.add(options.voteLog);
     const cells = [{ elections: 1, cluster: { nodes: 3, ...paths } }];
     const result = await leaving(runExperiment('bench', cells, { onCluster }));
     process.chdir('..');
-    await leaving(writeReport(result, { csv: 'elections.csv' }));
-    console.log(...shown.add(result.cells[0].cell.cluster.voteLog));`,
+    await leaving(writeReport(result, { csv: 'elections.csv', json: 'result.json' }));
+    process.chdir('..');
+    const saved = await leaving(readResult('result.json'));
+    console.log(...shown.add(saved.cells[0].cell.cluster.voteLog));`,
+  'a stress test': `
+    import { stress } from 'electorate/lab';
+    const options = { contentions: ['none'], runs: 1, durationMs: 500, cluster: { nodes: 3, ...paths } };
+    console.log((await leaving(stress(options))).cells[0].cell.cluster.voteLog);`,
+  'a recording': `
+    import { record } from 'electorate/lab';
+    const cluster = await Cluster.start({ nodes: 1, ...paths });
+    const recording = record(cluster);
+    await cluster.waitForLeader();
+    await leaving(recording.save('page.html'));
+    await cluster.stop();
+    console.log(cluster.options.voteLog);`,
 }))
   test.serial(`regression: process.chdir does not move the files of ${what}`, async (t) => {
     const head = `const paths = { dataDir: 'data', voteLog: 'votes' };
@@ -85,3 +100,28 @@ for (const [what, body] of Object.entries({
     t.deepEqual(readdirSync(join(folder, 'other')), ['kept']);
     t.regex(readFileSync(join(folder, 'votes'), 'utf8'), /votedFor/u);
   });
+
+testRequiring('posix').serial(
+  'regression: process.chdir does not hide the adapter of a stress test',
+  async (t) => {
+    const body = `import { writeFileSync } from 'node:fs';
+    import { stress } from 'electorate/lab';
+    writeFileSync('own.mjs', "export default { name: 'own', describe() { throw new Error('loaded'); }, start() {} };");
+    const call = stress({ system: './own.mjs', contentions: ['none'] });
+    process.chdir('other');
+    await call.catch(({ message }) => console.log(message));`;
+    await expectOutput(t, body, "own can't be measured: loaded");
+  },
+);
+
+testRequiring('posix').serial(
+  'regression: `..` after a symbolic link leads to the parent of its target',
+  async (t) => {
+    const body = `import { mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+    mkdirSync('other/target');
+    symlinkSync('other/target', 'link');
+    ${clusterWith("voteLog: 'link/../votes'")}
+    console.log(...readdirSync('other'));`;
+    await expectOutput(t, body, 'kept target votes');
+  },
+);

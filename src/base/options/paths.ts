@@ -22,6 +22,8 @@ export function absolutePaths(options: unknown): AbsolutePaths {
 export function absolutePath<T>(path: T): T | string {
   if (!isRelative(path)) return path;
   try {
+    // `resolve` removes `..` as text, like Windows. Other systems first follow a symbolic link before it.
+    if (sep === '/' && path.split(sep).includes('..')) return `${process.cwd()}/${path}`;
     return resolve(path) + (path.endsWith('/') || path.endsWith(sep) ? sep : '');
   } catch {
     // The working directory is gone. The caller reports that with its own error when it uses the path.

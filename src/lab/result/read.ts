@@ -5,6 +5,7 @@
 import { stat } from 'node:fs/promises';
 import { messageOf } from '../../base/errors.js';
 import type { JsonValue } from '../../base/json-value.js';
+import { absolutePath } from '../../base/options/paths.js';
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { RoundLossReason } from '../../raft/events.js';
 import type { RefusalReason } from '../../raft/messages.js';
@@ -58,10 +59,11 @@ const maxTextBytes = 2 ** 28;
  * ```
  */
 export async function readResult(file: string): Promise<Result> {
-  const { size } = await stat(file).catch(() => ({ size: 0 }));
+  const path = absolutePath(file);
+  const { size } = await stat(path).catch(() => ({ size: 0 }));
   return size < maxTextBytes
-    ? parseResult(await readText(file), file === '-' ? 'stdin' : file)
-    : validateResult(await readLines(file).catch((error: unknown) => refuseLong(file, error)), file);
+    ? parseResult(await readText(file, path), file === '-' ? 'stdin' : file)
+    : validateResult(await readLines(path).catch((error: unknown) => refuseLong(file, error)), file);
 }
 
 function refuseLong(file: string, cause: unknown): never {

@@ -49,11 +49,12 @@ export function readAs<T>(shape: Shape<T>, value: unknown, source: string): T {
 
 /**
  * Reads a text file, or stdin for `-`.
+ * @param path Where `file` is, if the working directory may have changed since it was named.
  * @throws {ElectorateError} `resultUnreadable`, also if the input is endless or too large for memory.
  */
-export async function readText(file: string): Promise<string> {
+export async function readText(file: string, path: string = file): Promise<string> {
   try {
-    const input = file === '-' ? process.stdin : createReadStream(file, { highWaterMark: 2 ** 20 });
+    const input = file === '-' ? process.stdin : createReadStream(path, { highWaterMark: 2 ** 20 });
     const chunks: Buffer[] = [];
     let bytes = 0;
     for await (const chunk of input as AsyncIterable<Buffer>) {

@@ -22,6 +22,8 @@ import { callModule, isStartTimeout, settingsOf } from './adapter.js';
 export interface SystemOptions extends CellOptions {
   /** The name of a built-in system, or the path of an adapter module. */
   readonly system: string;
+  /** That path, as it was resolved when the experiment began. */
+  readonly modulePath?: string | undefined;
 }
 
 /** The options that apply to every system. */
@@ -43,8 +45,8 @@ export async function resolveSystemCases(
 ): Promise<Map<Cell, Adapter>> {
   const systems = new Map<Cell, Adapter>();
   for (const [at, cell] of resolveCells(options.map((each) => cellOptionsOf(command, each))).entries()) {
-    const { system: word } = options[at] as SystemOptions;
-    const system = await load(command, word, signal);
+    const { system: word, modulePath = word } = options[at] as SystemOptions;
+    const system = await load(command, word, modulePath, signal);
     const { name } = system;
     if (cell.fault === 'transfer' && system.canTransfer !== true)
       refuseOption('fault', cell.fault, `to be kill or hang for ${name}, which cannot transfer leadership`);
@@ -124,7 +126,7 @@ async function describe(system: Adapter, cell: Cell): Promise<string> {
 
 function cellOptionsOf(
   command: SystemCommand,
-  { system, cluster = {}, ...cell }: SystemOptions,
+  { system, modulePath: _modulePath, cluster = {}, ...cell }: SystemOptions,
 ): CellOptions {
   if (process.platform === 'win32')
     refuseOption('system', system, 'to be left out on Windows, which has no signals');
@@ -147,17 +149,22 @@ function cellOptionsOf(
   return { ...cell, fault, cluster: { ...cluster, placement: 'processes' } };
 }
 
-async function load(command: SystemCommand, word: string, signal: AbortSignal): Promise<Adapter> {
+async function load(
+  command: SystemCommand,
+  word: string,
+  path: string,
+  signal: AbortSignal,
+): Promise<Adapter> {
   const builtIn = [electorateFor(command), etcd].find(({ name }) => name === word.toLowerCase());
   if (builtIn !== undefined) return builtIn;
-  if (!existsSync(word))
+  if (!existsSync(path))
     refuseOption(
       'system',
       word,
-      `to be electorate, etcd or the path of a module (there is no file ${resolve(word)})`,
+      `to be electorate, etcd or the path of a module (there is no file ${resolve(path)})`,
     );
   const { default: system } = await callModule<{ default?: Adapter }>(word, signal, () =>
-    import(pathToFileURL(word).href).catch((error: unknown) => explainSyntaxError(word, error)),
+    import(pathToFileURL(path).href).catch((error: unknown) => explainSyntaxError(word, path, error)),
   );
   if (
     typeof system?.name === 'string' &&
@@ -173,9 +180,9 @@ async function load(command: SystemCommand, word: string, signal: AbortSignal): 
 }
 
 /** Node.js reports an encoding other than UTF-8 only as an invalid token, and no syntax error with its line. */
-function explainSyntaxError(file: string, error: unknown): never {
+function explainSyntaxError(file: string, path: string, error: unknown): never {
   if (!(error instanceof SyntaxError) || traceOf(error) !== '') throw error;
-  if (encodingOf(readFileSync(file)) !== 'utf-8')
+  if (encodingOf(readFileSync(path)) !== 'utf-8')
     refuseOption('system', file, 'to be saved as UTF-8, because Node.js cannot load a module in UTF-16');
   const why = plainText(`${file} can't be measured: ${error.message}. \`node ${file}\` shows the line`);
   throw new ElectorateError('systemFailed', why, { cause: error });

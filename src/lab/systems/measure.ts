@@ -1,4 +1,5 @@
 /** Implements `bench --system`, which benchmarks the systems in alternating runs. */
+import { absolutePath } from '../../base/options/paths.js';
 import type { Cell } from '../model/cell.js';
 import type { Result } from '../result/result.js';
 import { runCells, type ExperimentRun } from '../run/experiment.js';
@@ -20,8 +21,9 @@ export async function measureSystems(
   announce: (cells: Cell[]) => Promise<unknown> = async () => {},
   hooks: SystemHooks = noHooks,
 ): Promise<Result> {
+  const cases = options.map((each) => ({ ...each, modulePath: absolutePath(each.system) }));
   for (const { contention } of options) await checkOutside(contention ?? 'none');
-  const systems = await resolveSystemCases('bench', options, askEveryMs, run.signal);
+  const systems = await resolveSystemCases('bench', cases, askEveryMs, run.signal);
   await announce([...systems.keys()]);
   return await runCells(
     'bench',

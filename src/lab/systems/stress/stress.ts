@@ -5,6 +5,7 @@ import { distinctLabels } from '../../result/labels.js';
 import type { Result } from '../../result/result.js';
 import { runCells, type ExperimentRun } from '../../run/experiment.js';
 import { checkValue, refuseOption } from '../../../base/options/option-table.js';
+import { absolutePath } from '../../../base/options/paths.js';
 import { resolveSystemCases } from '../cases.js';
 import type { Adapter } from '../group.js';
 import { noHooks, type SystemHooks } from '../adapter.js';
@@ -32,12 +33,17 @@ export async function stressSystems(
   const given = [options].flat();
   if (given.some((each) => each?.system === undefined))
     refuseOption('system', undefined, 'to be set in every entry or in none');
+  const modulePaths = new Map(given.map(({ system }) => [system, absolutePath(system)]));
   const defaults = given.some(({ contentions }) => contentions === undefined)
     ? await defaultContentions()
     : [];
   const cases = stressCells(
     given.map((each) => ({ ...each, contentions: each.contentions ?? defaults })),
-  ).map((each) => ({ ...each, system: checkValue('system', { type: 'text' }, each.system as string) }));
+  ).map((each) => ({
+    ...each,
+    system: checkValue('system', { type: 'text' }, each.system as string),
+    modulePath: modulePaths.get(each.system),
+  }));
   for (const { contention } of cases) await checkOutside(contention ?? 'none');
   const resolved = await resolveSystemCases('stress', cases, pollMs, run.signal);
   // The cases are in the order of the options, and have the default clients by now.
