@@ -153,7 +153,7 @@ export interface SystemRun {
   /** The time from starting the first process until the group had a leader and took writes, in ms. Null if it never did. */
   readonly startMs: number | null;
   /**
-   * Why the system was not serving when the load ended, as a clause such as `no write was acknowledged in 10 s`. Null if
+   * Why the system was not serving after the run, as a clause such as `no write was acknowledged in 10 s`. Null if
    * it was. If it never started under the load, `startMs` and the run's `clients` are null too.
    */
   readonly stoppedServing: string | null;

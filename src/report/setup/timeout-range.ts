@@ -47,9 +47,8 @@ function drawingClusters(cells: readonly CellResult[]): Cluster[] {
 function subjectOf(drawing: readonly Cluster[], cells: readonly CellResult[]): string {
   if (drawing.every((cluster) => designOf(cluster) === 'vanilla')) return 'Plain Raft';
   if (drawing.length === cells.length) return 'A node';
-  return cells.every(
-    ({ cell: { cluster } }) => drawing.includes(cluster) !== (designOf(cluster) === 'standard'),
-  )
+  const drawn = new Set(drawing);
+  return cells.every(({ cell: { cluster } }) => drawn.has(cluster) !== (designOf(cluster) === 'standard'))
     ? 'Each design but standard'
     : 'A node without ranked successors';
 }
