@@ -4,6 +4,7 @@
  */
 import test from 'ava';
 import { asTerm } from '../../src/raft/brands.js';
+import { seedCount } from '../support/seeded.js';
 import {
   candidate,
   exchange,
@@ -272,7 +273,7 @@ test('pitfall 27: the backoff after k failed rounds is U(0, min(T, r·2^k)): it 
     [3, 4 * r],
     [4, 8 * r],
     [5, T],
-    [60, T],
+    [seedCount(60, 6), T],
   ] as const) {
     const most = longestWaitAfter(failures);
     t.true(isWithin(0.98 * widthMs, widthMs, most), `after ${failures}: ${most}`);

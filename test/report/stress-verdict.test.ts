@@ -4,6 +4,7 @@ import type { CellResult, Result } from '../../src/lab/result/result.js';
 import { parseLimits } from '../../src/lab/verdict/limits.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';
+import { seedCount } from '../support/seeded.js';
 import { needlessOf, resultOf } from './fixture.js';
 import {
   averted,
@@ -355,7 +356,7 @@ test('regression: a load is not blamed for a run that was interrupted or too sho
 
 test('every verdict is one sentence in two lines, above one table', (t) => {
   const combined = 'hog:100/500@current-leader+disk:200/1000@current-leader+memory:200@leader';
-  for (const [title, loads] of sweeps) {
+  for (const [title, loads] of sweeps.slice(0, seedCount(sweeps.length))) {
     const [sketches = []] = Object.values(loads).toReversed();
     for (const names of [
       ['none'],

@@ -9,8 +9,13 @@ export interface Job {
   readonly args: readonly string[];
 }
 
+const triesAllSeeds = process.env['ALL_SEEDS'] === 'true';
+
 /** A quick test waits for nothing, so a hang shows sooner than in the other tiers. All seeds can take minutes. */
-const quickTimeout = process.env['ALL_SEEDS'] === 'true' ? '--timeout=10m' : '--timeout=2m';
+const quickTimeout = triesAllSeeds ? '--timeout=10m' : '--timeout=2m';
+
+/** With few seeds, most code runs too briefly to repay inlining, which takes half of the optimizer's CPU time. */
+const quickV8Flags = triesAllSeeds ? [] : ['--node-arguments=--no-turbo-inlining'];
 
 /** AVA selects tests by a suffix such as `:4,7-9`. */
 const lineNumbers = /:[\d,-]+$/u;
@@ -65,7 +70,7 @@ export function jobsOf(all: readonly string[], flags: readonly string[], joined:
   }
   const jobs = halves.map((path, index) => ({
     name: halves.length > 1 ? `quick (half ${index + 1})` : 'quick',
-    args: ['--serial', quickTimeout, path],
+    args: ['--serial', quickTimeout, ...quickV8Flags, path],
   }));
   return others.length === 0 ? jobs : [...jobs, { name: nameOf(others), args: others }];
 }

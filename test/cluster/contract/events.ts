@@ -1,4 +1,4 @@
-/** What a script sees is what happened. `simulator/reactions.test.ts` has what only the simulation guarantees. */
+/** What a script sees is what happened. `simulator/reactions.deep.test.ts` has what only the simulation guarantees. */
 import test from 'ava';
 import { realImmediate } from '../../../src/base/time/real-timers.js';
 import { Cluster, type ClusterOptions } from '../../../src/index.js';

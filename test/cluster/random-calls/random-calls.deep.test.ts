@@ -46,7 +46,7 @@ test.serial(
       const { trace, problems } = await runScenario(scenario, folder);
       t.log(trace.join('\n'));
       t.log(
-        `SCENARIO='${JSON.stringify(scenario)}' npx ava dist/test/cluster/random-calls/random-calls.test.js`,
+        `SCENARIO='${JSON.stringify(scenario)}' npx ava dist/test/cluster/random-calls/random-calls.deep.test.js`,
       );
       t.deepEqual(problems, []);
     };
