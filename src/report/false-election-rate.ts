@@ -3,6 +3,7 @@ import { counted, formatDuration, formatRate } from '../base/text/format.js';
 import { inObservedTime } from '../lab/result/observed-time.js';
 import type { CellResult } from '../lab/result/result.js';
 import type { Interval } from '../lab/result/statistics.js';
+import { hasFinding } from '../lab/verdict/findings.js';
 import { formatRange } from './words.js';
 import { asksForStability } from '../lab/result/false-elections.js';
 
@@ -45,12 +46,19 @@ export function rateIntervalOf(measured: Watched): Interval {
 /** Words the count and its rate, or the rate that a count of 0 bounds. */
 export function describeRate(measured: Watched): string {
   const count = measured.stability.falseElections;
+  const observed = `${counted(count, 'false election')}${inObservedTime([measured])}`;
+  if (isUntested(measured)) return observed;
   const [low, high] = rateIntervalOf(measured).map(formatRate);
   const rate =
     count === 0
       ? `a rate below ${high} per hour (95 % confidence)`
       : `or ${formatRate(rateOf(measured))} per hour (95 % CI ${low}–${high})`;
-  return `${counted(count, 'false election')}${inObservedTime([measured])}, ${rate}`;
+  return `${observed}, ${rate}`;
+}
+
+/** A run in which the load had no effect says nothing about the rate under that load. */
+function isUntested(measured: Watched): boolean {
+  return hasFinding(measured, 'noEffect');
 }
 
 /** Says for how long the cases with a rate ran, such as `17 minutes`. */
@@ -62,7 +70,7 @@ export function formatRunLengths(cells: readonly Watched[]): string {
 export function describeRateRuns(cells: readonly CellResult[]): string[] {
   const rated = cells.filter(hasRate);
   if (rated.length === 0) return [];
-  const zeros = cells.filter(isWatched).filter((each) => rateOf(each) === 0);
+  const zeros = cells.filter(isWatched).filter((each) => rateOf(each) === 0 && !isUntested(each));
   const bounds = [
     ...boundOf(zeros.filter(hasRate), ''),
     ...boundOf(
@@ -70,9 +78,10 @@ export function describeRateRuns(cells: readonly CellResult[]): string[] {
       ' in the brief run without a load',
     ),
   ];
+  const subject = rated.some(isUntested) ? 'Unless its load had no effect, a 0' : 'A 0';
   return [
     `False elections were counted for ${formatRunLengths(rated)} per case, without a fault.`,
-    ...(bounds.length === 0 ? [] : [`A 0 means a rate ${bounds.join(', or ')} (95 % confidence).`]),
+    ...(bounds.length === 0 ? [] : [`${subject} means a rate ${bounds.join(', or ')} (95 % confidence).`]),
   ];
 }
 

@@ -6,6 +6,7 @@ import type { CellResult } from '../../../src/lab/result/result.js';
 import { checkResult } from '../../../src/lab/verdict/check-result.js';
 import { describePossibleRegression } from '../../../src/report/compare/possible-regression.js';
 import { csvOf } from '../../../src/report/render/csv.js';
+import { renderText } from '../../../src/report/render/text.js';
 import { reportOf } from '../../../src/report/report.js';
 import { kinds, resultWith, simulatedUnder, withLoad } from './kinds.js';
 
@@ -60,6 +61,17 @@ for (const [what, measured, inReport, inVerdict] of [
       t.regex(checkResult(result, 'false-elections=0').message, inVerdict);
     }
   });
+
+test('regression: a count of 0 under a load without effect bounds no rate', (t) => {
+  for (const [cells, bounds] of [
+    [[idle], null],
+    [[idle, lost(5)], null],
+    [[idle, lost(0)], ['rate below 3 per hour']],
+  ] as const) {
+    const text = renderText(reportOf(resultWith(...cells))).replaceAll('\n', ' ');
+    t.deepEqual(text.match(/rate below .*? per hour/gu), bounds, text);
+  }
+});
 
 test('a comparison judges the rates of false elections, or says why it cannot', (t) => {
   for (const [what, a, b, passes, problem] of [
