@@ -230,6 +230,7 @@ export const actor: MutantsByFile = {
     ],
   ],
   'runtime/actor/mailbox-loop.ts': [
+    ['model disk: timers run during a write', 'state.options.rules.pauseWhileWriting', 'false'],
     ['pitfall 1: what has come since the expiry was offered waits', 'if (mailbox.needsDrain) drain();', ''],
     [
       'pitfall 11: the next input is taken while a write is under way',

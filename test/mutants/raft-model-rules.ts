@@ -31,6 +31,8 @@ export const raftModelRules: MutantsByFile = {
   ],
   'raft/extensions/disks.ts': [
     ['model retry: a vote waits for a slow voter', 'state.options.rules.preVoteRetry', 'false'],
+    ['model disk: a paused leader sends heartbeats', 'if (pauseWhileWriting)', 'if (false)'],
+    ['model disk: a hung disk stops the heartbeats', 'if (heartbeatsIgnoreDisk)', 'if (false)'],
   ],
   'raft/extensions/failure-detection.ts': [
     ['model timer: it ignores a recent heartbeat', 'isHeard = leftMs > clockGrainMs ||', 'isHeard ='],
@@ -71,6 +73,13 @@ export const raftModelRules: MutantsByFile = {
       'model check: a rising timeout shortens the patience',
       'state.options.quorumPatience * state.timeoutMs',
       'state.options.electionTimeoutMs + (state.options.quorumPatience - 1) * state.timeoutMs',
+    ],
+  ],
+  'raft/extensions/unfit-events.ts': [
+    [
+      'model disk: an endless wait is reported as a longer one',
+      'state.options.rules.heartbeatsIgnoreDisk',
+      'false',
     ],
   ],
   'raft/replication/follower.ts': [

@@ -3,7 +3,10 @@ import test from 'ava';
 import { designs } from '../../src/base/options/designs.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { heartbeatWhileWritingLimitMs } from '../../src/raft/extensions/disks.js';
+import { stepWhileWriting } from '../../src/raft/step.js';
+import { unfitRecord } from './extensions/unfit-record.js';
 import { candidate, follower, followerOf, leader, type TestNode } from './harness.js';
+import { Outcome } from './outcome.js';
 import { at, h, R, T, type Setup } from './setup.js';
 
 const hashicorp = { rules: designs.hashicorp.rules };
@@ -268,3 +271,15 @@ for (const [rule, limitMs] of [
     for (const { state, time } of [leader(setup), followerOf('n2', setup)])
       t.is(heartbeatWhileWritingLimitMs(state, time), limitMs);
   });
+
+test('rule heartbeatsIgnoreDisk: an unfit leader reports no longer wait for its disk', (t) => {
+  const reports = [false, true].map((heartbeatsIgnoreDisk) => {
+    const node = leader({ rules: { heartbeatsIgnoreDisk } });
+    node.advance(node.remainingMs('heartbeat'));
+    node.state.unfit = unfitRecord({ failures: 2, untilMs: node.nowMs + h });
+    const { generation } = node.timer('heartbeat');
+    const beat = { type: 'timer', id: 0, timer: 'heartbeat', generation, waitingContact: null } as const;
+    return new Outcome(stepWhileWriting(node.state, beat, node.time, 3 * T) ?? []).has('unfitWait');
+  });
+  t.deepEqual(reports, [true, false]);
+});

@@ -10,7 +10,7 @@ import { startOfLog } from '../../../src/raft/log.js';
 import type { Message } from '../../../src/raft/messages.js';
 import type { StoreBatch } from '../../../src/runtime/storage/store.js';
 import { batch, command, vote } from '../storage/stores.js';
-import { HeldStore, startLocal } from './harness.js';
+import { HeldStore, slow, startLocal } from './harness.js';
 import { append, heartbeat, voteReply, voteRequest } from './messages.js';
 import { eventOf, persist, scripted, settled } from './scripting.js';
 
@@ -228,3 +228,31 @@ test.serial('the vote log has a line for each vote given, written before it is s
   await node.until(() => node.sent.length > 0);
   t.is(readFileSync(voteLog, 'utf8'), '{"node":"n1","incarnation":3,"term":1,"votedFor":"n2"}\n');
 });
+
+for (const [pauseWhileWriting, expectedMs] of [
+  [false, 100],
+  // A pause counts as one tick, which is a quarter of the heartbeat interval.
+  [true, 10],
+] as const)
+  test.serial(
+    `a write of 100 ms advances the running clock by ${expectedMs} ms if pauseWhileWriting is ${pauseWhileWriting}`,
+    async (t) => {
+      const store = new HeldStore();
+      const core = scripted(({ type }) => (type === 'message' && store.writes === 0 ? [persist] : []));
+      const options = { ...slow, heartbeatMs: 40, rules: { ...slow.rules, pauseWhileWriting } };
+      const node = await startLocal(t, { options }, { ...core, openStore: () => store });
+      const arrivalsMs = (): number[] =>
+        core.inputs.flatMap((input) => (input.type === 'message' ? input.arrived.runningMs : []));
+      node.deliver(voteRequest());
+      await store.begun;
+      await settled(node);
+      node.loop.advance(100);
+      store.succeed();
+      await settled(node);
+      node.deliver(voteRequest());
+      const [beforeMs = NaN, afterMs = NaN] = await node.until(
+        () => arrivalsMs().length === 2 && arrivalsMs(),
+      );
+      t.true(Math.abs(afterMs - beforeMs - expectedMs) < 1, `${afterMs - beforeMs}`);
+    },
+  );
