@@ -80,6 +80,10 @@ for (const [what, body] of Object.entries({
     process.chdir('..');
     const saved = await leaving(readResult('result.json'));
     console.log(...shown.add(saved.cells[0].cell.cluster.voteLog));`,
+  'a throughput run': `
+    import { runExperiment } from 'electorate/lab';
+    const cells = [{ writes: true, clients: 1, runs: 1, durationMs: 500, cluster: { nodes: 1, ...paths } }];
+    console.log((await leaving(runExperiment('bench', cells))).cells[0].cell.cluster.voteLog);`,
   'a stress test': `
     import { stress } from 'electorate/lab';
     const options = { contentions: ['none'], runs: 1, durationMs: 500, cluster: { nodes: 3, ...paths } };

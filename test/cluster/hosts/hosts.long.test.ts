@@ -7,6 +7,7 @@ import { basename, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { openHost } from '../../../src/cluster/hosts/host.js';
+import { adviseTimeouts, runExperiment } from '../../../src/lab.js';
 import { findProcessFolders } from '../../../src/runtime/data-dir/process-folder.js';
 import { makeAuthority, makeCredentials } from '../../../src/runtime/network/tls/certificates.js';
 import { readCertificate } from '../../../src/runtime/network/tls/credentials.js';
@@ -152,3 +153,34 @@ test('local-only options are rejected together with hosts', async (t) => {
       message: new RegExp(`\`${name}\``, 'u'),
     });
 });
+
+const remoteCalls: Record<
+  string,
+  (options: { nodes: number; hosts: string[]; certificate: string }) => Promise<boolean>
+> = {
+  async 'a cluster'(options) {
+    await using cluster = await Cluster.start(options);
+    return cluster.options.certificate === options.certificate;
+  },
+  async 'an experiment'(cluster) {
+    const { cells } = await runExperiment('bench', [{ elections: 1, cluster }]);
+    return cells[0]?.summary.electedMs?.count === 1;
+  },
+  async 'the advice'(options) {
+    const known = { roundTripMs: 2, flushMs: 1, loopLagMs: 200 };
+    return (await adviseTimeouts({ ...options, ...known, engine: 'threads', elections: 1, watchMs: 500 }))
+      .complete;
+  },
+};
+
+for (const [what, succeeds] of Object.entries(remoteCalls))
+  test.serial(`process.chdir does not hide the certificate of ${what}`, async (t) => {
+    await using folder = await temporaryFolder();
+    await writeCertificates(folder.path, 'lab', 'one', 'bench');
+    await using host = await openHost(anywhere, readCertificate(join(folder.path, 'one.pem')), () => {});
+    const before = process.cwd();
+    process.chdir(folder.path);
+    const call = succeeds({ nodes: 3, hosts: [host.address], certificate: 'bench.pem' });
+    process.chdir(before);
+    t.true(await call);
+  });
