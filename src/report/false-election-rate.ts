@@ -2,16 +2,13 @@
 import { counted, formatDuration, formatRate } from '../base/text/format.js';
 import { inObservedTime } from '../lab/result/observed-time.js';
 import type { CellResult } from '../lab/result/result.js';
-import type { Interval } from '../lab/result/statistics.js';
+import { countInterval, type Interval } from '../lab/result/statistics.js';
 import { hasFinding } from '../lab/verdict/findings.js';
 import { formatRange } from './words.js';
 import { asksForStability } from '../lab/result/false-elections.js';
 
 /** A case that has such a run. */
 export type Watched = CellResult & { readonly stability: NonNullable<CellResult['stability']> };
-
-/** A Poisson process with this mean has no event in 5 % of its runs. */
-const zeroBound = -Math.log(0.05);
 
 export function isWatched(measured: CellResult): measured is Watched {
   return measured.stability !== undefined;
@@ -35,12 +32,10 @@ export function rateOf(measured: Watched): number {
   return (3_600_000 * measured.stability.falseElections) / measured.stability.durationMs;
 }
 
-/** Returns the 95 % Poisson interval of the rate, by Byar's approximation. That of a count of 0 is one-sided. */
+/** Returns the 95 % Poisson interval of the rate. That of a count of 0 is one-sided. */
 export function rateIntervalOf(measured: Watched): Interval {
-  const [count, hours] = [measured.stability.falseElections, hoursOf(measured)];
-  const bound = (n: number, z: number): number =>
-    (n * (1 - 1 / (9 * n) + z / (3 * Math.sqrt(n))) ** 3) / hours;
-  return count === 0 ? [0, zeroBound / hours] : [bound(count, -1.96), bound(count + 1, 1.96)];
+  const [low, high] = countInterval(measured.stability.falseElections);
+  return [low / hoursOf(measured), high / hoursOf(measured)];
 }
 
 /** Words the count and its rate, or the rate that a count of 0 bounds. */
@@ -57,7 +52,7 @@ export function describeRate(measured: Watched): string {
 }
 
 /** A run in which the load had no effect says nothing about the rate under that load. */
-function isUntested(measured: Watched): boolean {
+export function isUntested(measured: Watched): boolean {
   return hasFinding(measured, 'noEffect');
 }
 

@@ -143,3 +143,48 @@ test('regression: a case is not called the fastest beside a faster one that the 
   const shared = { contention: 'stop:20/1000' };
   t.notRegex(headlineOf(caseOf('standard', 140, 0, shared), caseOf('hashicorp', 280, 0, shared)), /Fastest/u);
 });
+
+function tradeChartOf(...cells: CellResult[]) {
+  return reportOf(benchOf(...cells)).blocks.find((block) => block.type === 'trade');
+}
+
+test('regression: the chart has no point for a load that had no effect', (t) => {
+  const idle = (['standard', 'etcd'] as const).map((design) =>
+    caseOf(design, 140, 0, { contention: 'hog:80/~60000@leader', exerted: false }),
+  );
+  const loaded = [caseOf('standard', 140, 50), caseOf('etcd', 170, 0)];
+  const chart = tradeChartOf(...idle, ...loaded);
+  t.deepEqual(
+    chart?.cases,
+    loaded.map(({ cell }) => cell.name),
+  );
+  t.regex(chart?.note ?? '', /A load that had no effect has no point \(2 cases\)/u);
+  t.is(tradeChartOf(...idle), undefined);
+});
+
+test('regression: the interval of a small count is the exact one', (t) => {
+  const hour = { durationMs: 3_600_000 };
+  const chart = tradeChartOf(
+    caseOf('standard', 140, 1, hour),
+    caseOf('etcd', 170, 2, hour),
+    caseOf('hashicorp', 290, 100, hour),
+  );
+  t.deepEqual(
+    chart?.lines.map(({ points }) => points[0]?.interval?.map((bound) => bound.toFixed(3)).join(' to ')),
+    ['0.025 to 5.572', '0.242 to 7.225', '81.364 to 121.627'],
+  );
+});
+
+test('regression: a crowded headline still names the slower design', (t) => {
+  const other = caseOf('hashicorp', 290, 720);
+  const kept: CellResult = {
+    ...other,
+    cell: { ...other.cell, fault: 'disk-stall' },
+    elections: other.elections.map((election) => ({ ...election, keptLeader: true })),
+  };
+  const stalled = [caseOf('standard', 287, 240), caseOf('etcd', 187.6, 120)].map((each) => ({
+    ...each,
+    cell: { ...each.cell, fault: kept.cell.fault },
+  }));
+  t.regex(headlineOf(...stalled, kept), /longer with design=standard than with etcd; .*stays in 1 case/u);
+});

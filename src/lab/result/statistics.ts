@@ -143,8 +143,18 @@ function confidenceInterval(samples: readonly number[], average: number): Interv
 
 /** The upper 95 % confidence bound of the mean of a Poisson process that produced `count` events. It is 3 for none. */
 export function countBound(count: number): number {
-  return upperBound(
+  return poissonMeanAt(count, 0.05);
+}
+
+/** The exact 95 % confidence interval (Garwood) of that mean. The interval of a count of 0 is one-sided. */
+export function countInterval(count: number): Interval {
+  return count === 0 ? [0, countBound(0)] : [poissonMeanAt(count - 1, 0.975), poissonMeanAt(count, 0.025)];
+}
+
+function poissonMeanAt(count: number, probability: number): number {
+  return parameterAt(
     count,
+    probability,
     2 * count + 5,
     (events, expected) => events * Math.log(expected) - expected - gammaln(events + 1),
   );
@@ -152,8 +162,9 @@ export function countBound(count: number): number {
 
 /** The upper 95 % confidence bound (Clopper–Pearson) of a probability, from `count` hits in `trials` trials. */
 export function shareBound(count: number, trials: number): number {
-  return upperBound(
+  return parameterAt(
     count,
+    0.05,
     1,
     (hits, share) =>
       gammaln(trials + 1) -
@@ -164,9 +175,10 @@ export function shareBound(count: number, trials: number): number {
   );
 }
 
-/** Bisects for the parameter, up to `max`, at which at most `count` events have a probability of 5 %. */
-function upperBound(
+/** Bisects for the parameter, up to `max`, at which at most `count` events have this probability. */
+function parameterAt(
   count: number,
+  probability: number,
   max: number,
   logChance: (events: number, parameter: number) => number,
 ): number {
@@ -175,7 +187,7 @@ function upperBound(
     const middle = (low + high) / 2;
     let chance = 0;
     for (let events = 0; events <= count; events += 1) chance += Math.exp(logChance(events, middle));
-    if (chance > 0.05) low = middle;
+    if (chance > probability) low = middle;
     else high = middle;
   }
   return high;

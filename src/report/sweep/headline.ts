@@ -122,10 +122,15 @@ function describeEffect(sweep: ComparedSweep, comparison: PairedComparison, larg
     opposite === ''
       ? `${amount} ${excess[1]} in one case than in another`
       : 'the campaign and the whole election point in opposite directions';
+  const tailClauses = tail?.wordings ?? [''];
+  const wordingOf = (detail: string, clause = ''): string => amount + detail + opposite + clause + caveats;
+  // The shortest wording names the option only once.
+  const briefCases = cases.replace(` than with ${option.words.replaceAll(' ', '-')}=`, ' than with ');
   return {
-    wordings: (tail?.wordings ?? ['']).flatMap((clause) =>
-      details.map((detail) => amount + detail + opposite + clause + caveats),
-    ),
+    wordings: [
+      ...tailClauses.flatMap((clause) => details.map((detail) => wordingOf(detail, clause))),
+      wordingOf(briefCases, tailClauses.at(-1)),
+    ],
     unnamed: unnamed + (tail?.unnamed ?? ''),
     hasCaveats: caveats !== '',
   };

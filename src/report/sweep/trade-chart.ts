@@ -2,7 +2,14 @@
 import { counted } from '../../base/text/format.js';
 import { latencySummary } from '../../lab/result/latency.js';
 import type { Block } from '../blocks.js';
-import { describeRate, hasLoad, hasRate, rateIntervalOf, rateOf } from '../false-election-rate.js';
+import {
+  describeRate,
+  hasLoad,
+  hasRate,
+  isUntested,
+  rateIntervalOf,
+  rateOf,
+} from '../false-election-rate.js';
 import { formatPercentiles } from '../shared.js';
 import type { ComparedSweep } from './pairs.js';
 import { describeOthers, sampleOptions } from './swept-options.js';
@@ -11,7 +18,8 @@ import { maxLines } from './trends.js';
 
 /** A line follows the timeout, or else another swept number. Many lines are spread over several charts. */
 export function tradeCharts({ cells, options }: ComparedSweep): Block[] {
-  const rated = cells.filter(hasRate);
+  const untested = cells.filter(hasRate).filter(isUntested);
+  const rated = cells.filter(hasRate).filter((each) => !untested.includes(each));
   if (rated.length < 2 || !rated.some((each) => hasLoad(each) || rateOf(each) > 0)) return [];
   const numbers = options.filter(
     ({ name, valueIn }) =>
@@ -48,6 +56,7 @@ export function tradeCharts({ cells, options }: ComparedSweep): Block[] {
       'Lower and further left is better.',
       along && `Numbers give the ${along.label.replace(', ', ' in ')}.`,
       'Error bars are 95 % confidence intervals of the rate.',
+      untested.length > 0 && `A load that had no effect has no point (${counted(untested.length, 'case')}).`,
       endless > 0 && `An infinite latency has no point (${counted(endless, 'case')}).`,
     ];
     return [
