@@ -148,7 +148,7 @@ function tradeChartOf(...cells: CellResult[]) {
   return reportOf(benchOf(...cells)).blocks.find((block) => block.type === 'trade');
 }
 
-test('regression: the chart has no point for a load that had no effect', (t) => {
+test('regression: the chart and the headline omit the 0 of a load that had no effect', (t) => {
   const idle = (['standard', 'etcd'] as const).map((design) =>
     caseOf(design, 140, 0, { contention: 'hog:80/~60000@leader', exerted: false }),
   );
@@ -158,8 +158,12 @@ test('regression: the chart has no point for a load that had no effect', (t) => 
     chart?.cases,
     loaded.map(({ cell }) => cell.name),
   );
-  t.regex(chart?.note ?? '', /A load that had no effect has no point \(2 cases\)/u);
+  t.regex(chart?.note ?? '', /A load that had no effect is not drawn \(2 cases\)/u);
   t.is(tradeChartOf(...idle), undefined);
+  t.regex(
+    headlineOf(...idle, caseOf('standard', 140, 50), caseOf('etcd', 170, 50)),
+    /; 100 false elections per hour/u,
+  );
 });
 
 test('regression: the interval of a small count is the exact one', (t) => {

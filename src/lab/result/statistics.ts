@@ -151,11 +151,15 @@ export function countInterval(count: number): Interval {
   return count === 0 ? [0, countBound(0)] : [poissonMeanAt(count - 1, 0.975), poissonMeanAt(count, 0.025)];
 }
 
+/** Returns the mean at which at most `count` events have this probability. */
 function poissonMeanAt(count: number, probability: number): number {
+  // A long run has many events. The mean is within 4 standard deviations, so terms beyond 12 add nothing to the sum.
+  const below = (deviations: number): number =>
+    Math.max(0, Math.floor(count - deviations * Math.sqrt(count)));
   return parameterAt(
-    count,
     probability,
-    2 * count + 5,
+    [below(12), count],
+    [below(4), 2 * count + 5],
     (events, expected) => events * Math.log(expected) - expected - gammaln(events + 1),
   );
 }
@@ -163,9 +167,9 @@ function poissonMeanAt(count: number, probability: number): number {
 /** The upper 95 % confidence bound (Clopper–Pearson) of a probability, from `count` hits in `trials` trials. */
 export function shareBound(count: number, trials: number): number {
   return parameterAt(
-    count,
     0.05,
-    1,
+    [0, count],
+    [0, 1],
     (hits, share) =>
       gammaln(trials + 1) -
       gammaln(hits + 1) -
@@ -175,18 +179,18 @@ export function shareBound(count: number, trials: number): number {
   );
 }
 
-/** Bisects for the parameter, up to `max`, at which at most `count` events have this probability. */
+/** Bisects `range` for the parameter at which the probability of `fewest` to `most` events falls to the given one. */
 function parameterAt(
-  count: number,
   probability: number,
-  max: number,
+  [fewest, most]: Interval,
+  range: Interval,
   logChance: (events: number, parameter: number) => number,
 ): number {
-  let [low, high] = [0, max];
+  let [low, high] = range;
   for (let step = 0; step < 40; step += 1) {
     const middle = (low + high) / 2;
     let chance = 0;
-    for (let events = 0; events <= count; events += 1) chance += Math.exp(logChance(events, middle));
+    for (let events = fewest; events <= most; events += 1) chance += Math.exp(logChance(events, middle));
     if (chance > probability) low = middle;
     else high = middle;
   }

@@ -56,7 +56,7 @@ export function tradeCharts({ cells, options }: ComparedSweep): Block[] {
       'Lower and further left is better.',
       along && `Numbers give the ${along.label.replace(', ', ' in ')}.`,
       'Error bars are 95 % confidence intervals of the rate.',
-      untested.length > 0 && `A load that had no effect has no point (${counted(untested.length, 'case')}).`,
+      untested.length > 0 && `A load that had no effect is not drawn (${counted(untested.length, 'case')}).`,
       endless > 0 && `An infinite latency has no point (${counted(endless, 'case')}).`,
     ];
     return [

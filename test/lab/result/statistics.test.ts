@@ -92,8 +92,8 @@ test('the p-value of a Kolmogorov–Smirnov distance: tables at 5 and 1 %, and t
 
 test('the bounds of counts and shares match their tables', (t) => {
   t.deepEqual(
-    [0, 1, 10, 100].map((count) => countBound(count).toFixed(2)),
-    ['3.00', '4.74', '16.96', '118.08'],
+    [0, 1, 10, 100, 10_000].map((count) => countBound(count).toFixed(2)),
+    ['3.00', '4.74', '16.96', '118.08', '10166.06'],
   );
   t.deepEqual(
     [0, 1, 5, 10].map((count) => shareBound(count, 10).toFixed(3)),
