@@ -42,7 +42,7 @@ export function rateIntervalOf(measured: Watched): Interval {
 export function describeRate(measured: Watched): string {
   const count = measured.stability.falseElections;
   const observed = `${counted(count, 'false election')}${inObservedTime([measured])}`;
-  if (isUntested(measured)) return observed;
+  if (isUntestedZero(measured)) return observed;
   const [low, high] = rateIntervalOf(measured).map(formatRate);
   const rate =
     count === 0
@@ -51,9 +51,9 @@ export function describeRate(measured: Watched): string {
   return `${observed}, ${rate}`;
 }
 
-/** A run in which the load had no effect says nothing about the rate under that load. */
-export function isUntested(measured: Watched): boolean {
-  return hasFinding(measured, 'noEffect');
+/** A count of 0 says nothing about the rate under a load that had no effect. */
+export function isUntestedZero(measured: Watched): boolean {
+  return measured.stability.falseElections === 0 && hasFinding(measured, 'noEffect');
 }
 
 /** Says for how long the cases with a rate ran, such as `17 minutes`. */
@@ -65,7 +65,7 @@ export function formatRunLengths(cells: readonly Watched[]): string {
 export function describeRateRuns(cells: readonly CellResult[]): string[] {
   const rated = cells.filter(hasRate);
   if (rated.length === 0) return [];
-  const zeros = cells.filter(isWatched).filter((each) => rateOf(each) === 0 && !isUntested(each));
+  const zeros = cells.filter(isWatched).filter((each) => rateOf(each) === 0 && !isUntestedZero(each));
   const bounds = [
     ...boundOf(zeros.filter(hasRate), ''),
     ...boundOf(
@@ -73,7 +73,7 @@ export function describeRateRuns(cells: readonly CellResult[]): string[] {
       ' in the brief run without a load',
     ),
   ];
-  const subject = rated.some(isUntested) ? 'Unless its load had no effect, a 0' : 'A 0';
+  const subject = rated.some(isUntestedZero) ? 'Unless its load had no effect, a 0' : 'A 0';
   return [
     `False elections were counted for ${formatRunLengths(rated)} per case, without a fault.`,
     ...(bounds.length === 0 ? [] : [`${subject} means a rate ${bounds.join(', or ')} (95 % confidence).`]),

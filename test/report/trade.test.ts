@@ -59,6 +59,7 @@ for (const [what, other] of Object.entries({
   'a slower case with more false elections': caseOf('etcd', 170, 90),
   'a run that was cut short': caseOf('etcd', 170, 0, { durationMs: 1000 }),
   'a case without a load': caseOf('standard', 170, 0, { contention: 'none' }),
+  'the 0 of a load that had no effect': caseOf('etcd', 170, 0, { exerted: false }),
 }))
   test(`the headline claims nothing from ${what}`, (t) => {
     t.notRegex(headlineOf(caseOf('standard', 140, 20), other), /more false|Fastest/u);
@@ -158,12 +159,20 @@ test('regression: the chart and the headline omit the 0 of a load that had no ef
     chart?.cases,
     loaded.map(({ cell }) => cell.name),
   );
-  t.regex(chart?.note ?? '', /A load that had no effect is not drawn \(2 cases\)/u);
+  t.regex(chart?.note ?? '', /A 0 under a load that had no effect is not drawn \(2 cases\)/u);
   t.is(tradeChartOf(...idle), undefined);
   t.regex(
     headlineOf(...idle, caseOf('standard', 140, 50), caseOf('etcd', 170, 50)),
     /; 100 false elections per hour/u,
   );
+});
+
+test('regression: false elections keep their point and their rate if a load had no effect', (t) => {
+  const idle = { exerted: false };
+  const [standard, etcd] = [caseOf('standard', 140, 200, idle), caseOf('etcd', 170, 100, idle)];
+  t.deepEqual(tradeChartOf(standard, etcd)?.cases, [standard.cell.name, etcd.cell.name]);
+  t.regex(headlineOf(standard, etcd), /400 against 200 per hour/u);
+  t.regex(textOf(benchOf(etcd)), /100 false elections in 30 minutes, or 200 per hour/u);
 });
 
 test('regression: the interval of a small count is the exact one', (t) => {

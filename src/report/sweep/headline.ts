@@ -25,7 +25,7 @@ import { phraseOf, valuesOf } from './swept-options.js';
 import { formatTails } from './tail-figures.js';
 import { isTailExceededBy, type TailDifference } from '../../lab/result/tails.js';
 import { hasKeptLeader } from '../../lab/result/kept-leader.js';
-import { hasRate, isUntested, rateOf } from '../false-election-rate.js';
+import { hasRate, isUntestedZero, rateOf } from '../false-election-rate.js';
 import { formatRange } from '../words.js';
 
 /** Returns the headline for the first comparison of a sweep, and a sentence for each other one. */
@@ -55,7 +55,7 @@ export function describeDefects({ cells }: ComparedSweep): string {
   const bound = cells.some(({ cell }) => cell.system) ? 'at least ' : '';
   const kept = cells.filter(hasKeptLeader).length;
   const excluded = cells.filter(isExcluded).length - kept;
-  const rated = cells.filter(hasRate).filter((each) => rateOf(each) > 0 || !isUntested(each));
+  const rated = cells.filter(hasRate).filter((each) => !isUntestedZero(each));
   const losses = unstable.every(hasRate)
     ? `${formatRange(rated.map(rateOf), formatRate)} false elections per hour`
     : `${bound}${counted(elections, lossNoun(cells))}${inObservedTime(unstable)}`;

@@ -6,7 +6,7 @@ import {
   describeRate,
   hasLoad,
   hasRate,
-  isUntested,
+  isUntestedZero,
   rateIntervalOf,
   rateOf,
 } from '../false-election-rate.js';
@@ -18,7 +18,7 @@ import { maxLines } from './trends.js';
 
 /** A line follows the timeout, or else another swept number. Many lines are spread over several charts. */
 export function tradeCharts({ cells, options }: ComparedSweep): Block[] {
-  const untested = cells.filter(hasRate).filter(isUntested);
+  const untested = cells.filter(hasRate).filter(isUntestedZero);
   const rated = cells.filter(hasRate).filter((each) => !untested.includes(each));
   if (rated.length < 2 || !rated.some((each) => hasLoad(each) || rateOf(each) > 0)) return [];
   const numbers = options.filter(
@@ -56,7 +56,8 @@ export function tradeCharts({ cells, options }: ComparedSweep): Block[] {
       'Lower and further left is better.',
       along && `Numbers give the ${along.label.replace(', ', ' in ')}.`,
       'Error bars are 95 % confidence intervals of the rate.',
-      untested.length > 0 && `A load that had no effect is not drawn (${counted(untested.length, 'case')}).`,
+      untested.length > 0 &&
+        `A 0 under a load that had no effect is not drawn (${counted(untested.length, 'case')}).`,
       endless > 0 && `An infinite latency has no point (${counted(endless, 'case')}).`,
     ];
     return [

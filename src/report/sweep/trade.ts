@@ -7,9 +7,9 @@ import { differenceOfRates } from '../../lab/result/difference.js';
 import { latenciesOf, latencySummary } from '../../lab/result/latency.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
 import type { CellResult } from '../../lab/result/result.js';
-import { caseFindings, hasFinding } from '../../lab/verdict/findings.js';
+import { caseFindings } from '../../lab/verdict/findings.js';
 import { onPage, say, type Block } from '../blocks.js';
-import { hasLoad, hasRate, hoursOf, rateOf, type Watched } from '../false-election-rate.js';
+import { hasLoad, hasRate, hoursOf, isUntestedZero, rateOf, type Watched } from '../false-election-rate.js';
 import { digits } from '../words.js';
 import { isComparable } from './exclusions.js';
 import { compareMedians } from './medians.js';
@@ -68,6 +68,7 @@ function describeTrade(
   const pairs = byLatency.flatMap((fast, at) =>
     byLatency
       .slice(at + 1)
+      .filter(({ of }) => !isUntestedZero(of))
       .filter(
         ({ of: { cell } }) =>
           cell.contention === fast.of.cell.contention && cell.fault === fast.of.cell.fault,
@@ -107,7 +108,7 @@ function describeFastestStable(
 ): { readonly name: string; readonly time: string; readonly p50: string } | null {
   const isTested = (measured: Watched): boolean =>
     hasLoad(measured)
-      ? !hasFinding(measured, 'noEffect') && caseFindings(measured, 'timeout').length === 0
+      ? !isUntestedZero(measured) && caseFindings(measured, 'timeout').length === 0
       : !cells.some(hasLoad) && byLatency.some(({ of }) => rateOf(of) > 0);
   const isCutShort = ({ cell, stability }: Watched): boolean =>
     byLatency.some(
