@@ -169,7 +169,7 @@ test('regression: the headline covers the heaviest load, even if that load cause
   const unstable = { ...heavy, summary: { ...heavy.summary, falseElections: 1 } };
   t.regex(
     textOf(bench(loaded('none', 140), unstable)),
-    /^Election latency: an election takes 60\.0 ms .* with burners:16x.*1 false election.*^burners:16x .* 1 +\+60/msu,
+    /^Election latency: an election takes 60\.0 ms .* with burners:16x.*1 false election.*^burners:16x .* \+60 \(.*?\) +1$/msu,
   );
 });
 

@@ -118,7 +118,7 @@ test('regression: false elections stand beside the difference, whichever case ha
         'mu',
       ),
     );
-    t.is(/^ +9 .* 1 +\+6 /mu.test(text), unstable.includes(9), text);
+    t.is(/^ +9 .* \+6 \(.*\) +1$/mu.test(text), unstable.includes(9), text);
   }
 });
 

@@ -68,7 +68,7 @@ for (const [what, other] of Object.entries({
 test('a sweep names the fastest case without a false election, and prints its 0 with a bound', (t) => {
   const cells = [caseOf('standard', 140, 50), caseOf('hashicorp', 290, 0), caseOf('etcd', 170, 0)];
   t.regex(headlineOf(...cells), /more false elections.* Fastest with none: etcd\.$/u);
-  t.regex(textOf(benchOf(...cells)), /^etcd .* 0 .*\n.*A 0 means a rate below 6 per hour/mu);
+  t.regex(textOf(benchOf(...cells)), /^etcd .* 0\n.*A 0 means a rate below 6 per hour/mu);
 });
 
 test('of two equally fast cases, the first gets no clear lead', (t) => {
@@ -173,6 +173,14 @@ test('regression: false elections keep their point and their rate if a load had 
   t.deepEqual(tradeChartOf(standard, etcd)?.cases, [standard.cell.name, etcd.cell.name]);
   t.regex(headlineOf(standard, etcd), /400 against 200 per hour/u);
   t.regex(textOf(benchOf(etcd)), /100 false elections in 30 minutes, or 200 per hour/u);
+});
+
+test('regression: the difference in latency precedes the false elections, so it does not read as theirs', (t) => {
+  const { blocks } = reportOf(benchOf(caseOf('standard', 140, 200), caseOf('etcd', 170, 100)));
+  t.deepEqual(blocks.find((block) => block.type === 'table')?.head.slice(-2), [
+    'against design=standard',
+    'false elections/h',
+  ]);
 });
 
 test('regression: the interval of a small count is the exact one', (t) => {

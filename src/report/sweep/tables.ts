@@ -20,7 +20,7 @@ const terminalWidth = 80;
 const maxReferenceLength = 24;
 
 /**
- * Tabulates these figures of each case, followed by its false elections and its difference from its reference.
+ * Tabulates these figures of each case, followed by its difference from its reference and its false elections.
  * @param expendable The heads of the columns that move to the page, in this order, until a row fits in one line.
  */
 export function sweepTable(
@@ -32,10 +32,10 @@ export function sweepTable(
   const hasRates = sweep.cells.some(hasRate);
   const table = tableOf(sweep, sweep.cells, [
     ...figures,
+    differenceColumn(sweep),
     hasRates
       ? ['false elections/h', formatHourly]
       : [`${lossNoun(sweep.cells)}s`, (each) => String(countFalseElections(each) || '')],
-    differenceColumn(sweep),
   ]);
   const pageOnlyParts = [...(parts.pageOnlyParts ?? [])];
   for (const head of expendable) if (widthOf(table, pageOnlyParts) > terminalWidth) pageOnlyParts.push(head);
