@@ -38,6 +38,7 @@ testRecording('0.8.0', '4cf90294.jsonl', [...firstFrameTypes, 'exitSocket'], 220
 testRecording('0.9.0', '2f93bbbe.jsonl', [...firstFrameTypes, 'exitSocket'], 220_939_698);
 testRecording('1.0.0', 'f50c9a9f.jsonl', [...firstFrameTypes, 'exitSocket'], 220_986_926);
 testRecording('1.1.0', '32d9462e.jsonl', [...firstFrameTypes, 'exitSocket'], 221_051_675);
+testRecording('1.2.0', '4c1e4ae3.jsonl', [...firstFrameTypes, 'exitSocket'], 221_129_787);
 
 function testRecording(
   release: Release,

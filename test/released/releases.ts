@@ -18,6 +18,7 @@ export const commits = {
   '0.9.0': '2f93bbbe',
   '1.0.0': 'f50c9a9f',
   '1.1.0': '32d9462e',
+  '1.2.0': '4c1e4ae3',
 } as const;
 
 export type Release = keyof typeof commits;
