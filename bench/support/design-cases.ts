@@ -54,7 +54,8 @@ const oneLibrary: Readonly<Record<'etcd' | 'hashicorp', readonly Partial<Case>[]
       storeDelay: 100,
     })),
     // The library's timeouts end one tick early on average, which decides pauses of about T.
-    { fault: 'hang', forMs: 1000, heartbeatMs: 100, judgesOnlyP50: true },
+    { fault: 'hang', forMs: 800, heartbeatMs: 100 },
+    { fault: 'hang', forMs: 1000, heartbeatMs: 100 },
     { fault: 'hang', forMs: 1200, heartbeatMs: 100, judgesOnlyP50: true },
   ],
   hashicorp: [

@@ -1,7 +1,7 @@
 /** Simulates a design in a case of `design-cases.ts`. */
 import { isSettled } from '../../src/lab/core-simulator/settled.js';
 import type { Cell } from '../../src/lab/model/cell.js';
-import { isOutsideModel } from '../../src/lab/result/model-scope.js';
+import { whyOutsideModel } from '../../src/lab/result/model-scope.js';
 import { resolveCell } from '../../src/lab/run/cell.js';
 import { createWorld } from '../../src/lab/run/simulated-world.js';
 import { electionJob } from '../../src/lab/run/simulated.js';
@@ -38,7 +38,7 @@ export function isInScope(each: Case): boolean {
     forMs === undefined
       ? { fault }
       : { fault: null, contention: `${fault === 'hang' ? 'hog' : 'disk'}:${forMs}/${10 * forMs}${target}` };
-  return !isOutsideModel({ cell: { ...cellOf(each), ...cause } });
+  return whyOutsideModel({ cell: { ...cellOf(each), ...cause } }) === null;
 }
 
 /** Returns the election latency of each seeded trial, or infinity if it had no election. */

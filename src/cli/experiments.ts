@@ -11,7 +11,7 @@ import { longLinksOptionTable, measureDynatune, measureWideArea } from '../lab/e
 import type { Cell } from '../lab/model/cell.js';
 import { runFigures } from '../lab/result/run-figures.js';
 import type { Result } from '../lab/result/result.js';
-import { stressCells, stressOptionTable } from '../lab/experiments/stress.js';
+import { runStressCells, stressCells, stressOptionTable } from '../lab/experiments/stress.js';
 import { optionsOf, parseLimits } from '../lab/verdict/limits.js';
 import type { OptionSpec, OptionTable } from '../base/options/option-table.js';
 import { clusterOptionTable } from '../base/options/cluster-options.js';
@@ -40,9 +40,9 @@ const faultGlossary = faultNames.map((name) => [name, faults[name].about] as con
 /** The options of a benchmark case, without the contention options. */
 const benchTable = without(cellOptionTable, 'contention', 'recovery');
 const contentionGlossary = {
-  'Contention types (combine them with +)': Object.values(contentions).map(
-    ({ forms, about }) => [forms.join(', '), about] as const,
-  ),
+  'Contention types (+ combines them; ~80 is a random time with a mean of 80 ms)': Object.values(
+    contentions,
+  ).map(({ forms, about }) => [forms.join(', '), about] as const),
 };
 const pageOption: OptionSpec = {
   type: 'switch',
@@ -120,7 +120,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       csv: csvOption,
     },
     first:
-      '--elections --fault --nodes --design --election-timeout --contention --engine --link-delay --link-loss --writes --system --fail-above --json --csv --report --svg'.split(
+      '--elections --fault --nodes --design --election-timeout --contention --engine --duration --seed --link-delay --link-loss --writes --system --fail-above --json --csv --report --svg'.split(
         ' ',
       ),
     defaultTexts: {
@@ -139,6 +139,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     examples: [
       'stress',
       'stress --contention quota:10@all --election-timeout 50,300',
+      'stress --engine simulation --contention hog:~80/~1000@all',
       'stress --contention stop:90/100@current-leader',
       'stress --system electorate,etcd --contention quota:100m@all',
       'stress --contention disk:50@leader --rule slowLeaderHandover=off,on',
@@ -146,6 +147,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'stress --contention burners:4x,stop:400/2000 --runs 5 --recovery',
       'stress --contention quota:50+burners:2 --fault crash',
     ],
+    shortExamples: 4,
     glossary: {
       ...contentionGlossary,
       'Faults (what --fault does to the leader)': faultGlossary.filter(([name]) => !faults[name].bringsNodes),
@@ -160,7 +162,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     },
     takesLists: true,
     first:
-      '--contention --duration --runs --fault --nodes --design --election-timeout --system --fail-above --json --csv --report'.split(
+      '--contention --engine --duration --seed --runs --fault --nodes --design --election-timeout --system --fail-above --json --csv --report'.split(
         ' ',
       ),
     measure: measureStress,
@@ -279,8 +281,8 @@ async function measureStress(
   if (namesSystem(cases))
     return await withSystemHooks(cases, (hooks) => stressSystems(cases, run, select, hooks));
   const cells = stressCells(cases);
-  const skipped = await announceSkippedLoads(resolveCells(cells), run.signal);
-  return await runExperiment('stress', worthRunning(cells, skipped, wantsControls), run);
+  const skipped = await announceSkippedLoads(resolveCells(cells, 'stress'), run.signal);
+  return await runStressCells(worthRunning(cells, skipped, wantsControls), run);
 }
 
 /**

@@ -29,8 +29,6 @@ function synonymIn(command: Command): string | undefined {
   // Commander has removed the known flags, and reports the first of the others.
   const unknown = args.find((arg) => /^-./u.test(arg)) ?? '';
   const word = unknown.toLowerCase().replaceAll(/^-+(?:num-)?|=.*/gsu, '');
-  if (word === 'engine' && command.name() === 'stress')
-    return 'electorate bench --engine simulation --contention hog:~80/~1000@all';
   const [, flags = []] = synonyms.find(([foreign]) => foreign.test(word)) ?? [];
   return flags.find((flag) => options.some(({ long }) => long === flag));
 }

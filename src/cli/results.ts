@@ -1,4 +1,5 @@
 /** The commands that read saved results: `explain`, `compare` and `replay`. */
+import { isStressCase } from '../lab/model/cell.js';
 import type { Election } from '../lab/result/election.js';
 import { withLabels } from '../lab/result/labels.js';
 import { readResult } from '../lab/result/read.js';
@@ -59,6 +60,14 @@ const explain: CommandSpec = {
     if (cells.some(({ throughput }) => throughput.length > 0)) {
       const what = 'This file is a throughput result and has no elections to explain.';
       const text = `${what} Use \`electorate compare\` to compare two such files.`;
+      return print({ title: '', cells: [], blocks: [say(text)] });
+    }
+    if (
+      cells.length > 0 &&
+      cells.every((each) => each.cell.engine === 'simulation' && isStressCase(each.cell))
+    ) {
+      const text =
+        'A simulated stress test only counts its false elections. To explain them, run it without `--engine simulation`.';
       return print({ title: '', cells: [], blocks: [say(text)] });
     }
     if (number !== undefined && cell === null && cells.length > 1) {

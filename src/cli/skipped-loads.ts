@@ -4,6 +4,7 @@ import { onEveryLeader, whyUnavailable } from '../lab/contention/availability.js
 import { canonicalText } from '../lab/contention/scenarios.js';
 import type { Cell } from '../lab/model/cell.js';
 import { listed } from '../base/text/format.js';
+import { shellWord } from '../base/text/shell-word.js';
 import { stderrLine } from './exit.js';
 
 /**
@@ -60,11 +61,4 @@ function launcherOf(script: string): string[] {
   // A package manager puts `node_modules/.bin` on the PATH of its child, but not on that of the user's shell.
   const isOnPath = basename(folder) !== '.bin' && process.env['PATH']?.split(delimiter).includes(folder);
   return isOnPath ? [basename(script)] : ['node', script];
-}
-
-function shellWord(word: string): string {
-  // PowerShell reads a comma as a list.
-  if (process.platform === 'win32')
-    return /^[\w:./\\=-]+$/u.test(word) ? word : `"${word.replaceAll('"', '""')}"`;
-  return /^[\w@%+=:,./-]+$/u.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -4,7 +4,7 @@
  */
 import { drawGapMs } from '../base/options/delay.js';
 import type { EventLoop } from '../base/time/event-loop.js';
-import { createRandom } from '../raft/random.js';
+import { createRandom, drawBetween } from '../raft/random.js';
 import { minRestShare } from '../base/limits.js';
 
 /**
@@ -25,8 +25,9 @@ interface Schedule<Target> {
   readonly seed: number;
   readonly loop: EventLoop;
   /**
-   * The targets take turns, and each gets one pause per period. A function is called when its pause is due. While it
-   * returns null, as when no node leads, the pause is postponed.
+   * The targets take turns, and each gets one pause per period: in rotation, or with `random` on average and in a
+   * random order. A function is called when its pause is due. While it returns null, as when no node leads, the pause
+   * is postponed.
    */
   readonly targets: readonly (() => Target | null)[];
 }
@@ -128,14 +129,23 @@ export function* startsOf(
     const firstMs = (2 * everyMs - forMs - turn * turnMs) % everyMs;
     for (let period = 0; ; period += 1) yield firstMs + period * everyMs;
   }
-  // All targets draw the same sequence, and take its pauses in turn. Those overlap only if fixed ones would.
+  // All targets draw the same sequence, whose pauses overlap only if fixed ones would. Each goes to a random target,
+  // because in a rotation the turn of a new leader would always come before that of the old one.
   const random = createRandom(seed);
   const minStepMs = forMs <= turnMs ? forMs : forMs / turns;
-  for (let count = 0, atMs = -minStepMs; ; count += 1) {
+  const drawTarget = (): number => (turns === 1 ? 0 : Math.floor(drawBetween(random, 0, turns)));
+  const pausedUntilMs = Array.from({ length: turns }, () => -Infinity);
+  for (let atMs = -minStepMs; ;) {
     atMs += minStepMs + drawGapMs(turnMs - minStepMs, random);
-    if (count % turns === turn) yield atMs;
+    let target = drawTarget();
+    // The minimum step leaves at least one target free, up to a rounding error.
+    while ((pausedUntilMs[target] as number) > atMs + roundingErrorMs) target = drawTarget();
+    pausedUntilMs[target] = atMs + forMs;
+    if (target === turn) yield atMs;
   }
 }
+
+const roundingErrorMs = 0.001;
 
 /** Sleeps for `ms` on an event loop. Returns false if the signal aborted first. */
 export function passedOn(loop: EventLoop, ms: number, signal: AbortSignal): Promise<boolean> {

@@ -121,8 +121,8 @@ export interface Rules {
    */
   readonly plainQuorumCheck?: boolean;
   /**
-   * A write pauses its node like a stall: the node sends nothing, and its running clock stops. It is on in the design
-   * `etcd`.
+   * A write pauses its node like a stall: the node sends nothing, and its running clock stops. That clock counts up to
+   * one heartbeat interval of each write or stall. It is on in the design `etcd`.
    */
   readonly pauseWhileWriting?: boolean;
   /**

@@ -58,7 +58,7 @@ export type Block = { readonly pageOnly?: boolean; readonly needsRoom?: true } &
   /** A list of name-value pairs. */
   | { readonly type: 'facts'; readonly facts: readonly (readonly [name: string, value: string])[] }
   /** Preformatted text for the user to copy. */
-  | { readonly type: 'paste'; readonly text: string }
+  | { readonly type: 'paste'; readonly text: string; readonly isAttached?: true }
   /** The distribution of these sorted times, in one line. The page has charts instead. */
   | { readonly type: 'histogram'; readonly timesMs: readonly number[] }
   /** A timeline drawing of one election. */

@@ -2,10 +2,11 @@
 import { counted, formatDuration, formatRate } from '../base/text/format.js';
 import { inObservedTime } from '../lab/result/observed-time.js';
 import type { CellResult } from '../lab/result/result.js';
-import { countInterval, type Interval } from '../lab/result/statistics.js';
+import { burstyCountInterval } from '../lab/result/bursts.js';
+import type { Interval } from '../lab/result/statistics.js';
 import { hasFinding } from '../lab/verdict/findings.js';
 import { formatRange } from './words.js';
-import { asksForStability } from '../lab/result/false-elections.js';
+import { asksForStability, burstsIn, falseElectionsOf } from '../lab/result/false-elections.js';
 
 /** A case that has such a run. */
 export type Watched = CellResult & { readonly stability: NonNullable<CellResult['stability']> };
@@ -23,24 +24,25 @@ export function hasRate(measured: CellResult): measured is Watched {
   return isWatched(measured) && asksForStability(measured);
 }
 
-export function hoursOf({ stability }: Watched): number {
-  return stability.durationMs / 3_600_000;
+export function hoursOf(measured: Watched): number {
+  return falseElectionsOf(measured).observedMs / 3_600_000;
 }
 
 /** Returns the false elections per hour. */
 export function rateOf(measured: Watched): number {
-  return (3_600_000 * measured.stability.falseElections) / measured.stability.durationMs;
+  const { count, observedMs } = falseElectionsOf(measured);
+  return (3_600_000 * count) / observedMs;
 }
 
-/** Returns the 95 % Poisson interval of the rate. That of a count of 0 is one-sided. */
+/** Returns the 95 % confidence interval of the rate, which allows for bursts. That of a count of 0 is one-sided. */
 export function rateIntervalOf(measured: Watched): Interval {
-  const [low, high] = countInterval(measured.stability.falseElections);
+  const [low, high] = burstyCountInterval(falseElectionsOf(measured).count, burstsIn(measured));
   return [low / hoursOf(measured), high / hoursOf(measured)];
 }
 
 /** Words the count and its rate, or the rate that a count of 0 bounds. */
 export function describeRate(measured: Watched): string {
-  const count = measured.stability.falseElections;
+  const { count } = falseElectionsOf(measured);
   const observed = `${counted(count, 'false election')}${inObservedTime([measured])}`;
   if (isUntestedZero(measured)) return observed;
   const [low, high] = rateIntervalOf(measured).map(formatRate);
@@ -53,7 +55,7 @@ export function describeRate(measured: Watched): string {
 
 /** A count of 0 says nothing about the rate under a load that had no effect. */
 export function isUntestedZero(measured: Watched): boolean {
-  return measured.stability.falseElections === 0 && hasFinding(measured, 'noEffect');
+  return falseElectionsOf(measured).count === 0 && hasFinding(measured, 'noEffect');
 }
 
 /** Says for how long the cases with a rate ran, such as `17 minutes`. */

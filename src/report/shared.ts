@@ -14,6 +14,7 @@ import { latencyInMs } from '../base/text/format.js';
 import type { Block, Chart, Line } from './blocks.js';
 import { noteOmittedFaults } from './findings/omitted-faults.js';
 import { counted, digits } from './words.js';
+import { falseElectionsOf } from '../lab/result/false-elections.js';
 import { latenciesOf } from '../lab/result/latency.js';
 import { inObservedTime } from '../lab/result/observed-time.js';
 import { hasKeptLeader } from '../lab/result/kept-leader.js';
@@ -85,12 +86,10 @@ export function formatMedianInterval(measured: CellResult): string {
 
 /** Counts the false elections of a case, or the losses of a system, with the time observed. */
 export function describeFalseElections(measured: CellResult): string {
-  const { summary, lostLeaders } = measured;
-  const count =
-    lostLeaders === undefined
-      ? counted(summary.falseElections, 'false election')
-      : `at least ${counted(lostLeaders, 'lost leader')}`;
-  return `${count}${inObservedTime([measured])}`;
+  const { count, counting } = falseElectionsOf(measured);
+  const text =
+    counting === 'polled' ? `at least ${counted(count, 'lost leader')}` : counted(count, 'false election');
+  return `${text}${inObservedTime([measured])}`;
 }
 
 /** Lists the cases that had false elections, or all cases if their rates were asked for. */

@@ -23,9 +23,9 @@ function printed(...words: string[]): string {
 
 for (const { usage, first, legend = [] } of specs) {
   const [name = ''] = usage.split(' ');
-  test(`${name} --help has about 50 lines, and --help-all has every flag`, (t) => {
+  test(`${name} --help has about 60 lines, and --help-all has every flag`, (t) => {
     const [short, all] = [printed(name, '--help'), printed(name, '--help-all')];
-    t.true(short.replace(/^Columns of the report:.*?\n\n/msu, '').split('\n').length <= 62, short);
+    t.true(short.replace(/^Columns of the report:.*?\n\n/msu, '').split('\n').length <= 70, short);
     for (const sentence of legend)
       for (const text of [short, all]) t.true(text.replaceAll(/\s+/gu, ' ').includes(sentence), sentence);
     const { options = [] } = programWith(specs).commands.find((each) => each.name() === name) ?? {};
@@ -40,8 +40,14 @@ for (const { usage, first, legend = [] } of specs) {
 test('a typo of a flag that the short help omits still gets a suggestion', (t) => {
   t.false(printed('bench', '--help').includes('--niceness'));
   t.regex(printed('bench', '--nicenes', '3'), /Did you mean --niceness\?/u);
-  t.regex(printed('stress', '--engine', 'simulation'), /bench --engine simulation --contention/u);
 });
+
+for (const name of ['bench', 'stress'])
+  test(`the short help of ${name} explains ~ once, and has the flags of a simulation`, (t) => {
+    const help = printed(name, '--help');
+    t.is(help.match(/~80 is a random time/gu)?.length, 1);
+    for (const flag of ['--engine', '--duration', '--seed']) t.true(help.includes(`\n  ${flag} `), flag);
+  });
 
 test('regression: the help of bench offers --runs only with writes', (t) => {
   t.regex(printed('bench', '--help-all'), /--runs <count> +with writes:/u);

@@ -58,14 +58,33 @@ test('a pause without a target is postponed, at most until the next one is due',
   );
 });
 
-test('random pauses have the mean period, take turns, and overlap only if fixed ones would', async (t) => {
+test('random pauses have the mean period on each target, and overlap only if fixed ones would', async (t) => {
   for (const count of [1, 3])
     for (const forMs of [20, 60]) {
       const starts = await startsOf({ forMs, everyMs: 100, random: true }, 100_000, { count });
       const stepsMs = starts.slice(1).map(({ atMs }, at) => atMs - Number(starts[at]?.atMs));
       t.true(Math.abs(starts.length / count - 1000) < 60, `${starts.length} pauses`);
-      t.true(starts.every(({ target }, at) => target === at % count));
+      for (let target = 0; target < count; target += 1) {
+        const ownMs = starts.filter((start) => start.target === target).map(({ atMs }) => atMs);
+        t.true(Math.abs(ownMs.length - 1000) < 100, `${ownMs.length} pauses`);
+        t.true(ownMs.slice(1).every((atMs, at) => atMs - Number(ownMs[at]) >= forMs));
+      }
       t.is(Math.min(...stepsMs) < forMs, forMs * count > 100);
       t.true(Math.max(...stepsMs) > 200 / count);
     }
+});
+
+for (const forMs of [20, 40])
+  test(`regression: random pauses of ${forMs} ms do not go round their targets`, async (t) => {
+    const starts = await startsOf({ forMs, everyMs: 100, random: true }, 30_000, { count: 3 });
+    const inTurn = starts.filter(({ target }, at) => starts[at + 1]?.target === (target + 1) % 3);
+    t.true(inTurn.length / starts.length < 0.55, `${inTurn.length} of ${starts.length}`);
+  });
+
+test('a random load on one target keeps the seeded schedule of 1.2.0', async (t) => {
+  const starts = await startsOf({ forMs: 20, everyMs: 100, random: true }, 100_000, { count: 1 });
+  t.deepEqual(
+    starts.slice(0, 4).map(({ atMs }) => Math.round(atMs)),
+    [66, 267, 313, 405],
+  );
 });

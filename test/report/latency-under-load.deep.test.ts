@@ -166,7 +166,7 @@ test('regression: a load is not blamed for a benchmark that was interrupted befo
 
 test('regression: the headline covers the heaviest load, even if that load caused a false election', (t) => {
   const heavy = loaded('burners:16x', 200);
-  const unstable = { ...heavy, summary: { ...heavy.summary, falseElections: 1 } };
+  const unstable = { ...heavy, elections: [...heavy.elections, needlessOf('runQueue')] };
   t.regex(
     textOf(bench(loaded('none', 140), unstable)),
     /^Election latency: an election takes 60\.0 ms .* with burners:16x.*1 false election.*^burners:16x .* \+60 \(.*?\) +1$/msu,

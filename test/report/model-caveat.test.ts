@@ -2,7 +2,7 @@
 import test from 'ava';
 import { designNames, type Design } from '../../src/base/options/designs.js';
 import { compareCases } from '../../src/lab/comparison/compare.js';
-import { isOutsideModel } from '../../src/lab/result/model-scope.js';
+import { whyOutsideModel } from '../../src/lab/result/model-scope.js';
 import type { CellOptions } from '../../src/lab/run/cell-options.js';
 import { checkResult } from '../../src/lab/verdict/check-result.js';
 import { comparisonReport } from '../../src/report/compare/compare.js';
@@ -14,6 +14,8 @@ import { subtitleOf } from '../../src/report/setup/subtitle.js';
 import { cellOf, electionOf, resultOf } from './fixture.js';
 
 const caveat = /may not hold for the library/u;
+const isOutsideModel = (measured: Parameters<typeof whyOutsideModel>[0]) =>
+  whyOutsideModel(measured) !== null;
 const election = electionOf(140);
 const caseOf = (design: Design, options: CellOptions = {}) =>
   cellOf(
@@ -48,6 +50,12 @@ for (const [design, options, isOutside] of [
   ['etcd', { contention: 'disk:3000/9000@current-leader' }, false],
   ['etcd', { contention: 'disk:3000/9000@all' }, true],
   ['etcd', { contention: 'disk:3000/9000@n2:n3:n4' }, true],
+  ['etcd', { contention: 'stop:1000/9000@current-leader' }, true],
+  ['etcd', { contention: 'disk:900/~9000@leader' }, true],
+  ['etcd', { contention: 'stop:800/9000@current-leader', cluster: { heartbeatMs: 100 } }, false],
+  ['etcd', { contention: 'stop:1200/9000@current-leader', cluster: { heartbeatMs: 100 } }, false],
+  ['etcd', { contention: 'stop:1000/9000' }, false],
+  ['hashicorp', { contention: 'stop:1000/9000@current-leader' }, false],
   ['hashicorp', { cluster: { electionTimeoutMs: 5000, heartbeatMs: 70 } }, false],
   ['hashicorp', { cluster: { heartbeatMs: 150 } }, true],
   ['hashicorp', { fault: 'transfer', engine: 'simulation' }, true],
@@ -80,7 +88,7 @@ test('the caveat names the affected cases of a sweep', (t) => {
   const cells = (['crash', 'remove'] as const).map((fault) =>
     caseOf('etcd', { fault, name: `fault=${fault}` }),
   );
-  t.regex(modelCaveat(cells).join(''), /^The figures of etcd \(fault=remove\) reflect/u);
+  t.regex(modelCaveat(cells).join(''), /^The figures of etcd \(fault=remove\) may not hold/u);
 });
 
 test('regression: every view of a removed etcd leader has the caveat, and the verdict does not', (t) => {
@@ -107,6 +115,20 @@ test('regression: a comparison gives the caveat only to the result that needs it
     [outside, outside, 'The figures of etcd'],
   ] as const) {
     const text = JSON.stringify(comparisonReport(compareCases([a], [b], 0), 0).blocks);
-    t.deepEqual([...(text.match(/The figures of .*?(?= reflect)/gu) ?? [])], [subject]);
+    t.deepEqual([...(text.match(/The figures of .*?(?= may not)/gu) ?? [])], [subject]);
   }
 });
+
+for (const [design, options, condition] of [
+  ['etcd', { fault: 'remove' }, 'the fault remove'],
+  ['etcd', { contention: 'stop:1000/9000@leader' }, 'pauses about as long as the timeout'],
+  ['etcd', { linkDelay: fixed(400) }, 'a link delay above 20 % of the timeout'],
+  ['etcd', { cluster: { rules: { exitNotice: true } } }, 'the rule exitNotice on'],
+  ['etcd', { contention: 'hog:100/1000@all+burners:1' }, 'the load burners:1'],
+  ['hashicorp', { contention: 'hog:100/1000@all', clients: 1 }, 'the load hog:100/1000@all with clients'],
+] as const)
+  test(`the caveat of ${design} names ${condition}`, (t) => {
+    t.deepEqual(modelCaveat([caseOf(design, options)]), [
+      `The figures of ${design} may not hold for the library: the model does not cover ${condition}.`,
+    ]);
+  });

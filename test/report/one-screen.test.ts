@@ -15,7 +15,8 @@ function screenOf(result: Result): string {
 
 function fits(text: string, maxLines: number): boolean {
   const lines = text.split('\n');
-  return lines.length <= maxLines && lines.every(({ length }) => length <= 80);
+  // A command stays in one piece, so that it can be pasted.
+  return lines.length <= maxLines && lines.every((line) => line.length <= 80 || line.startsWith('npx '));
 }
 
 const named = (of: CellResult, name: string): CellResult => ({ ...of, cell: { ...of.cell, name } });

@@ -182,7 +182,7 @@ test('a limit fails on an unknown count and on a system that stopped serving, an
   for (const [limit, sketch, expected, reason] of [
     ['false-elections=0', exact(0), true, /interruption count of 0 in 60 s is within/u],
     ['interruptions=2', exact(1), false, /count of 3 in 60 s exceeds/u],
-    ['interruptions=2/min', polled(1), false, /rate of 3 per minute exceeds/u],
+    ['interruptions=2/min', polled(1), false, /rate of 3 per minute \(3 in 60 s\) exceeds/u],
     ['interruptions=99/min', polled(0), true, /only a lower bound/u],
     ['interruptions=99', unknown, false, /has no count of interruptions/u],
     ['write-p99=1s', unknown, true, /within/u],

@@ -152,7 +152,7 @@ test('the grid has false elections per minute by timeout, and marks what was not
   const [grid] = blocksOf(report, 'grid');
   t.deepEqual(grid?.columns, ['100', '200', '300', '400']);
   const tiles = grid?.rows.find(({ label }) => label === 'disk:20')?.tiles ?? [];
-  t.deepEqual(tiles.map(({ value, text }) => [value, text]), [[3, '3'], [0, '0'], [null, '0*'], [null, '–']]); // prettier-ignore
+  t.deepEqual(tiles.map(({ value, text }) => [value, text]), [[3, '3 (1)'], [0, '0'], [null, '0*'], [null, '–']]); // prettier-ignore
   const text = renderText(report);
   t.regex(text, /^disk:20 +100 +1\b.*\ndisk:20 +200 +0 .*\ndisk:20 +300 +– /mu);
   t.true(text.split('\n').every(({ length }) => length <= 80));

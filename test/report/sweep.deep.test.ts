@@ -345,14 +345,14 @@ for (const [what, result, limit, text] of [
     'false-elections=1/h',
     /below 1\.6 per hour.* 4\.7 hours/u,
   ],
-  ['one minute', quietFor(60_000), 'false-elections=0', /, but 60 s .* below 180 per hour/u],
+  ['one minute', quietFor(60_000), 'false-elections=0', /, but 60 s .* below 3 per minute/u],
   [
     'one minute',
     quietFor(60_000),
     'false-elections=0/min',
     /, but 60 s .* below 3 per minute, with 95 % confidence\.$/u,
   ],
-  ['one minute', quietFor(60_000), 'client-wait=1s', /, but 60 s .* fewer than 180 times per hour/u],
+  ['one minute', quietFor(60_000), 'client-wait=1s', /, but 60 s .* fewer than 3 times per minute/u],
   [
     '30 elections',
     benchWith(around(100, 30)),

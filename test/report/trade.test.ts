@@ -13,7 +13,13 @@ function caseOf(
   design: 'standard' | 'etcd' | 'hashicorp',
   p50: number,
   falseElections: number,
-  { contention = 'hog:~80/~1000@all', durationMs = 1_800_000, exerted = true, electionTimeoutMs = 150 } = {},
+  {
+    contention = 'hog:~80/~1000@all',
+    durationMs = 1_800_000,
+    exerted = true,
+    electionTimeoutMs = 150,
+    longestGapShare = 0.5,
+  } = {},
 ): CellResult {
   const cluster = { design, electionTimeoutMs };
   const name = `design ${design}, election timeout ${electionTimeoutMs}, ${contention}`;
@@ -32,7 +38,7 @@ function caseOf(
     ...measured,
     cell: { ...measured.cell, varied: { ...cluster, contention } },
     summary: { ...measured.summary, falseElections },
-    stability: { durationMs, falseElections, loads },
+    stability: { durationMs, falseElections, longestGapShare, loads },
   };
 }
 
@@ -49,7 +55,7 @@ test('the headline has the gain and its cost, whichever design is the reference'
   for (const order of [cells, cells.toReversed()])
     t.is(
       headlineOf(...order),
-      'Election latency: standard is faster than etcd (p50 140 against 170 ms), but has more false elections (400 against 200 per hour).',
+      'Election latency: standard is faster than etcd (p50 140 against 170 ms), but has more false elections (200 against 100 in 30 minutes).',
     );
 });
 
@@ -65,9 +71,9 @@ for (const [what, other] of Object.entries({
     t.notRegex(headlineOf(caseOf('standard', 140, 20), other), /more false|Fastest/u);
   });
 
-test('a sweep names the fastest case without a false election, and prints its 0 with a bound', (t) => {
+test('a sweep names the fastest stable case, and prints its 0 with a bound', (t) => {
   const cells = [caseOf('standard', 140, 50), caseOf('hashicorp', 290, 0), caseOf('etcd', 170, 0)];
-  t.regex(headlineOf(...cells), /more false elections.* Fastest with none: etcd\.$/u);
+  t.regex(headlineOf(...cells), /more false elections.* Fastest stable: etcd\.$/u);
   t.regex(textOf(benchOf(...cells)), /^etcd .* 0\n.*A 0 means a rate below 6 per hour/mu);
 });
 
@@ -84,7 +90,7 @@ for (const load of [{ exerted: false }, { contention: 'stop:80/1000' }])
   });
 
 test('a single case has its rate with the Poisson interval, or the rate that its 0 bounds', (t) => {
-  t.regex(headlineOf(caseOf('etcd', 170, 10)), /; 20 false elections per hour$/u);
+  t.regex(headlineOf(caseOf('etcd', 170, 10)), /; 10 false elections in 30 minutes$/u);
   t.regex(
     textOf(benchOf(caseOf('etcd', 170, 10))),
     /10 false elections in 30 minutes, or 20 per hour \(95 % CI 9\.6–37\)/u,
@@ -163,7 +169,7 @@ test('regression: the chart and the headline omit the 0 of a load that had no ef
   t.is(tradeChartOf(...idle), undefined);
   t.regex(
     headlineOf(...idle, caseOf('standard', 140, 50), caseOf('etcd', 170, 50)),
-    /; 100 false elections per hour/u,
+    /; 50 false elections in 30 minutes/u,
   );
 });
 
@@ -171,7 +177,7 @@ test('regression: false elections keep their point and their rate if a load had 
   const idle = { exerted: false };
   const [standard, etcd] = [caseOf('standard', 140, 200, idle), caseOf('etcd', 170, 100, idle)];
   t.deepEqual(tradeChartOf(standard, etcd)?.cases, [standard.cell.name, etcd.cell.name]);
-  t.regex(headlineOf(standard, etcd), /400 against 200 per hour/u);
+  t.regex(headlineOf(standard, etcd), /200 against 100 in 30 minutes/u);
   t.regex(textOf(benchOf(etcd)), /100 false elections in 30 minutes, or 200 per hour/u);
 });
 
@@ -179,7 +185,7 @@ test('regression: the difference in latency precedes the false elections, so it 
   const { blocks } = reportOf(benchOf(caseOf('standard', 140, 200), caseOf('etcd', 170, 100)));
   t.deepEqual(blocks.find((block) => block.type === 'table')?.head.slice(-2), [
     'against design=standard',
-    'false elections/h',
+    'false elections',
   ]);
 });
 
@@ -208,4 +214,89 @@ test('regression: a crowded headline still names the slower design', (t) => {
     cell: { ...each.cell, fault: kept.cell.fault },
   }));
   t.regex(headlineOf(...stalled, kept), /longer with design=standard than with etcd; .*stays in 1 case/u);
+});
+
+test('a point of the chart has the p50 and the tail of its case', (t) => {
+  const cells = [caseOf('standard', 140, 200), caseOf('etcd', 170, 100)];
+  t.deepEqual(
+    tradeChartOf(...cells)?.lines.map(({ points }) => [points[0]?.x, points[0]?.tail]),
+    cells.map(({ summary }) => [summary.electedMs?.p50, summary.electedMs?.max]),
+  );
+});
+
+test('the headline finds no trade between two faults', (t) => {
+  const slow = caseOf('etcd', 170, 100);
+  const hung: CellResult = { ...slow, cell: { ...slow.cell, fault: 'hang' } };
+  t.notRegex(headlineOf(caseOf('standard', 140, 200), hung), /more false/u);
+});
+
+test('a trade that one pair would show is noise among many pairs', (t) => {
+  const pair = [caseOf('standard', 140, 140), caseOf('etcd', 170, 97)];
+  const others = [200, 300, 400, 500].map((ms) => caseOf('hashicorp', ms, 140, { electionTimeoutMs: ms }));
+  t.regex(headlineOf(...pair), /more false/u);
+  t.notRegex(headlineOf(...pair, ...others), /more false/u);
+});
+
+test('regression: a rate in the table of a sweep has its count', (t) => {
+  t.regex(
+    textOf(benchOf(caseOf('standard', 140, 46), caseOf('etcd', 170, 0))),
+    /^standard .* 46 \(92\/h\)$/mu,
+  );
+});
+
+const withTimeout = (ms: number, count: number, longestGapShare: number): CellResult =>
+  caseOf('standard', ms - 10, count, {
+    electionTimeoutMs: ms,
+    longestGapShare,
+    contention: 'stop:980/3000@current-leader',
+  });
+
+test('regression: the fastest stable setting has the margin of stress, and a command confirms it', (t) => {
+  const cells = [withTimeout(1000, 0, 0.98), withTimeout(1500, 0, 0.65)];
+  t.regex(headlineOf(...cells), /^Fastest stable setting .*timeout=1500 ms/u);
+  t.regex(textOf(benchOf(...cells)), /timeout=1000 ms, the cluster had no margin.* 98 %/u);
+  t.regex(
+    textOf(benchOf(...cells)),
+    /\nnpx electorate stress .* --election-timeout 1000,1500 --clients 0 --seed \d+$/u,
+  );
+  t.regex(textOf(benchOf(withTimeout(1000, 0, 0.98))), /The margin was small/u);
+});
+
+test('no setting is stable below a longer timeout that is not', (t) => {
+  const cells = [withTimeout(1500, 0, 0.65), withTimeout(2000, 1, 1.1)];
+  t.notRegex(textOf(benchOf(...cells)), /Fastest|npx/u);
+});
+
+const underPauses = (design: 'standard' | 'etcd', ms: number, p50: number, count: number): CellResult =>
+  caseOf(design, p50, count, { contention: `stop:${ms}/20000@current-leader` });
+
+test('regression: a sweep of loads names its threshold, and no fastest load', (t) => {
+  const cells = [
+    underPauses('standard', 50, 150, 0),
+    underPauses('standard', 80, 140, 0),
+    underPauses('standard', 200, 140, 9),
+  ];
+  t.regex(headlineOf(...cells), /^The 150 ms timeout held up to stop:80\/.*, and failed under stop:200\//u);
+  t.notRegex(textOf(benchOf(...cells)), /Fastest/u);
+});
+
+test('regression: loads of several kinds have no fastest one', (t) => {
+  const hog = caseOf('standard', 170, 0, { contention: 'hog:10/1000@all' });
+  t.notRegex(textOf(benchOf(underPauses('standard', 50, 140, 0), hog)), /Fastest/u);
+});
+
+test('with several loads, each setting gets its threshold, and is stable only under all of them', (t) => {
+  const text = textOf(
+    benchOf(
+      underPauses('standard', 50, 140, 0),
+      underPauses('standard', 200, 140, 9),
+      underPauses('etcd', 50, 170, 0),
+      underPauses('etcd', 200, 170, 0),
+    ),
+  );
+  t.regex(text, /Fastest stable.*: etcd\b/u);
+  t.regex(
+    text,
+    /With design standard: .* failed under stop:200\/.*\nWith design etcd: No false elections up to stop:200\//u,
+  );
 });

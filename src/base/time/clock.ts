@@ -68,7 +68,7 @@ const alertMs = 1_000;
  * Provides the two clocks of a thread: the shared clock, and the running clock, which excludes stalls.
  *
  * Timers wake the thread to read the clock at least once per tick. A longer gap between two readings is
- * therefore a stall, and the running clock counts it as one tick. The first reading after a stall detects it,
+ * therefore a stall, and the running clock counts only its beginning. The first reading after a stall detects it,
  * even if that reading is not a tick.
  *
  * Ticks are most of an idle node's CPU cost, so the clock may tick less often if it has seen no recent stall.
@@ -76,7 +76,7 @@ const alertMs = 1_000;
 export class NodeClock {
   readonly #loop: EventLoop;
   readonly #tickMs: number;
-  readonly #excludesStalls: boolean;
+  readonly #countedMs: number;
   readonly #onStall: (fromMs: number, untilMs: number) => void;
   readonly #idleTickMs: (hasStalled: boolean) => number;
   /** How long the thread last intended to sleep. */
@@ -84,13 +84,13 @@ export class NodeClock {
   #alertUntilMs = 0;
   #lastMs: number;
   #lostMs = 0;
-  /** The time that pauses have excluded. It is kept apart from `#lostMs`, which reports stalls of the thread. */
-  #pausedMs = 0;
+  /** The time that stalls and pauses have excluded from the running clock. */
+  #excludedMs = 0;
   /** The reading at which the running clock stops during a pause. */
   #limitMs = Number.POSITIVE_INFINITY;
 
   /**
-   * @param excludesStalls False if the `runningClock` rule is off. Both clocks then show the same time.
+   * @param countedMs The result of {@link countedStallMsFor}. With Infinity, both clocks show the same time.
    * @param onStall Called synchronously by the reading that detects a stall, with its start and end on the
    * shared clock.
    * @param idleTickMs Returns the tick interval that is allowed now, given whether there was a recent stall.
@@ -98,26 +98,26 @@ export class NodeClock {
   constructor(
     loop: EventLoop,
     tickMs: number,
-    excludesStalls: boolean,
+    countedMs: number,
     onStall: (fromMs: number, untilMs: number) => void,
     idleTickMs: (hasStalled: boolean) => number = () => 0,
   ) {
     this.#loop = loop;
     this.#tickMs = tickMs;
-    this.#excludesStalls = excludesStalls;
+    this.#countedMs = countedMs;
     this.#onStall = onStall;
     this.#idleTickMs = idleTickMs;
     this.#lastMs = loop.nowMs();
   }
 
-  /** The total stall time that the running clock has excluded. */
+  /** The total time of all stalls, each without its first tick. It is 0 if the running clock excludes none. */
   get lostMs(): number {
     return this.#lostMs;
   }
 
-  /** Stops the running clock until `resume`. Like a stall, the pause counts as at most one tick. */
+  /** Stops the running clock until `resume`. The pause counts like a stall. */
   pause(): void {
-    if (this.#excludesStalls) this.#limitMs = this.read().runningMs + this.#tickMs;
+    if (this.#countedMs < Infinity) this.#limitMs = this.read().runningMs + this.#countedMs;
   }
 
   resume(): void {
@@ -127,7 +127,7 @@ export class NodeClock {
 
   /** Converts a deadline of the running clock to the shared clock. Returns Infinity if a pause must end first. */
   sharedMsOf(runningMs: number): number {
-    return runningMs >= this.#limitMs ? Number.POSITIVE_INFINITY : runningMs + this.#lostMs + this.#pausedMs;
+    return runningMs >= this.#limitMs ? Number.POSITIVE_INFINITY : runningMs + this.#excludedMs;
   }
 
   read(): Time {
@@ -136,19 +136,29 @@ export class NodeClock {
     this.#lastMs = nowMs;
     if (nowMs - lastMs > this.#tickMs && this.#isStall(nowMs - lastMs)) {
       this.#alertUntilMs = nowMs + alertMs;
-      if (this.#excludesStalls) this.#lostMs += nowMs - lastMs - this.#tickMs;
+      this.#lostMs += this.#lostIn(nowMs - lastMs);
+      this.#excludedMs += this.#excludedIn(nowMs - lastMs);
       this.#onStall(lastMs, nowMs);
     }
-    this.#pausedMs = Math.max(this.#pausedMs, nowMs - this.#lostMs - this.#limitMs);
-    return { nowMs, runningMs: nowMs - this.#lostMs - this.#pausedMs };
+    this.#excludedMs = Math.max(this.#excludedMs, nowMs - this.#limitMs);
+    return { nowMs, runningMs: nowMs - this.#excludedMs };
   }
 
   /** Like `read`, but does not count as a reading, so that a look at a node does not change how it measures stalls. */
   peek(): Time & { readonly lostMs: number } {
     const nowMs = this.#loop.nowMs();
     const gapMs = nowMs - this.#lastMs;
-    const lostMs = this.#lostMs + (this.#excludesStalls && this.#isStall(gapMs) ? gapMs - this.#tickMs : 0);
-    return { nowMs, runningMs: Math.min(nowMs - lostMs - this.#pausedMs, this.#limitMs), lostMs };
+    const stallMs = this.#isStall(gapMs) ? gapMs : 0;
+    const runningMs = Math.min(nowMs - (this.#excludedMs + this.#excludedIn(stallMs)), this.#limitMs);
+    return { nowMs, runningMs, lostMs: this.#lostMs + this.#lostIn(stallMs) };
+  }
+
+  #lostIn(stallMs: number): number {
+    return this.#countedMs === Infinity ? 0 : Math.max(0, stallMs - this.#tickMs);
+  }
+
+  #excludedIn(stallMs: number): number {
+    return Math.max(0, stallMs - this.#countedMs);
   }
 
   #isStall(gapMs: number): boolean {
@@ -171,6 +181,15 @@ export class NodeClock {
 /** Returns the interval at which a thread reads its clock, in ms, for a given heartbeat interval. */
 export function tickMsFor(heartbeatMs: number): number {
   return Math.max(1, heartbeatMs / 4);
+}
+
+/**
+ * Returns how much of a stall the running clock counts, in ms. That is one tick of the thread. The rule
+ * `pauseWhileWriting` models the loop of etcd, which ticks once per heartbeat interval and keeps one overdue tick.
+ */
+export function countedStallMsFor({ heartbeatMs, rules }: CoreOptions): number {
+  if (!rules.runningClock) return Infinity;
+  return Math.max(tickMsFor(heartbeatMs), rules.pauseWhileWriting ? heartbeatMs : 0);
 }
 
 /**

@@ -86,8 +86,15 @@ function faultsByTerm(run: WatchedRun, injected: readonly InjectedLeaderFault[])
 function timedOutGaps(run: WatchedRun): LongGap[] {
   return eventsOf(run, 'suspected').map(({ atMs, term, silentMs, sharedSilentMs }) => {
     const timeoutMs = timeoutAt(run, atMs);
-    // If the follower timed out sooner on its running clock, its own stall counted towards the timeout.
-    const gapMs = silentMs >= timeoutMs ? silentMs : sharedSilentMs;
+    const gapMs = timedOutGapMs({ silentMs, sharedSilentMs }, timeoutMs);
     return { atMs, term, gapMs, sharedGapMs: sharedSilentMs, timeoutMs, timedOut: true };
   });
+}
+
+/** If a follower timed out sooner on its running clock, its own stall counted towards the timeout. */
+export function timedOutGapMs(
+  { silentMs, sharedSilentMs }: { readonly silentMs: number; readonly sharedSilentMs: number },
+  timeoutMs: number,
+): number {
+  return silentMs >= timeoutMs ? silentMs : sharedSilentMs;
 }

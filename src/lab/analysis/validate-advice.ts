@@ -4,7 +4,7 @@
  */
 import { isFaultInduced, isWon } from '../result/election.js';
 import { isDisturbed } from '../result/machine-stalls.js';
-import { hasLeftLeader, loadsByRun, testsContention } from '../result/loads.js';
+import { loadsThatLeftLeader, testsContention } from '../result/loads.js';
 import type { AdviceTrial, CellResult, Costs } from '../result/result.js';
 import { median, summarize } from '../result/statistics.js';
 import { counted, inMs } from '../../base/text/format.js';
@@ -78,10 +78,7 @@ export function whyLoadUnchecked(cells: readonly CellResult[]): string | null {
   const runs = checks.flatMap((each) => each.runs);
   if (runs.some((run) => !testsContention(contention, run)))
     return 'the load did not fully take effect in the check';
-  const hasLeft = checks
-    .flatMap(loadsByRun)
-    .flat()
-    .some((load) => load.selector === 'leader' && hasLeftLeader(load));
+  const hasLeft = checks.flatMap(loadsThatLeftLeader).some(({ selector }) => selector === 'leader');
   return hasLeft ? 'only the first leader of the check had the load' : null;
 }
 

@@ -2,7 +2,7 @@
  * Diagnoses why a follower missed its leader's heartbeats: which thread was delayed, by what, and for how
  * much of the gap. No side effects.
  */
-import { tickMsFor } from '../../base/time/clock.js';
+import { countedStallMsFor, tickMsFor } from '../../base/time/clock.js';
 import type { Resource } from '../contention/load-generator.js';
 import type { NodeId } from '../../raft/brands.js';
 import { brokenLinkSpans } from './broken-links.js';
@@ -151,10 +151,13 @@ function onSharedClock(run: WatchedRun, node: NodeId, { fromMs, untilMs }: Span)
   return { fromMs: beganMs, untilMs };
 }
 
-/** The spans that a node's running clock does not count: each stall except for its first tick. */
+/** The spans that a node's running clock does not count: each stall except for its beginning. */
 function lostSpansOf(run: WatchedRun, node: NodeId): Span[] {
-  const tickMs = tickMsFor(run.cluster.heartbeatMs);
-  return stallsOf(run, node).map(({ fromMs, untilMs }) => ({ fromMs: fromMs + tickMs, untilMs }));
+  const { cluster } = run;
+  const countedMs = cluster.rules.runningClock ? countedStallMsFor(cluster) : tickMsFor(cluster.heartbeatMs);
+  return stallsOf(run, node)
+    .map(({ fromMs, untilMs }) => ({ fromMs: fromMs + countedMs, untilMs }))
+    .filter(({ fromMs, untilMs }) => fromMs < untilMs);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Finds what keeps the two sides of a benchmark case from being compared. No side effects. */
 import { interruptionsOf } from '../result/system-figures.js';
-import type { Cell } from '../model/cell.js';
+import { isStressCase, type Cell } from '../model/cell.js';
 import { asksForStability } from '../result/false-elections.js';
 import type { CellResult } from '../result/result.js';
 import { couldNotTell, isSkipped, loadsByRun, wasJudgedByWaits } from '../result/loads.js';
@@ -132,12 +132,13 @@ function stabilityProblems(first: readonly CellResult[], second: readonly CellRe
   const all = [...first, ...second];
   if (!all.some(asksForStability)) return [];
   const { cell } = first[0] as CellResult;
-  if (all.some((turn) => turn.cell.engine !== 'simulation'))
+  if (all.some((turn) => turn.cell.engine !== 'simulation') && !isStressCase(cell))
     return [
       problemOf(cell, 'note', 'is simulated in only one result, so its false elections are not compared'),
     ];
   if (all.every((turn) => hasFinding(turn, 'noEffect')))
     return [problemOf(cell, 'weak', 'had no effective contention in either result')];
+  if (isStressCase(cell)) return [];
   return Object.entries({ first, second }).flatMap(([side, turns]) => {
     const uncounted = turns.find((turn) => !electionSamples(turn).has('needless'));
     if (uncounted === undefined) return [];

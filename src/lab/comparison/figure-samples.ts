@@ -14,7 +14,9 @@ import {
   type ComparedElectionFigure,
   type ElectionFigure,
 } from '../result/election-figures.js';
-import { asksForStability, recoveryTest } from '../result/false-elections.js';
+import type { Bursts } from '../result/bursts.js';
+import { asksForStability, burstsIn, falseElectionsOf, recoveryTest } from '../result/false-elections.js';
+import { minSamples } from '../result/difference.js';
 import { campaignOf } from '../result/latency.js';
 import { stressRunsOf } from '../result/loads.js';
 import type { CellResult } from '../result/result.js';
@@ -52,6 +54,8 @@ export interface Samples {
   readonly values: readonly number[];
   /** Set if the values are rates of an event: the number of faults, runs or minutes in which it was counted. */
   readonly exposure?: number;
+  /** Set if the values are rates of false elections whose own spread cannot show bursts. */
+  readonly bursts?: Bursts;
   /** Set if the values depend on the client: its method, and by how much another method alone can shift their mean. */
   readonly client?: { readonly method: string | undefined; readonly shift: number };
 }
@@ -92,9 +96,14 @@ export function electionSamples(measured: CellResult): Map<Figure, Samples> {
   const samples = new Map<Figure, Samples>(columns.map(({ figure, values }) => [figure, { values }]));
   // Earlier releases did not measure this, so the 0 in their summary is no sample.
   // Two elections get no verdict at all, unless the case asked for this count.
-  if (stability !== undefined && (falseElections.length > 2 || asksForStability(measured))) {
-    const minutes = stability.durationMs / 60_000;
-    samples.set('needless', { values: [stability.falseElections / minutes], exposure: minutes });
+  if (
+    stability !== undefined &&
+    runs.length === 0 &&
+    (falseElections.length > 2 || asksForStability(measured))
+  ) {
+    const { count, observedMs } = falseElectionsOf(measured);
+    const minutes = observedMs / 60_000;
+    samples.set('needless', { values: [count / minutes], exposure: minutes, bursts: burstsIn(measured) });
   }
   // A contention run has its own figure for false elections, and those of an external system are not visible.
   if (
@@ -202,6 +211,8 @@ function contentionSamples(measured: CellResult): Map<Figure, Samples> {
     samples.set(isInexact ? 'polledInterruptions' : figure.compared.figure, {
       values: isInexact && interruptions === null ? [] : values,
       ...(perMinute === 'events' && { exposure }),
+      ...(figure.compared.figure === 'needless' &&
+        runs.length < minSamples && { bursts: burstsIn(measured) }),
       ...(client && { client }),
     });
   }

@@ -1,4 +1,6 @@
 /** Decides for each figure of a case whether the second side is better, worse or has regressed. */
+import { isStressCase } from '../model/cell.js';
+import { allowForBursts } from '../result/bursts.js';
 import {
   differenceOf,
   differenceOfRates,
@@ -70,6 +72,12 @@ export function judgeRow(
   const judged = judge({ figure, statistic, ...difference, interval }, maxRegression);
   // Such a case ended early, so its figures are no samples. `caseProblems` judges it.
   if ([...a, ...b].some(hasKeptLeader)) return { ...judged, shown: 'none', decides: false, regressed: false };
+  // A simulated stress test has one run, so more runs cannot give its other figures an interval.
+  if (
+    interval === null &&
+    [...a, ...b].some(({ cell }) => cell.engine === 'simulation' && isStressCase(cell))
+  )
+    return { ...judged, decides: false };
   const allowance = allowanceOfMethods({ a, b }, judged);
   if (allowance === Infinity)
     return {
@@ -137,11 +145,22 @@ function differenceOver(
   const rounds = turns.map(([a, b]) => ({
     ...(a.exposure === undefined || b.exposure === undefined
       ? differenceOf(a.values, b.values, shares[statistic], level, drifts)
-      : differenceOfRates(a.values, b.values, [a.exposure, b.exposure], level)),
+      : differenceOfEvents({ ...a, time: a.exposure }, { ...b, time: b.exposure }, level)),
     weight: 1 / (1 / (a.exposure ?? a.values.length) + 1 / (b.exposure ?? b.values.length)),
     degrees: a.exposure === undefined ? a.values.length + b.values.length - 2 : Infinity,
   }));
   return differenceOfRounds(rounds, level, isCount);
+}
+
+function differenceOfEvents(
+  a: Samples & { readonly time: number },
+  b: Samples & { readonly time: number },
+  level: number,
+): Difference {
+  const plain = differenceOfRates(a.values, b.values, [a.time, b.time], level);
+  return a.bursts === undefined || b.bursts === undefined
+    ? plain
+    : allowForBursts(plain, { time: a.time, bursts: a.bursts }, { time: b.time, bursts: b.bursts }, level);
 }
 
 function judge(

@@ -6,6 +6,7 @@ import type { CellResult } from '../result/result.js';
 import type { ComparedFigure } from './compared.js';
 import { specOf } from './figures.js';
 import { slowerHeartbeatIn, unlikeModelIn } from './older-models.js';
+import { lockedClientsIn, otherPausesIn } from './older-pauses.js';
 import type { Table } from './sample-table.js';
 import { shiftByPauses, shiftInCycle, unspreadIn, untimedIn } from './timing-shift.js';
 import { completedRuns } from '../result/loads.js';
@@ -50,6 +51,22 @@ const olderMethods: readonly OlderMethod[] = [
     incomparable: 'The models of a design differ',
     note: (side) =>
       `is not judged, because the ${side} result ran an older model of its design, which has been corrected. Measure that result again`,
+  },
+  // Up to 1.2.0, random pauses went round the nodes, a simulation stretched short rests, `etcd` lost too many ticks, and
+  // faults came before an adaptive timeout had settled.
+  {
+    findIn: otherPausesIn,
+    allowance: (compared) => byTiming(compared, () => Infinity),
+    incomparable: 'The treatment of pauses differs',
+    note: (side) =>
+      `is not judged, because the ${side} result comes from an older release, whose figures under such pauses have been corrected. Measure that result again`,
+  },
+  // In 1.2.0, the clients of the simulated run without a fault could keep step with a load.
+  {
+    findIn: lockedClientsIn,
+    allowance: ({ figure }) => (figure === 'needless' ? Infinity : 0),
+    note: (side) =>
+      `has false elections that are not judged, because the clients of the ${side} result could keep step with the load. Measure that result again`,
   },
   {
     findIn: slowerHeartbeatIn,

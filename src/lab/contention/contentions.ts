@@ -1,6 +1,7 @@
 /** The parser for `--contention`. The syntax is `KIND:LEVEL`, with `+` between loads that run together, or `none`. */
 import { availableParallelism } from 'node:os';
 import { refuseOption } from '../../base/options/option-table.js';
+import type { DutyCycle } from '../../cluster/pause-schedule.js';
 import type { NodeId } from '../../raft/brands.js';
 import { declareLoad, type DeclaredLoad, type Traits } from './declared-load.js';
 import type { LoadGenerator } from './load-generator.js';
@@ -70,6 +71,19 @@ export function pauseLengthsMs(text: string): number[] {
   return partsOf(text).flatMap(({ entry, amount }) =>
     entry?.isLimit === true ? [] : (parseDutyCycle(amount)?.forMs ?? []),
   );
+}
+
+/** A load that pauses nodes or stalls their disks. */
+export interface DeclaredPause extends Pick<DeclaredLoad, 'text' | 'kind' | 'selector'> {
+  readonly cycle: DutyCycle;
+}
+
+/** Returns the loads of a contention that a simulation can apply too. It validates nothing either. */
+export function declaredPauses(text: string): DeclaredPause[] {
+  return partsOf(text).flatMap(({ kind, word, amount, target }) => {
+    const cycle = ['hog', 'stop', 'freeze', 'disk'].includes(kind) ? parseDutyCycle(amount) : null;
+    return cycle === null ? [] : { text: word, kind, selector: target, cycle };
+  });
 }
 
 function partsOf(

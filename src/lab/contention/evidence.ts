@@ -77,11 +77,29 @@ export function allHave(
   choice: NodeChoice,
   min: number,
 ): boolean {
-  if (choice === 'current-leader') return nodes.reduce((sum, { amount }) => sum + amount, 0) >= min;
+  if (choice === 'current-leader') return totalOf(nodes) >= min;
   const having = nodes.filter(({ amount }) => amount > 0 && amount >= min);
   if (choice === 'all') return nodes.length > 0 && having.length === nodes.length;
   if (typeof choice === 'string') return having.length > 0;
   return choice.every((id) => having.some(({ node }) => node === id));
+}
+
+/**
+ * Whether a periodic load has paused its nodes for long enough. In a random order, chance can spare a node, so the
+ * pauses of all nodes add up.
+ */
+export function havePaused(
+  pausedMs: readonly { readonly node: string; readonly amount: number }[],
+  choice: NodeChoice,
+  cycle: DutyCycle,
+  durationMs: number,
+): boolean {
+  const minMs = minShare * Math.min(minBusyMs(cycle, durationMs, choice), durationMs);
+  return cycle.random ? totalOf(pausedMs) >= minMs : allHave(pausedMs, choice, minMs);
+}
+
+function totalOf(nodes: readonly { readonly amount: number }[]): number {
+  return nodes.reduce((sum, { amount }) => sum + amount, 0);
 }
 
 /** Scales what a load did on each node to the whole run. It cannot act on a node that an injected fault holds down. */

@@ -9,7 +9,7 @@ import { burnInProcesses, burnInThreads, startNeighbours, type Neighbours } from
 import { burnersOn } from './containers/container-loads.js';
 import type { BusyLoad } from './cpu-use.js';
 import type { Traits } from './declared-load.js';
-import { allHave, asIfAlwaysUp, eachOf, minShare, minBusyMs, writeEvidence } from './evidence.js';
+import { allHave, asIfAlwaysUp, eachOf, havePaused, minShare, minBusyMs, writeEvidence } from './evidence.js';
 import type { LoadGenerator } from './load-generator.js';
 import {
   amountOf,
@@ -156,11 +156,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
         evaluate: ({ burdened, durationMs }) => {
           const blocked = burdened.map(({ node, blockedMs }) => ({ node, amount: blockedMs }));
           return {
-            exerted: allHave(
-              asIfAlwaysUp(burdened, 'blockedMs', durationMs),
-              nodes,
-              minShare * minBusyMs(cycle, durationMs, nodes),
-            ),
+            exerted: havePaused(asIfAlwaysUp(burdened, 'blockedMs', durationMs), nodes, cycle, durationMs),
             evidence: `injected event loop blocking: ${eachOf(blocked, inMs)}`,
           };
         },

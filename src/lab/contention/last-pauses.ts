@@ -107,8 +107,8 @@ export class LastPauses {
       new Set(pauses.filter(({ text }) => text === shown.text).map(({ turn }) => turn));
     const own = turnsOf(this.own);
     const isLate = [...turnsOf(this.later)].some((turn) => !own.has(turn));
-    // The evidence of a disk stall needs only one of its targets.
-    if (!isLate || (own.size > 0 && stallsDisk(shown))) return shown;
+    // The evidence of a disk stall, or of pauses in a random order, needs only one of the targets.
+    if (!isLate || (own.size > 0 && (stallsDisk(shown) || shown.text.includes('/~')))) return shown;
     const which = own.size === 0 ? 'the first pause' : "a node's first pause";
     return { ...shown, exerted: false, evidence: `${shown.evidence}, but ${which} began after the run` };
   }

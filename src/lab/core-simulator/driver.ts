@@ -4,7 +4,7 @@
  */
 import { expiryOf, type Mail } from '../../runtime/actor/mail.js';
 import { drawDelayNs } from '../../base/options/delay.js';
-import { tickMsFor } from '../../base/time/clock.js';
+import { countedStallMsFor, tickMsFor } from '../../base/time/clock.js';
 import { recordApplyLag } from '../../raft/extensions/apply-lag.js';
 import { recordWriteLatency } from '../../raft/extensions/disks.js';
 import {
@@ -79,7 +79,8 @@ export class Driver {
     const tickNs = tickMsFor(heartbeatMs) * 1e6;
     const gapNs = (this.#timeline.nowNs - node.stalledSinceNs) * node.clockRate;
     if (node.sleeps) node.sleptNs += gapNs;
-    else if (rules.runningClock && gapNs > tickNs + 2e6) node.lostNs += gapNs - tickNs;
+    else if (gapNs > tickNs + 2e6)
+      node.lostNs += Math.max(0, gapNs - countedStallMsFor(node.state.options) * 1e6);
     node.sleeps = false;
     node.stalledUntilNs = 0;
     if (!rules.drainBeforeSuspect) this.#expireFirst(node);
@@ -364,11 +365,10 @@ export class Driver {
     if (this.#runEffects(node, turn.effects, turn.next)) this.#takeTurns(node, node.mailbox.take());
   }
 
-  /** Stops the running clock for a write, which counts as at most one tick, like a stall. */
+  /** Stops the running clock for a write, which counts like a stall. */
   #pauseClock(node: SimulatedNode): void {
-    const { heartbeatMs, rules } = node.state.options;
-    if (!rules.runningClock) return;
-    node.runningLimitNs = (timeAt(node, this.#timeline.nowNs).runningMs + tickMsFor(heartbeatMs)) * 1e6;
+    const { runningMs } = timeAt(node, this.#timeline.nowNs);
+    node.runningLimitNs = (runningMs + countedStallMsFor(node.state.options)) * 1e6;
   }
 
   #resumeClock(node: SimulatedNode): void {

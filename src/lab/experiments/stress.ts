@@ -6,7 +6,8 @@ import { readScenarios } from '../contention/scenarios.js';
 import { checkNames, checkValue, refuseOption, type OptionTable } from '../../base/options/option-table.js';
 import { placedFor } from '../run/cell.js';
 import { cellOptionTable, readCellOptions, type CellOptions } from '../run/cell-options.js';
-import { resolveCells, runExperiment, type ExperimentRun } from '../run/experiment.js';
+import { resolveCells, runResolved, type ExperimentRun } from '../run/experiment.js';
+import { checkSimulatedStress } from './simulated-stress-options.js';
 import type { Result } from '../result/result.js';
 import { caseDefaults } from '../model/case-defaults.js';
 
@@ -28,6 +29,7 @@ const defaultContentions = [
 ] as const;
 
 type CellOption =
+  | 'engine'
   | 'runs'
   | 'durationMs'
   | 'fault'
@@ -55,15 +57,24 @@ interface StressOptions extends Pick<CellOptions, CellOption> {
    */
   readonly system?: string | undefined;
   /**
+   * Where the nodes run. `'simulation'` answers in virtual time, and repeats for a given `cluster.seed`. It needs
+   * `contentions` that consist of pauses, and takes no `fault`, `system`, `runs` or `recovery`. Each case then has its false
+   * elections in `stability`, and none in `elections`.
+   *
+   * @default 'threads'
+   */
+  readonly engine?: CellOptions['engine'];
+  /**
    * The number of runs per case, each on a new cluster.
    *
    * @default 1
    */
   readonly runs?: number | undefined;
   /**
-   * The length of each run, in ms, from 500 to 3,600,000.
+   * The length of each run, in ms, from 500 to 3,600,000. A simulation without clients may last a week, and its control
+   * always lasts 20 election timeouts.
    *
-   * @default 10000
+   * @default 10000; in a simulation, 1,000 periods of the load, and at most an hour
    */
   readonly durationMs?: number | undefined;
   /**
@@ -119,11 +130,15 @@ export const stressOptionTable: OptionTable = {
     about: 'stress separate processes as a black box: electorate, etcd, or the path of an adapter module',
   },
   ...ofCells({
+    engine: { about: 'threads (real time) or simulation (virtual time, only for pauses)' },
     runs: {
       defaultText: '1',
       about: 'number of runs per case, each on a new cluster',
     },
-    durationMs: { defaultText: '10000', about: 'duration of each run' },
+    durationMs: {
+      defaultText: '10000; 1000 periods of the load in a simulation',
+      about: 'duration of each run',
+    },
     fault: {
       defaultText: 'none',
       about: 'fault to inject into the leader every second; in a system, whenever all members serve again',
@@ -158,7 +173,12 @@ export async function stress(
   options: StressOptions | StressVariants = {},
   run: ExperimentRun = {},
 ): Promise<Result> {
-  return await runExperiment('stress', stressCells(options), run);
+  return await runStressCells(stressCells(options), run);
+}
+
+/** Measures some or all of the cases of {@link stressCells}. */
+export async function runStressCells(cells: readonly StressCell[], run: ExperimentRun): Promise<Result> {
+  return await runResolved('stress', cells, resolveCells(cells, 'stress'), run);
 }
 
 /** Returns the cases that {@link stress} measures. */
@@ -171,7 +191,10 @@ function placedAlike(cells: readonly StressCell[]): StressCell[] {
   const contentions = cells.map(({ contention }) => readContention(contention ?? 'none'));
   return cells.map(({ system, ...cell }) =>
     system === undefined
-      ? { ...cell, cluster: placedFor(contentions, readCellOptions(cell).cluster) }
+      ? {
+          ...cell,
+          cluster: placedFor(cell.engine === 'simulation' ? [] : contentions, readCellOptions(cell).cluster),
+        }
       : { ...cell, system },
   );
 }
@@ -185,6 +208,7 @@ function cellsOf(options: StressOptions): StressCell[] {
   checkNames('', options, Object.keys(stressOptionTable));
   const { contentions = defaultContentions, ...common } = options;
   checkValue('contentions', { type: 'list' }, contentions);
+  if (options.engine === 'simulation') checkSimulatedStress(options);
   const { count, intervalMs } = caseDefaults.stressClients;
   const { clients = count, clientIntervalMs = clients === 0 ? undefined : intervalMs } = common;
   return readScenarios(contentions).map((text) => ({
@@ -206,7 +230,10 @@ function cellsOfVariants(variants: readonly StressVariant[]): StressCell[] {
   });
   // The controls differ in exactly the options in which the variants do.
   const placed = placedAlike(groups.flatMap(({ cells }) => cells));
-  const controls = resolveCells(placed.filter(({ contention }) => contention === 'none').map(withoutSystem));
+  const controls = resolveCells(
+    placed.filter(({ contention }) => contention === 'none').map(withoutSystem),
+    'stress',
+  );
   const variesSystem = new Set(variants.map(({ system }) => system)).size > 1;
   const named = groups.flatMap(({ name, cells }, at) => {
     const varied = Object.entries({

@@ -119,6 +119,11 @@ export function isStressCase(cell: Cell): boolean {
   return typeof cell.contention === 'string' && !isLoadedBench(cell);
 }
 
+/** Whether a case is the control of a simulated stress test. It runs only briefly, because nothing in it is random. */
+export function isSimulatedControl(cell: Cell): boolean {
+  return cell.engine === 'simulation' && cell.contention === 'none' && isStressCase(cell);
+}
+
 /** Whether a value of `--system` names a system that needs no module. */
 export function isBuiltIn(system: string): boolean {
   return ['electorate', 'etcd'].includes(system.toLowerCase());

@@ -20,7 +20,8 @@ export interface Difference {
   readonly interval: Interval | null;
 }
 
-const minSamples = 3;
+/** The spread of fewer samples gives no interval. */
+export const minSamples = 3;
 
 /** One short stall of the machine doubles a latency of a few milliseconds. */
 export const latencyNoiseMs = 20;

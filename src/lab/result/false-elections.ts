@@ -1,6 +1,104 @@
-/** Finds the elections that no injected fault caused. Every count of false elections comes from here. No side effects. */
+/** Finds and counts the elections that no injected fault caused. Every such count comes from here. No side effects. */
+import { burstsOf, partsPerRun, type Bursts } from './bursts.js';
 import { isFalseElection, isFaultInduced, type Election } from './election.js';
+import { completedRuns, loadsByRun, partialLoads, stressRunsOf } from './loads.js';
 import type { CellResult } from './result.js';
+import { interruptionsOf } from './system-figures.js';
+
+/** The false elections of a case. Of an external system, these are the interruptions of its leadership. */
+export interface FalseElections {
+  /** How many were seen, without those of a recovery. */
+  readonly count: number;
+  /** Whether the count is complete, may lack what happened between two polls, or lacks whole runs. */
+  readonly counting: 'exact' | 'polled' | 'unknown';
+  /** The time in which the case could see them, or 0 if that is unknown. */
+  readonly observedMs: number;
+  /** The longest heartbeat gap as a fraction of the election timeout. Null if the gaps are unknown. */
+  readonly longestGapShare: number | null;
+  /** How many more there were after the load had ended, in the period that `recovery` adds. */
+  readonly inRecovery: number;
+}
+
+type Counted = Pick<CellResult, 'cell' | 'elections' | 'runs' | 'throughput' | 'stability' | 'lostLeaders'>;
+
+/** Returns the false elections of a case of any kind. Headlines, tables, limits and comparisons all use this. */
+export function falseElectionsOf(measured: Counted): FalseElections {
+  const { cell, stability } = measured;
+  if (cell.engine === 'simulation')
+    return {
+      count: stability?.falseElections ?? 0,
+      counting: stability === undefined ? 'unknown' : 'exact',
+      observedMs: stability?.durationMs ?? 0,
+      longestGapShare: stability?.longestGapShare ?? null,
+      inRecovery: 0,
+    };
+  const gaps = completedRuns(measured.runs).flatMap(({ heartbeatGaps }) => heartbeatGaps?.max ?? []);
+  const { underLoad, inRecovery } = unforcedElections(measured);
+  return {
+    ...(cell.system === undefined
+      ? { count: sumOf([underLoad.length, ...unplannedTerms(measured)]), counting: 'exact' }
+      : countInterruptions(measured)),
+    observedMs: sumOf(observedPeriodsMs(measured)),
+    longestGapShare: gaps.length === 0 ? null : Math.max(...gaps),
+    inRecovery: inRecovery.length,
+  };
+}
+
+/** Returns what the run of a simulation, or the stress runs of a cluster, show about the bursts of those elections. */
+export function burstsIn(measured: Counted): Bursts {
+  const partial = loadsByRun(measured).map((loads) => partialLoads(loads, measured.cell));
+  // Of several loads on some nodes, the one that the leaders left least often is known worst.
+  const rarest = partial.flatMap((loads) =>
+    loads.toSorted((a, b) => (a.leaderMoves ?? 0) - (b.leaderMoves ?? 0)).slice(0, 1),
+  );
+  return burstsOf(countsByPart(measured), rarest);
+}
+
+function countsByPart(measured: Counted): readonly number[] {
+  if (measured.stability !== undefined) return measured.stability.falseElectionsByPart ?? [];
+  const { underLoad } = unforcedElections(measured);
+  return completedRuns(stressRunsOf(measured)).flatMap(({ run, durationMs }) => {
+    // The election after the last pause belongs to the last part.
+    const parts = underLoad
+      .filter((election) => election.run === run)
+      .map(({ atMs }) => Math.min(partsPerRun - 1, Math.floor((partsPerRun * atMs) / durationMs)));
+    return Array.from({ length: partsPerRun }, (_, at) => parts.filter((part) => part === at).length);
+  });
+}
+
+/** Counts the terms that neither the fault nor a handover explains, for each throughput run that has any. */
+export function unplannedTerms({ cell, throughput }: Pick<CellResult, 'cell' | 'throughput'>): number[] {
+  return throughput
+    .map(({ newTerms = 0, handovers = 0 }) => newTerms - handovers - (cell.fault === null ? 0 : 1))
+    .filter((terms) => terms > 0);
+}
+
+function countInterruptions(measured: Counted): Pick<FalseElections, 'count' | 'counting'> {
+  if (measured.lostLeaders !== undefined) return { count: measured.lostLeaders, counting: 'polled' };
+  const runs = completedRuns(stressRunsOf(measured));
+  const all = interruptionsOf(runs);
+  return {
+    count: sumOf(runs.map(({ system }) => system?.interruptions?.count ?? 0)),
+    counting: all === null ? 'unknown' : all.exact ? 'exact' : 'polled',
+  };
+}
+
+function observedPeriodsMs({ runs, throughput, elections }: Counted): number[] {
+  if (runs.length > 0) return completedRuns(runs).map(({ durationMs }) => durationMs);
+  if (throughput.length > 0)
+    return throughput
+      .flatMap(({ writes, reads }) => [writes, reads])
+      .map(({ ms, perSecond }) => (perSecond > 0 ? (1000 * ms.count) / perSecond : 0));
+  // A turn of a benchmark records no duration, but it ends with its last election.
+  const endsMs = new Map<number, number>();
+  for (const { run, atMs, electedMs } of elections)
+    endsMs.set(run, Math.max(endsMs.get(run) ?? 0, atMs + (electedMs ?? 0)));
+  return [...endsMs.values()];
+}
+
+function sumOf(values: readonly number[]): number {
+  return values.reduce((sum, value) => sum + value, 0);
+}
 
 /** The elections of a case that began without an injected fault. */
 interface UnforcedElections {

@@ -51,9 +51,9 @@ function fitsLabel({ experiment, cells, advice = null }: Labelled): boolean {
   }
 }
 
-/** Whether a case has runs under a contention, which a simulation never has. */
+/** Whether a case has runs under a contention, which a simulated benchmark never has. */
 function isLoaded({ cell }: CellResult): boolean {
-  return typeof cell.contention === 'string' && cell.engine !== 'simulation';
+  return isStressCase(cell) || (typeof cell.contention === 'string' && cell.engine !== 'simulation');
 }
 
 /** A result file may lack any part of a case. */

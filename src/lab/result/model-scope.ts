@@ -4,8 +4,9 @@
  */
 import { medianDelayMs, type Delay } from '../../base/options/delay.js';
 import { formerHashicorpHeartbeatMs, type Design } from '../../base/options/designs.js';
+import { percent } from '../../base/text/format.js';
 import type { Rules } from '../../raft/options.js';
-import { declaredLoads, pauseLengthsMs } from '../contention/contentions.js';
+import { declaredLoads, declaredPauses, pauseLengthsMs } from '../contention/contentions.js';
 import type { DeclaredLoad } from '../contention/declared-load.js';
 import type { Cell } from '../model/cell.js';
 import { faults, type FaultName } from '../model/faults.js';
@@ -24,6 +25,8 @@ interface ModelScope {
   readonly loads: readonly string[];
   /** The kinds of contention while clients write. */
   readonly loadsWithClients: readonly string[];
+  /** A pause is outside if its length differs from the election timeout by less than this many heartbeat intervals. */
+  readonly uncertainHeartbeats: number;
 }
 
 const heartbeatFaults = ['crash', 'kill', 'hang', 'isolate', 'cut-out'] as const;
@@ -39,6 +42,7 @@ export const modelScopes: Readonly<Partial<Record<Design, ModelScope>>> = {
     maxStoreDelay: 0.01,
     loads: [],
     loadsWithClients: [],
+    uncertainHeartbeats: 0,
   },
   etcd: {
     faults: [...heartbeatFaults, 'cut-in', 'disk-stall', 'transfer', 'start'],
@@ -48,6 +52,8 @@ export const modelScopes: Readonly<Partial<Record<Design, ModelScope>>> = {
     maxStoreDelay: 0.3,
     loads: [...pauses, 'disk'],
     loadsWithClients: [...pauses, 'disk'],
+    // The library's timeouts end up to one tick early, so it loses twice as many leaders to pauses of one timeout.
+    uncertainHeartbeats: 2,
   },
   hashicorp: {
     faults: [...heartbeatFaults, 'disk-stall', 'start'],
@@ -58,26 +64,34 @@ export const modelScopes: Readonly<Partial<Record<Design, ModelScope>>> = {
     // After a pause of all nodes, the library's overdue heartbeats often beat its lease check.
     loads: ['hog', 'stop', 'disk'],
     loadsWithClients: ['disk'],
+    uncertainHeartbeats: 0,
   },
 };
 
 type Measured = Pick<CellResult, 'cell' | 'hasOlderHosts'>;
 
-/** Whether a case ran the model of a library outside its scope, so that its figures may not hold for that library. */
-export function isOutsideModel(measured: Measured): boolean {
+/**
+ * Names the first condition of a case that lies outside the scope of its library's model, such as `the fault remove`, so
+ * that its figures may not hold for that library. Returns null inside the scope, and for a design that has none.
+ */
+export function whyOutsideModel(measured: Measured): string | null {
   const { cell } = measured;
   const scope = scopeOf(cell);
-  if (scope === undefined) return false;
+  if (scope === undefined) return null;
   // The first model of hashicorp/raft also lost leaders to shorter pauses.
   const wasCorrected =
     dependsOnDisks(cell) || (cell.cluster.design === 'hashicorp' && loadsOf(cell).length > 0);
-  return (
-    (ranOlderModel(measured) && wasCorrected) ||
-    measuresOwnCode(cell) ||
-    hasUncheckedTimes(measured) ||
-    !isWithin(scope, cell)
-  );
+  const conditions = [
+    ranOlderModel(measured) && wasCorrected && 'this load or disk in an older release',
+    ...beyondScope(scope, cell),
+    ...ownFeatures(cell),
+    uncheckedTime(measured),
+  ];
+  return conditions.find((condition) => typeof condition === 'string') ?? null;
 }
+
+/** A condition in words, if the case has it. */
+type Condition = string | false | undefined;
 
 /** Whether a case ran a library's model as 1.1.0 had it, with electorate's limit on heartbeats during a write. */
 export function ranOlderModel({ cell, hasOlderHosts = false }: Measured): boolean {
@@ -102,21 +116,27 @@ function scopeOf({ cluster }: Cell): ModelScope | undefined {
   return design !== undefined && Object.hasOwn(modelScopes, design) ? modelScopes[design] : undefined;
 }
 
-/** Whether the figures come from electorate's speed, or from features that the design does not have. */
-function measuresOwnCode({ cluster, engine, fault, writes }: Cell): boolean {
+/** Lists what makes the figures come from electorate's speed, or from features that the design does not have. */
+function ownFeatures({ cluster, engine, fault, writes }: Cell): Condition[] {
   const { rules } = designDefaults(cluster);
-  return (
-    Boolean(writes) ||
-    // A handover waits for no timeout, so real time shows only the cost of messages and writes.
-    (engine === 'threads' && fault !== null && faults[fault]?.leader === 'givesWay') ||
-    Boolean(cluster.adaptiveTimeout) ||
-    Object.values(cluster.priorities ?? {}).some((priority) => priority !== 0) ||
-    (Object.keys(rules) as (keyof Rules)[]).some((rule) => cluster.rules[rule] === !rules[rule])
+  const changed = (Object.keys(rules) as (keyof Rules)[]).find(
+    (rule) => cluster.rules[rule] === !rules[rule],
   );
+  return [
+    Boolean(writes) && 'throughput',
+    // A handover waits for no timeout, so real time shows only the cost of messages and writes.
+    engine === 'threads' &&
+      fault !== null &&
+      faults[fault]?.leader === 'givesWay' &&
+      `the fault ${fault} on threads`,
+    Boolean(cluster.adaptiveTimeout) && 'an adaptive timeout',
+    Object.values(cluster.priorities ?? {}).some((priority) => priority !== 0) && 'priorities',
+    changed && `the rule ${changed} ${cluster.rules[changed] ? 'on' : 'off'}`,
+  ];
 }
 
-/** Whether a case changes a time other than the election timeout, except to send more heartbeats. */
-function hasUncheckedTimes(measured: Measured): boolean {
+/** Names a changed time other than the election timeout, except one that sends more heartbeats. */
+function uncheckedTime(measured: Measured): Condition {
   const { cluster } = measured.cell;
   const defaults = designDefaults(cluster);
   const times = ['electionJitterMs', 'quorumPatience', 'quorumCheckMs', 'stallGraceMs'] as const;
@@ -126,28 +146,42 @@ function hasUncheckedTimes(measured: Measured): boolean {
     defaults.heartbeatMs,
     isSparse ? formerHashicorpHeartbeatMs(cluster.electionTimeoutMs) : 0,
   );
-  return (
-    cluster.heartbeatMs > maxHeartbeatMs ||
-    times.some((name) => (cluster[name] ?? defaults[name]) !== defaults[name])
-  );
+  if (cluster.heartbeatMs > maxHeartbeatMs) return 'a longer heartbeat interval';
+  const changed = times.find((name) => (cluster[name] ?? defaults[name]) !== defaults[name]);
+  return changed && `another ${changed}`;
 }
 
-function isWithin(scope: ModelScope, cell: Cell): boolean {
-  const { fault, linkLoss = 0 } = cell;
+function beyondScope(scope: ModelScope, cell: Cell): Condition[] {
+  const { fault, linkLoss = 0, clients } = cell;
   const { voters = [] } = cell.cluster;
-  const loads = cell.clients ? scope.loadsWithClients : scope.loads;
-  return (
-    (fault === null || scope.faults.includes(fault)) &&
-    cell.logs !== 'different' &&
-    voters.length <= scope.maxNodes &&
-    pairsOf(voters).every(
-      ([from, to]) => inTimeouts(cell, delayBetween(cell, from, to)) <= scope.maxLinkDelay,
-    ) &&
-    linkLoss <= scope.maxLinkLoss &&
-    inTimeouts(cell, cell.storeDelay) <= scope.maxStoreDelay &&
-    declaredLoads(cell.contention ?? 'none').every(
-      (load) => loads.includes(scopeKindOf(load)) && isCheckedStall(load, voters.length),
-    )
+  const kinds = clients ? scope.loadsWithClients : scope.loads;
+  const load = declaredLoads(cell.contention ?? 'none').find(
+    (each) => !kinds.includes(scopeKindOf(each)) || !isCheckedStall(each, voters.length),
+  );
+  const isOnlyForClients =
+    load !== undefined && scope.loads.includes(scopeKindOf(load)) && !kinds.includes(scopeKindOf(load));
+  return [
+    fault !== null && !scope.faults.includes(fault) && `the fault ${fault}`,
+    cell.logs === 'different' && 'logs that differ',
+    voters.length > scope.maxNodes && `more than ${scope.maxNodes} nodes`,
+    pairsOf(voters).some(
+      ([from, to]) => inTimeouts(cell, delayBetween(cell, from, to)) > scope.maxLinkDelay,
+    ) && `a link delay above ${percent(scope.maxLinkDelay)} of the timeout`,
+    linkLoss > scope.maxLinkLoss && `a link loss above ${percent(scope.maxLinkLoss)}`,
+    inTimeouts(cell, cell.storeDelay) > scope.maxStoreDelay &&
+      `a store delay above ${percent(scope.maxStoreDelay)} of the timeout`,
+    load && `the load ${load.text}${isOnlyForClients ? ' with clients' : ''}`,
+    hasPauseNearTimeout(scope, cell) && 'pauses about as long as the timeout',
+  ];
+}
+
+/** Whether single nodes have pauses of one length that the library's whole ticks decide. */
+function hasPauseNearTimeout({ uncertainHeartbeats }: ModelScope, { contention, cluster }: Cell): boolean {
+  return declaredPauses(contention ?? 'none').some(
+    ({ selector, cycle: { forMs, hasRandomLength } }) =>
+      selector !== null &&
+      !hasRandomLength &&
+      Math.abs(forMs - cluster.electionTimeoutMs) < uncertainHeartbeats * cluster.heartbeatMs,
   );
 }
 

@@ -1,6 +1,6 @@
 /** The time in which a case could see false elections. Every count of them is shown with it. No side effects. */
 import { formatDuration } from '../../base/text/format.js';
-import { asksForStability } from './false-elections.js';
+import { falseElectionsOf } from './false-elections.js';
 import { completedRuns } from './loads.js';
 import type { CellResult } from './result.js';
 
@@ -14,22 +14,24 @@ export function inObservedTime(
 ): string {
   const recoveries = cells.flatMap(({ cell, runs }) => (cell.recovery ? completedRuns(runs) : []));
   const ms =
-    (period === 'recovery' ? 0 : cells.flatMap(periodsMs).reduce((sum, each) => sum + each, 0)) +
+    (period === 'recovery' ? 0 : cells.reduce((sum, each) => sum + falseElectionsOf(each).observedMs, 0)) +
     (period === 'withoutRecovery' ? 0 : recoveries.length * recoveryMs);
   return ms > 0 ? ` in ${formatDuration(ms / 60_000)}` : '';
 }
 
-function periodsMs({ cell, stability, runs, throughput, elections }: CellResult): number[] {
-  if (stability !== undefined) return [stability.durationMs];
-  if (asksForStability({ cell })) return [];
-  if (runs.length > 0) return completedRuns(runs).map(({ durationMs }) => durationMs);
-  if (throughput.length > 0)
-    return throughput
-      .flatMap(({ writes, reads }) => [writes, reads])
-      .map(({ ms, perSecond }) => (perSecond > 0 ? (1000 * ms.count) / perSecond : 0));
-  // A turn of a benchmark records no duration, but it ends with its last election.
-  const endsMs = new Map<number, number>();
-  for (const { run, atMs, electedMs } of elections)
-    endsMs.set(run, Math.max(endsMs.get(run) ?? 0, atMs + (electedMs ?? 0)));
-  return [...endsMs.values()];
+/** The unit of a rate. */
+export interface RateUnit {
+  readonly name: 'minute' | 'hour';
+  readonly minutes: number;
+}
+
+/** Beyond this time, a count of 0 bounds the rate below one per minute. */
+const maxMinutesPerMinute = 3;
+
+/** Returns the one unit that all reports use for the rates of these cases: the hour for simulations and long runs. */
+export function rateUnitOf(cells: readonly CellResult[]): RateUnit {
+  const isLong = (measured: CellResult): boolean =>
+    measured.cell.engine === 'simulation' ||
+    falseElectionsOf(measured).observedMs > 60_000 * maxMinutesPerMinute;
+  return cells.some(isLong) ? { name: 'hour', minutes: 60 } : { name: 'minute', minutes: 1 };
 }

@@ -309,6 +309,8 @@ const load: Shape<RunLoad> = object<RunLoad>({
   nodes: listOf(string),
   ledMs: numberOrNull,
   othersLedMs: numberOrNull,
+  leaderMoves: maybe(number),
+  pauseCounts: maybe(object(sameFor(['all', 'onLeader', 'longestMs'], number))),
 });
 
 const systemRun: Shape<SystemRun> = partly<SystemRun>({
@@ -403,10 +405,19 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   suspensionsMs: maybe(listOf(number)),
   hasPreparedData: maybe(boolean),
   hasOlderHosts: maybe(boolean),
-  stability: maybe(object({ durationMs: number, falseElections: number, loads: maybe(listOf(load)) })),
+  stability: maybe(
+    object({
+      durationMs: number,
+      falseElections: number,
+      falseElectionsByPart: maybe(listOf(number)),
+      longestGapShare: maybe(number),
+      loads: maybe(listOf(load)),
+    }),
+  ),
   reusedThreads: maybe(boolean),
   lostLeaders: maybe(number),
   lastPause: maybe(oneOf(['judged'] as const)),
+  pauseMethod: maybe(oneOf(['corrected'] as const)),
   loadSchedule: maybe(oneOf(['wholeRun'] as const)),
   faultTiming: maybe(oneOf(['spread', 'afterFirstPause'] as const)),
   droppedTrials: maybe(number),

@@ -57,7 +57,7 @@ export interface CellResult {
   readonly cell: Cell;
   /** Every observed election, including false elections (`fault: null`). Empty for a throughput case. */
   readonly elections: readonly Election[];
-  /** One entry per contention run. With `cell.elections`, each turn that was not suspended is one run. Empty without contention, and in a simulation. */
+  /** One entry per contention run. With `cell.elections`, each turn that was not suspended is one run. Empty without contention, and in a simulated benchmark. */
   readonly runs: readonly Run[];
   /** One entry per throughput run. Empty for other cases. */
   readonly throughput: readonly Throughput[];
@@ -88,7 +88,7 @@ export interface CellResult {
   readonly reusedThreads?: boolean | undefined;
   /**
    * The false elections of a simulated cluster that ran without a fault for `durationMs` of virtual time. They are not
-   * in `elections`. Absent on threads, if that cluster got no leader, while the experiment is running, and in
+   * in `elections`. Absent on threads, if that cluster got no leader, while a benchmark is running, and in
    * results of earlier releases.
    */
   readonly stability?:
@@ -97,6 +97,13 @@ export interface CellResult {
         readonly durationMs: number;
         /** Includes those of the last pause. */
         readonly falseElections: number;
+        /**
+         * The same in consecutive parts of equal length, whose spread shows bursts. Absent in a benchmark without a load or
+         * a duration, and in results of earlier releases.
+         */
+        readonly falseElectionsByPart?: readonly number[] | undefined;
+        /** The longest heartbeat gap, as a fraction of the election timeout. Absent in the same cases. */
+        readonly longestGapShare?: number | undefined;
         /** What each load did in that run. Absent without a load. */
         readonly loads?: readonly RunLoad[] | undefined;
       }
@@ -117,6 +124,12 @@ export interface CellResult {
    * whose loads began anew at each new leader.
    */
   readonly loadSchedule?: 'wholeRun' | undefined;
+  /**
+   * Says that the case had the corrected treatment of pauses: in a random order with `~`, with their rests unchanged, after
+   * an adaptive timeout had settled, and with the ticks of etcd. Absent if none of that can matter, and in results of
+   * 1.2.0 and earlier.
+   */
+  readonly pauseMethod?: 'corrected' | undefined;
   /** Says that effects of a pause counted even after the run. Only loaded stress tests after 1.1.0 have it. */
   readonly lastPause?: 'judged' | undefined;
   /**
@@ -308,7 +321,10 @@ export interface CellSummary {
   readonly recoveryFalseElections?: number | undefined;
   /** The number of false elections that a stall of the host explains, rather than the injected contention. */
   readonly byHost: number;
-  /** The number of false timeouts that did not start a new term, because the pre-vote failed. */
+  /**
+   * The number of false timeouts that did not start a new term, because the pre-vote failed. It is unknown (NaN) in a
+   * simulated stress test.
+   */
   readonly saved: number;
   /**
    * The latency that the analytical model predicts for these options and the measured costs. Null if the

@@ -5,7 +5,7 @@
 import { cpuPercentOf, failedWritesOf, throttledPercentOf } from './system-figures.js';
 import { losses } from '../model/losses.js';
 import type { Election } from './election.js';
-import { unforcedElections } from './false-elections.js';
+import { falseElectionsOf, unforcedElections } from './false-elections.js';
 import { latenciesOf } from './latency.js';
 import type { Quality } from './quality.js';
 import type { CellResult } from './result.js';
@@ -30,9 +30,8 @@ export type ComparedRunFigure =
   | 'throttled';
 
 /** One run with its own elections, in the form of a case. */
-interface Sample {
+interface Sample extends Pick<CellResult, 'cell' | 'elections' | 'throughput' | 'stability'> {
   readonly runs: readonly [Run];
-  readonly elections: readonly Election[];
 }
 
 /** The paths of the numbers in a record, such as `clients.latency.p50Ms`. */
@@ -64,7 +63,7 @@ export interface RunFigure {
   } | null;
   readonly compared: {
     readonly figure: ComparedRunFigure;
-    /** A unit follows after a comma. */
+    /** A unit follows after a comma. That of a rate of events is up to the report. */
     readonly label: string;
     /** What a worse value costs, which also says whether lower is better. With null, it decides nothing. */
     readonly decides: Quality | null;
@@ -100,21 +99,21 @@ function writeLatency(
 export const runFigures: readonly RunFigure[] = [
   {
     column: 'falseElections',
-    source: (sample) => unforcedElections(sample).underLoad.length,
+    source: (sample) => falseElectionsOf(sample).count,
     overRuns: 'sum',
     only: 'cluster',
     table: { head: 'false elections', meaning: 'False election: an election with no fault injected.' },
     limit: null,
     compared: {
       figure: 'needless',
-      label: 'false elections per minute',
+      label: 'false elections',
       decides: 'stability',
       perMinute: 'events',
     },
   },
   {
     column: 'recoveryFalseElections',
-    source: (sample) => unforcedElections(sample).inRecovery.length,
+    source: (sample) => falseElectionsOf(sample).inRecovery,
     overRuns: 'sum',
     only: 'recovery',
     table: { head: 'in recovery', meaning: 'In recovery: the false elections after the load had ended.' },
@@ -130,7 +129,7 @@ export const runFigures: readonly RunFigure[] = [
     limit: null,
     compared: {
       figure: 'interruptions',
-      label: 'interruptions per minute',
+      label: 'interruptions',
       decides: 'stability',
       perMinute: 'events',
     },
@@ -196,7 +195,8 @@ export const runFigures: readonly RunFigure[] = [
   },
   {
     column: 'saved',
-    source: (sample) => unforcedElections(sample).averted.length,
+    // A simulation keeps no single elections.
+    source: (sample) => (sample.stability === undefined ? unforcedElections(sample).averted.length : null),
     overRuns: 'sum',
     only: 'cluster',
     table: {
@@ -225,7 +225,7 @@ export const runFigures: readonly RunFigure[] = [
       meaning: 'Near miss: a heartbeat arrived in time, but after 80 % or more of the election timeout.',
     },
     limit: null,
-    compared: { figure: 'nearMisses', label: 'near misses per minute', decides: null, perMinute: 'events' },
+    compared: { figure: 'nearMisses', label: 'near misses', decides: null, perMinute: 'events' },
   },
   {
     column: 'longestGapShare',
@@ -286,14 +286,15 @@ export const runFigures: readonly RunFigure[] = [
   { column: 'measuredMs', source: 'durationMs', overRuns: 'sum', ...onlyInCsv },
   {
     column: 'falseElectionsPerMinute',
-    source: (sample) => (60_000 * unforcedElections(sample).underLoad.length) / sample.runs[0].durationMs,
+    source: (sample) => (60_000 * falseElectionsOf(sample).count) / sample.runs[0].durationMs,
     overRuns: 'mean',
     only: 'cluster',
     ...onlyInCsv,
   },
   {
     column: 'longestStallMs',
-    source: ({ runs: [{ longestStall }] }) => longestStall?.ms ?? 0,
+    source: ({ runs: [{ longestStall }], stability }) =>
+      stability === undefined ? (longestStall?.ms ?? 0) : null,
     overRuns: 'max',
     only: 'cluster',
     ...onlyInCsv,
@@ -340,10 +341,16 @@ export function appliesTo({ only }: RunFigure, { cell }: Pick<CellResult, 'cell'
 }
 
 /** Returns each run of a case with its own elections. */
-export function samplesOf({ runs, elections }: Pick<CellResult, 'runs' | 'elections'>): Sample[] {
+export function samplesOf({ cell, runs, elections, stability }: CellResult): Sample[] {
   const own = new Map(runs.map(({ run }): [number, Election[]] => [run, []]));
   for (const election of elections) own.get(election.run)?.push(election);
-  return runs.map((run) => ({ runs: [run], elections: own.get(run.run) ?? [] }));
+  return runs.map((run) => ({
+    cell,
+    runs: [run],
+    elections: own.get(run.run) ?? [],
+    throughput: [],
+    stability,
+  }));
 }
 
 /** Returns the figure of one run, or null if the run lacks it. */

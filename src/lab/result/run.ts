@@ -2,7 +2,10 @@
 import type { DeclaredLoad } from '../contention/declared-load.js';
 import type { Summary } from './statistics.js';
 
-/** One run under contention. Each run has its own cluster in its own process. */
+/**
+ * One run under contention. Each run has its own cluster, and on threads its own process. In a simulation,
+ * `withoutLeaderMs` is NaN (null in JSON), and `series`, `timeouts` and the stalls are absent or empty.
+ */
 export interface Run {
   /** The number of the run, starting at 1. */
   readonly run: number;
@@ -247,4 +250,21 @@ export interface RunLoad extends DeclaredLoad {
   readonly ledMs: number | null;
   /** How long a node without this load led, in ms. Null if unknown. */
   readonly othersLedMs: number | null;
+  /** How often leadership passed between a node with this load and one without. Absent if unknown. */
+  readonly leaderMoves?: number | undefined;
+  /**
+   * The pauses of `hog`, `stop`, `freeze` or a periodic `disk` in a run without a fault. Absent for other loads and runs,
+   * for a system, and in results of earlier releases.
+   */
+  readonly pauseCounts?: PauseCounts | undefined;
+}
+
+/** The pauses of one load that began in a run. */
+export interface PauseCounts {
+  /** Their number. A pause of all nodes together counts once. */
+  readonly all: number;
+  /** How many of them hit the node that was leading. */
+  readonly onLeader: number;
+  /** The planned length of the longest, in ms. */
+  readonly longestMs: number;
 }

@@ -25,7 +25,7 @@ import { hasPlainLinks } from '../model/network.js';
 import { recoveryTest, unforcedElections } from './false-elections.js';
 import { idealElection, type IdealInput } from './ideal.js';
 import { campaignOf } from './latency.js';
-import type { Cell } from '../model/cell.js';
+import { isStressCase, type Cell } from '../model/cell.js';
 import type { Calls, CallsSummary, CellResult, CellSummary, Costs } from './result.js';
 import { medianOrZero, summarize, type Summary } from './statistics.js';
 import { faults } from '../model/faults.js';
@@ -67,7 +67,7 @@ export function summarizeCell({
     falseElections: stability?.falseElections ?? ifSeen(underLoad.length),
     ...(cell.recovery && { recoveryFalseElections: inRecovery.length }),
     byHost: ifSeen(underLoad.filter(({ blame }) => blame?.byHost === true).length),
-    saved: ifSeen(averted.length),
+    saved: cell.engine === 'simulation' && isStressCase(cell) ? Number.NaN : ifSeen(averted.length),
     ideal: hasIdeal(cell) && phased.length > 0 ? idealElection(idealInput(cell, costs)) : null,
     writes: callsSummaryOf(throughput.map(({ writes }) => writes)),
     reads: callsSummaryOf(throughput.map(({ reads }) => reads)),

@@ -238,7 +238,7 @@ export class CellLog {
     this.#exits = { count: count + 1, last: [...last.filter((each) => each !== dropped), exit] };
   }
 
-  /** Returns the cell's result so far. Only a final one has the stability. */
+  /** Returns the cell's result so far. Only a final one has the stability of a benchmark. */
   result(isFinal = true): CellResult {
     this.#dropFastest();
     const elections = [...this.#elections];
@@ -250,9 +250,9 @@ export class CellLog {
     const [message, candidateWrite, voterWrite] = [all('message'), all('candidateWrite'), all('voterWrite')];
     const costs = { message, candidateWrite, voterWrite, logWrite: all('logWrite'), notice: all('notice') };
     const [runs, throughput] = [[...this.runs], [...this.throughput]];
-    const stability = isFinal ? this.stability?.() : undefined;
+    const stability = isFinal || isStressCase(this.cell) ? this.stability?.() : undefined;
     const faultTiming = faultTimingOf(this.cell);
-    const { clientCommands, contention, engine, system } = this.cell;
+    const { clientCommands, contention, engine, system, cluster } = this.cell;
     const found = {
       cell: this.cell,
       elections,
@@ -263,6 +263,9 @@ export class CellLog {
       ...(this.lostLeaders !== undefined && { lostLeaders: this.lostLeaders }),
       ...((contention ?? 'none') !== 'none' && { loadSchedule: 'wholeRun' as const }),
       ...((contention ?? 'none') !== 'none' && isStressCase(this.cell) && { lastPause: 'judged' as const }),
+      ...(((contention ?? 'none') !== 'none' || cluster.rules?.pauseWhileWriting === true) && {
+        pauseMethod: 'corrected' as const,
+      }),
       ...(faultTiming && { faultTiming }),
       ...(this.droppedTrials > 0 && { droppedTrials: this.droppedTrials }),
       ...(this.#suspensionsMs.length > 0 && { suspensionsMs: [...this.#suspensionsMs] }),

@@ -28,9 +28,10 @@ export const defaultElections = 60;
 
 /**
  * Validates the options of a cell and fills in the defaults.
+ * @param kind With `stress`, a simulation has no trials. On threads, the options alone decide the kind of a case.
  * @throws {ElectorateError} `invalidOption`
  */
-export function resolveCell(options: CellOptions): Cell {
+export function resolveCell(options: CellOptions, kind?: 'stress'): Cell {
   const given = readCellOptions(options);
   checkDuration(given);
   const { name, engine, logs, recovery } = given;
@@ -45,7 +46,9 @@ export function resolveCell(options: CellOptions): Cell {
         ...(given.rate === undefined ? {} : { perSecond: given.rate }),
       }
     : null;
-  const hasRuns = writes !== null || (contention !== null && !isSimulated && given.elections === undefined);
+  const hasRuns =
+    writes !== null ||
+    (contention !== null && (isSimulated ? kind === 'stress' : given.elections === undefined));
   const fault = given.fault ?? (hasRuns ? null : defaultFault);
   if ((fault !== null || recovery) && cluster.voters.length < 3) {
     refuseOption(
@@ -118,7 +121,8 @@ export function resolveCell(options: CellOptions): Cell {
         ? null
         : (given.elections ?? (isSimulated ? 1000 : defaultElections)),
     runs: hasRuns ? (given.runs ?? (writes === null ? 1 : 5)) : null,
-    durationMs: given.durationMs ?? (hasRuns ? (writes === null ? 10_000 : defaultWritingMs) : null),
+    durationMs:
+      given.durationMs ?? (hasRuns && !isSimulated ? (writes === null ? 10_000 : defaultWritingMs) : null),
     recovery,
     cluster,
   };

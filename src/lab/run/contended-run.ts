@@ -27,11 +27,11 @@ import {
   type InjectedLeaderFault,
 } from '../analysis/find-elections.js';
 import { leadershipsOf, withoutLeaderMs } from '../analysis/leaderless.js';
-import { abortOnStoreFailure, electionLimitMs, pauseUnless } from '../watch/waiting.js';
+import { abortOnStoreFailure, electionLimitMs } from '../watch/waiting.js';
 import { longestTimeout } from '../../raft/options.js';
 import { Recorder } from '../watch/recorder.js';
 import { isLoadedBench, type Cell } from '../model/cell.js';
-import { loadFigures } from '../result/loads.js';
+import { loadFigures, movesOf } from '../result/loads.js';
 import type { Run } from '../result/run.js';
 import type { Costs } from '../result/result.js';
 import type { Trouble } from '../result/trouble.js';
@@ -49,6 +49,7 @@ import { defaultFault } from '../model/faults.js';
 import { recoveryMs } from '../result/observed-time.js';
 import { LastPauses, type LoadPause, type LeaderGap } from '../contention/last-pauses.js';
 import { awaitOpenGaps } from './open-gaps.js';
+import { PauseTally } from './pause-tally.js';
 
 export interface ContendedTask {
   readonly cell: Cell;
@@ -191,15 +192,16 @@ export async function runUnderContention(
   const underLoad = { ...schedule, contention: cell.contention, dropped: parent.dropped };
   const injected =
     trials?.injected ?? (fault === null ? [] : await injectLeaderFaults(cluster, fault, underLoad));
-  if (fault === null) await pauseUnless(interrupted, schedule.forMs, signal);
-
-  const untilMs = sharedNowMs();
-  // The open writes finish under the load, or they would look too fast.
-  const draining = client?.end();
   const readPauses = async (): Promise<LoadPause[]> => [
     ...(await exerted.pauses()),
     ...(await parent.pauses()),
   ];
+  const tally = fault === null ? new PauseTally(contention, leader, recorder) : null;
+  await tally?.follow(schedule.forMs, readPauses, interrupted, signal);
+
+  const untilMs = sharedNowMs();
+  // The open writes finish under the load, or they would look too fast.
+  const draining = client?.end();
   // A benchmark judges only its trials, and a fault without a new leader must not get one from the end of the load.
   const isFinal = trials !== null || (fault !== null && clientOf(cluster).nodes.current === null);
   const last = isFinal ? null : new LastPauses(readPauses, untilMs, schedule.forMs);
@@ -224,6 +226,7 @@ export async function runUnderContention(
   );
   if (last !== null) {
     await last.update();
+    tally?.add(last.own);
     await awaitOpenGaps(cluster, blockMs + electionLimitMs(cluster.options, minLastElectionMs), stopped);
   }
   const isOfRun = (gap: LeaderGap): boolean => last?.includes(gap) ?? gap.untilMs <= untilMs;
@@ -271,7 +274,12 @@ export async function runUnderContention(
       run: number,
       missing: null,
       durationMs: toMicrosecond(untilMs - fromMs),
-      ...loadFigures(contention, shown, { ids: cluster.nodeIds, first: leader, periods }),
+      ...loadFigures(
+        contention,
+        shown,
+        { ids: cluster.nodeIds, first: leader, periods, moves: movesOf(periods) },
+        tally?.counts,
+      ),
       relievedMs: toMicrosecond(relievedMs - fromMs),
       withoutLeaderMs: toMicrosecond(
         withoutLeaderMs(judged, (span) => span.fromMs <= untilMs || isOfRun(span)),

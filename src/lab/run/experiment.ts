@@ -126,7 +126,16 @@ export async function runExperiment(
   options: readonly CellOptions[],
   run: ExperimentRun = {},
 ): Promise<Result> {
-  const cells = resolveCells(options);
+  return await runResolved(experiment, options, resolveCells(options), run);
+}
+
+/** Like {@link runExperiment}, but the caller has resolved the options. */
+export async function runResolved(
+  experiment: Result['experiment'],
+  options: readonly CellOptions[],
+  cells: readonly Cell[],
+  run: ExperimentRun,
+): Promise<Result> {
   // Figure 16 sets its own options, and gives every profile the same.
   if (experiment !== 'figure-16')
     warnOfIdleOptions(
@@ -334,7 +343,7 @@ export function partOf(
  * Validates the cases and fills in defaults. Cases without a seed share one random seed, so that they get the
  * same fault timings.
  */
-export function resolveCells(options: readonly CellOptions[]): Cell[] {
+export function resolveCells(options: readonly CellOptions[], kind?: 'stress'): Cell[] {
   if (!Array.isArray(options)) refuseOption('cells', options, 'to be an array');
   if (options.length === 0 || options.length > maxCells) {
     refuseOption(
@@ -345,7 +354,7 @@ export function resolveCells(options: readonly CellOptions[]): Cell[] {
   }
   const drawn = randomInt(2 ** 32);
   const cells = options.map((given) =>
-    resolveCell({ ...given, cluster: { ...given.cluster, seed: given.cluster?.seed ?? drawn } }),
+    resolveCell({ ...given, cluster: { ...given.cluster, seed: given.cluster?.seed ?? drawn } }, kind),
   );
   const writing = cells.filter(({ writes }) => writes !== null).length;
   // A report shows either throughput or elections, never both.

@@ -5,12 +5,13 @@ import { seedOf, streamOf } from '../../base/random-streams.js';
 import { attemptsPerPeriod, startsOf } from '../../cluster/pause-schedule.js';
 import type { NodeId } from '../../raft/brands.js';
 import { drawBetween } from '../../raft/random.js';
-import { readContention } from '../contention/contentions.js';
 import { chosenNodes } from '../contention/level.js';
 import type { SimulatedLoad } from '../contention/load-generator.js';
 import type { SimulatedNode } from '../core-simulator/node.js';
 import type { World } from '../core-simulator/world.js';
-import type { Cell } from '../model/cell.js';
+import { mayDelayPauses } from '../faults/load-timing.js';
+import { countPause, noPauses } from '../result/loads.js';
+import type { PauseCounts } from '../result/run.js';
 
 /** The part of a schedule that one cluster gets. */
 interface Excerpt {
@@ -24,17 +25,18 @@ interface Excerpt {
   readonly onResume?: ((node: SimulatedNode, pausedMs: number) => void) | undefined;
 }
 
-/** Returns the loads of a simulated case, in the order of its contention. */
-export function pauseLoadsOf({ contention }: Cell): SimulatedLoad[] {
-  return readContention(contention ?? 'none').generators.flatMap(({ simulated, text, nodes }) =>
-    simulated === undefined ? [] : { ...simulated, text, nodes: nodes ?? 'all' },
-  );
-}
+/**
+ * Even a pause that must keep its time gets this much of a random delay. As the jitter of real timers does, it decides
+ * between a pause and a heartbeat that are due at the same moment.
+ */
+const jitterMs = 0.01;
 
 /** Pauses the nodes and disks of a world from construction on, while the caller runs that world. */
 export class SimulatedPauses {
   /** The loads that have paused a node or delayed a write. */
   readonly exerted: Set<SimulatedLoad> = new Set();
+  /** The pauses of each load that have begun. */
+  readonly counts: Map<SimulatedLoad, PauseCounts> = new Map();
   /** When the pauses that have begun will all have ended, in the world's time. */
   lastEndMs: number = -Infinity;
   readonly #world: World;
@@ -42,6 +44,7 @@ export class SimulatedPauses {
   /** The world's time at which the schedule began. */
   readonly #originMs: number;
   readonly #shortestExactPeriodMs: number;
+  readonly #maxDelayMs: number;
   #unfinishedTurns = 0;
 
   constructor(world: World, loads: readonly SimulatedLoad[], excerpt: Excerpt) {
@@ -51,8 +54,11 @@ export class SimulatedPauses {
     this.#shortestExactPeriodMs = Math.min(
       ...loads.map(({ cycle }) => (cycle.random ? Infinity : cycle.everyMs)),
     );
+    const { voters } = world.options.configuration;
+    const { heartbeatMs } = world.options.core;
+    this.#maxDelayMs = mayDelayPauses(loads, voters, heartbeatMs) ? heartbeatMs : jitterMs;
     for (const load of loads) {
-      const chosen = chosenNodes(load.nodes, excerpt.leader, world.options.configuration.voters);
+      const chosen = chosenNodes(load.nodes, excerpt.leader, voters);
       const nodes = chosen.map((id) => world.node(id));
       const groups = load.isShared ? [nodes] : nodes.map((node) => [node]);
       for (const [turn, group] of groups.entries()) this.#schedule(load, group, turn, groups.length);
@@ -90,7 +96,10 @@ export class SimulatedPauses {
         return retryMs < this.#originMs + nextMs ? world.at(retryMs, attempt) : planNext();
       const earliestMs = restedMs.get(first) ?? 0;
       if (Math.ceil(earliestMs * 1e6) > world.nowNs) return world.at(Math.min(earliestMs, retryMs), attempt);
-      for (const node of load.isShared ? group : [first]) this.#pause(load, node, lengthMs);
+      const paused = load.isShared ? group : [first];
+      const hitsLeader = paused.some((node) => node === world.leader());
+      this.counts.set(load, countPause(this.counts.get(load) ?? noPauses, lengthMs, hitsLeader));
+      for (const node of paused) this.#pause(load, node, lengthMs);
       restedMs.set(first, world.nowMs + lengthMs + minRestShare * (nextMs - dueMs - cycle.forMs));
       planNext();
     };
@@ -106,8 +115,7 @@ export class SimulatedPauses {
     const periodMs = this.#shortestExactPeriodMs;
     // A pause that ends with its period belongs to it, despite any rounding error.
     const period = Math.ceil(endMs / periodMs - 1e-6);
-    const maxMs = Math.min(this.#world.options.core.heartbeatMs, periodMs);
-    return drawBetween(streamOf(this.#excerpt.seed, `delay of period ${period}`), 0, maxMs);
+    return drawBetween(streamOf(this.#excerpt.seed, `delay of period ${period}`), 0, this.#maxDelayMs);
   }
 
   #pause(load: SimulatedLoad, node: SimulatedNode, forMs: number): void {

@@ -19,7 +19,8 @@ import { injectors } from '../faults/injectors.js';
 import { drawPhaseWaitMs } from '../model/timer-phases.js';
 import { hasOutlasted, mayKeepLeader } from '../faults/kept-leader.js';
 import { streamOf } from '../../base/random-streams.js';
-import { pauseLoadsOf, SimulatedPauses } from './simulated-pauses.js';
+import { learningMs, pauseLoadsOf } from '../faults/load-timing.js';
+import { SimulatedPauses } from './simulated-pauses.js';
 import type { SimulatedLoad } from '../contention/load-generator.js';
 import { createWorld, delaysOf, exitNoticeDelayMs } from './simulated-world.js';
 
@@ -104,7 +105,7 @@ function simulateLoss(
   (clients ?? world).run(drawBetween(random, 0, cluster.heartbeatMs));
   if (loads.length > 0) {
     joinSchedule(world, loads, { seed, leader: leader.id, log });
-    (clients ?? world).run(timeUnderLoadMs(loads, cluster.electionTimeoutMs));
+    (clients ?? world).run(timeUnderLoadMs(loads, cell));
     // The fault hits the current leader. Starting over would favor the leaders that no pause has hit.
     leader = currentLeader(world, clients ?? world, cell, random);
     log.forgetEarlierElections();
@@ -178,14 +179,19 @@ const timeoutsAfterPause = 3;
 /** Fewer than 1 % of the pauses with a random length last more than this many times their mean. */
 const meansPerLongPause = 5;
 
-/** Returns how long the loads run before the fault, so that it can meet any part of a pause or of its election. */
-function timeUnderLoadMs(loads: readonly SimulatedLoad[], timeoutMs: number): number {
-  return Math.max(
-    ...loads.flatMap(({ cycle: { forMs, hasRandomLength } }) => [
-      forMs + timeoutsAfterPause * timeoutMs,
-      hasRandomLength ? meansPerLongPause * forMs : 0,
-    ]),
+/**
+ * Returns how long the loads run before the fault, so that it can meet any part of a pause or of its election, and an
+ * adaptive timeout that has settled.
+ */
+export function timeUnderLoadMs(loads: readonly SimulatedLoad[], cell: Cell): number {
+  const { electionTimeoutMs, heartbeatMs } = cell.cluster;
+  const longestMs = Math.max(
+    ...loads.map(
+      ({ cycle: { forMs, hasRandomLength } }) => (hasRandomLength ? meansPerLongPause : 1) * forMs,
+    ),
   );
+  const untilElectedMs = loads.map(({ cycle }) => cycle.forMs + timeoutsAfterPause * electionTimeoutMs);
+  return Math.max(longestMs, ...untilElectedMs) + learningMs(cell, longestMs + heartbeatMs);
 }
 
 /**

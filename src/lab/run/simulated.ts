@@ -9,10 +9,11 @@ import { isWon, type Election } from '../result/election.js';
 import { withTrouble, type Trouble } from '../result/trouble.js';
 import type { Task } from './cell-log.js';
 import type { Job, SimulationPool } from './simulation-pool.js';
-import type { Cell } from '../model/cell.js';
+import { isStressCase, type Cell } from '../model/cell.js';
 import { timelineOf } from '../analysis/timeline.js';
 import { electionLimitMs } from '../watch/waiting.js';
 import { longRunMs, simulateBriefRun, simulateLongRun } from './simulated-stability.js';
+import { simulateStressRun } from './simulated-stress.js';
 import { TroubleWatch } from './trouble-watch.js';
 import { WorldLog } from './world-log.js';
 import { mayKeepLeader } from '../faults/kept-leader.js';
@@ -48,11 +49,13 @@ export const electionJob: Job<{ readonly cell: Cell; readonly run: number }, num
 };
 
 /**
- * Simulates the task's elections and passes each to `task.found`, in the same order for any pool.
+ * Simulates the task's elections and passes each to `task.found`, in the same order for any pool. A stress test has only
+ * the run without a fault.
  * @throws {ElectorateError} `trialTimedOut` if no leader becomes stable. Also throws the signal's reason.
  */
 export async function simulateElections(cell: Cell, task: Task, pool: SimulationPool): Promise<void> {
   const durationMs = longRunMs(cell);
+  if (durationMs !== null && isStressCase(cell)) return await simulateStressRun(cell, task, durationMs);
   if (durationMs !== null) return await simulateBesideLongRun(cell, task, pool, durationMs);
   let stability: CellResult['stability'];
   task.deferStability?.(
@@ -85,7 +88,7 @@ async function simulateBesideLongRun(
     }),
   ]);
   if (run.status === 'rejected') throw run.reason;
-  if (!failed.signal.aborted) task.deferStability?.(() => run.value);
+  if (!failed.signal.aborted) task.deferStability?.(() => run.value?.stability);
   for (const each of trouble) task.recordTrouble(each);
   if (trials.status === 'rejected') throw trials.reason;
   task.signal.throwIfAborted();

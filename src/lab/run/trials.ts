@@ -21,6 +21,7 @@ import type { WatchedRun } from '../watch/watched-run.js';
 import { Clients } from '../client/clients.js';
 import { divergeLogs } from '../faults/diverge-logs.js';
 import { FaultMoments, waitBeforeTrialsMs } from '../faults/fault-moments.js';
+import { learningMs } from '../faults/load-timing.js';
 import { nextHeartbeatPhase, waitForHeartbeatPhase } from '../faults/heartbeat-phase.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
 import { heartbeatsToLearnLinks } from '../model/network.js';
@@ -86,7 +87,8 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
     await pause(heartbeatsToLearnLinks(cell) * cell.cluster.heartbeatMs, task.signal);
   const signal = load === undefined ? task.signal : AbortSignal.any([task.signal, load.interrupted]);
   const moments = new FaultMoments(cell, task.seed);
-  const waitMs = waitBeforeTrialsMs(cell, task.elections);
+  const firstLeader = await awaitLearning(cell, measured, signal);
+  const waitMs = waitBeforeTrialsMs(cell, task.elections) - learningMs(cell);
   if (waitMs > 0) await pause(waitMs, signal);
   const restAndSettle = async (): Promise<Settled> => {
     const restMs = drawPhaseWaitMs(cell.cluster, random);
@@ -103,7 +105,7 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
     report();
     return settled;
   };
-  let settled = await settleAfter(null);
+  let settled = await settleAfter(firstLeader);
   for (let found = 0, missed = 0; found < task.elections && (found === 0 || !task.isOver());) {
     recording.recorder = new Recorder();
     await load?.beforeTrial();
@@ -126,6 +128,21 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
         `The cluster did not settle: it lost its leader just before ${missed} faults in a row`,
       );
   }
+}
+
+/**
+ * Waits until an adaptive timeout has settled under the load, and discards the events of that time.
+ * @returns The leader at the start of the new recording, or null if there is none or the recording goes on.
+ */
+async function awaitLearning(
+  cell: Cell,
+  { cluster, recording }: MeasuredCluster,
+  signal: AbortSignal,
+): Promise<Leader | null> {
+  if (learningMs(cell) === 0) return null;
+  await pause(learningMs(cell), signal);
+  recording.recorder = new Recorder();
+  return clientOf(cluster).nodes.current;
 }
 
 /**

@@ -1,7 +1,8 @@
 /** Checks a result against the limits of `--fail-above`, and words the verdict. */
 import { inMs, latencyInMs, listed } from '../../base/text/format.js';
+import { isStressCase } from '../model/cell.js';
 import { isTimed, type Election } from '../result/election.js';
-import { asksForStability } from '../result/false-elections.js';
+import { asksForStability, falseElectionsOf } from '../result/false-elections.js';
 import { withLabels } from '../result/labels.js';
 import { measuredFaults } from '../result/latency.js';
 import { disturbedFaults, expectsIdleMachine } from '../result/machine-stalls.js';
@@ -12,7 +13,7 @@ import { limitedValue } from './limited-values.js';
 import type { Limit } from './limits.js';
 import { reservationOf, sampleShortage } from './reservations.js';
 import { caseNoun, describeLimitation, lossNoun } from './words.js';
-import { inObservedTime } from '../result/observed-time.js';
+import { inObservedTime, rateUnitOf } from '../result/observed-time.js';
 
 /** One sentence of a verdict. */
 export interface Sentence {
@@ -100,7 +101,8 @@ function withinLimit(limit: Limit, cells: readonly CellResult[]): Sentence {
   const [shown, max] = formatApart(limit, worst, cells[values.indexOf(worst)] as CellResult);
   const where = cells.length > 1 ? ', in the worst case,' : '';
   const text = `✓ ${nameOf(limit, cells)} of ${shown}${where} is within the limit of ${max}`;
-  const reservations = cells.map((measured) => reservationOf(measured, limit));
+  const unit = rateUnitOf(cells);
+  const reservations = cells.map((measured) => reservationOf(measured, limit, unit));
   const [weakest] = reservations.filter((each) => each !== null).toSorted((a, b) => b.doubt - a.doubt);
   if (weakest === undefined) return { text: `${text}.`, tone: 'good' };
   // The reservation may concern another case than the one with the worst value.
@@ -124,7 +126,8 @@ function loadCaveats(cells: readonly CellResult[], limitsCount: boolean): Senten
     ? ['unrecordedLoad', 'leftLeader', 'sharedPause', 'commandQuota']
     : ['unrecordedLoad', 'leftLeader'];
   // The report of `stress` says itself what a load on followers leaves open.
-  if (limitsCount && loaded.some(asksForStability)) types.push('followersOnly');
+  if (limitsCount && loaded.some((each) => asksForStability(each) && !isStressCase(each.cell)))
+    types.push('followersOnly');
   for (const type of types) {
     const affected = (loaded.length > 0 ? loaded : cells).filter((each) => hasFinding(each, type));
     const loads = [...new Set(affected.map(({ cell }) => cell.contention ?? 'none'))];
@@ -150,8 +153,12 @@ function formatApart(limit: Limit, value: number, measured: CellResult): [value:
     const unit = limit.per === null ? '' : ` per ${limit.per}`;
     const factor = limit.per === 'hour' ? 60 : 1;
     const shown = factor * value;
+    const basis =
+      limit.per === null
+        ? inObservedTime([measured], 'all')
+        : `${unit} (${falseElectionsOf(measured).count}${inObservedTime([measured])})`;
     return [
-      `${Number(shown < 0.1 ? shown.toPrecision(2) : shown.toFixed(2))}${unit || inObservedTime([measured], 'all')}`,
+      `${Number(shown < 0.1 ? shown.toPrecision(2) : shown.toFixed(2))}${basis}`,
       `${Number((factor * limit.max).toPrecision(6))}${unit}`,
     ];
   }

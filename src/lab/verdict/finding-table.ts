@@ -7,16 +7,16 @@ import { counted } from '../../base/text/format.js';
 import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from '../result/system-figures.js';
 import { minElectionsToValidate, whyLoadUnchecked } from '../analysis/validate-advice.js';
 import { isFaultInduced } from '../result/election.js';
-import { unforcedElections } from '../result/false-elections.js';
+import { falseElectionsOf } from '../result/false-elections.js';
 import { latenciesOf } from '../result/latency.js';
 import { layoutOf } from '../result/layout.js';
 import {
   completedRuns,
-  hasLeftLeader,
   isOnFollowers,
   isSkipped,
   loadRecordsOf,
   loadsByRun,
+  loadsThatLeftLeader,
   stressRunsOf,
   testsContention,
   whyNotTested,
@@ -42,13 +42,7 @@ import {
   unequalFlushes,
 } from './machine-findings.js';
 import { describeMixedPlacements } from './placements.js';
-import {
-  describeMemberExits,
-  describeOlderInterruptions,
-  describeUnworkableTiming,
-  lostLeadersOf,
-  unplannedTerms,
-} from './stability.js';
+import { describeMemberExits, describeOlderInterruptions, describeUnworkableTiming } from './stability.js';
 import {
   countTrouble,
   describeRejections,
@@ -234,7 +228,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   unstable: {
     what: 'lost a leader without an injected fault',
-    find: (measured) => lostLeadersOf(measured) > 0 || unplannedTerms(measured).length > 0,
+    find: (measured) => falseElectionsOf(measured).count > 0,
     fails: ['ranking'],
     stress: 'broke',
     isShownByFigures: true,
@@ -261,8 +255,10 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   notMeasured: {
     what: 'was not measured',
-    find: ({ runs, throughput, elections }) =>
-      runs.length + throughput.length === 0 && !elections.some(isFaultInduced),
+    find: ({ cell, runs, throughput, elections, stability }) =>
+      runs.length + throughput.length === 0 &&
+      !elections.some(isFaultInduced) &&
+      (cell.fault !== null || stability === undefined),
     fails: ['limits', 'comparison'],
     stress: 'unmeasured',
     isError: true,
@@ -347,7 +343,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   leftLeader: {
     what: 'had a load that left the leader',
     isAboutMeasurement: true,
-    find: (measured) => loadsByRun(measured).flat().some(hasLeftLeader),
+    find: (measured) => loadsThatLeftLeader(measured).length > 0,
     fails: ['timeout'],
   },
   followersOnly: {
@@ -409,7 +405,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   },
   unstableRecovery: {
     what: 'had false elections in its recovery',
-    find: (measured) => unforcedElections(measured).inRecovery.length > 0,
+    find: (measured) => falseElectionsOf(measured).inRecovery > 0,
     fails: [],
   },
   unworkableTiming: {

@@ -76,7 +76,9 @@ export function hasFinding(measured: CellResult, type: CaseFindingType): boolean
 /** A case has held only if it ran, and no finding says otherwise. */
 export function stressOutcomeOf(measured: CellResult): StressOutcome {
   const [first] = matchRules(caseRules, measured, ({ stress }) => stress !== undefined);
-  return first?.stress ?? (measured.runs.length > 0 ? 'held' : 'unmeasured');
+  return (
+    first?.stress ?? (measured.runs.length > 0 || measured.stability !== undefined ? 'held' : 'unmeasured')
+  );
 }
 
 function findingOf(

@@ -1,6 +1,5 @@
 /** Computes the figure of a case that a limit applies to. No side effects. */
-import { interruptionsOf } from '../result/system-figures.js';
-import { unforcedElections } from '../result/false-elections.js';
+import { falseElectionsOf } from '../result/false-elections.js';
 import { campaignsOf, latenciesOf } from '../result/latency.js';
 import { stressRunsOf } from '../result/loads.js';
 import type { CellResult } from '../result/result.js';
@@ -36,8 +35,12 @@ export function limitedValue(measured: CellResult, limit: Limit): number {
           : latenciesOf(measured, 'outageMs');
       return values.reduce((worst, ms) => Math.max(worst, ms), isFailedWrite ? Infinity : 0);
     }
-    case 'falseElections':
-      return lossCount(measured, limit.per) / (limit.per === null ? 1 : minutesOf(measured));
+    case 'falseElections': {
+      const { count, counting, observedMs, inRecovery } = falseElectionsOf(measured);
+      if (counting === 'unknown') return Number.NaN;
+      // A rate leaves out the recovery.
+      return limit.per === null ? count + inRecovery : count / (observedMs / 60_000);
+    }
   }
 }
 
@@ -47,20 +50,4 @@ export function limitedTimes(
   { isCampaign }: Extract<Limit, { figure: 'latency' }>,
 ): number[] {
   return isCampaign ? campaignsOf(measured) : latenciesOf(measured);
-}
-
-/**
- * Returns the false elections or, for an external system, the interruptions. NaN means that they are unknown.
- * @param per The unit of a rate, which leaves out the recovery, or null for a count.
- */
-export function lossCount(measured: CellResult, per: string | null): number {
-  if (measured.cell.system !== undefined) return interruptionsOf(measured.runs)?.count ?? Number.NaN;
-  if (measured.cell.engine === 'simulation') return measured.stability?.falseElections ?? Number.NaN;
-  const { underLoad, inRecovery } = unforcedElections(measured);
-  return underLoad.length + (per === null ? inRecovery.length : 0);
-}
-
-/** Returns the total duration of the runs of a case, or that of a simulation's run without a fault. */
-export function minutesOf({ runs, stability }: CellResult): number {
-  return (stability?.durationMs ?? runs.reduce((sum, run) => sum + run.durationMs, 0)) / 60_000;
 }

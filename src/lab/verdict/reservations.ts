@@ -1,11 +1,13 @@
 /** Says what the samples of a case leave open about a limit. No side effects. */
 import { counted, formatDuration, formatRate, inMs } from '../../base/text/format.js';
-import { interruptionsOf } from '../result/system-figures.js';
+import { isSimulatedControl } from '../model/cell.js';
+import { falseElectionsOf } from '../result/false-elections.js';
+import type { RateUnit } from '../result/observed-time.js';
 import { latenciesOf } from '../result/latency.js';
 import { stressRunsOf } from '../result/loads.js';
 import type { CellResult } from '../result/result.js';
 import { countBound, shareBound, summarize } from '../result/statistics.js';
-import { limitedTimes, lossCount, minutesOf } from './limited-values.js';
+import { limitedTimes } from './limited-values.js';
 import type { Limit } from './limits.js';
 import { faultsHide, lossNoun } from './words.js';
 
@@ -15,8 +17,12 @@ interface Reservation {
   readonly text: string;
 }
 
-/** Returns null if the samples show with 95 % confidence that further runs of the case would be within the limit too. */
-export function reservationOf(measured: CellResult, limit: Limit): Reservation | null {
+/**
+ * Returns null if the samples show with 95 % confidence that further runs of the case would be within the limit too.
+ * @param unit The unit of a rate, unless the limit has its own.
+ */
+export function reservationOf(measured: CellResult, limit: Limit, unit: RateUnit): Reservation | null {
+  if (isSimulatedControl(measured.cell)) return null;
   const isOverTime = stressRunsOf(measured).length > 0;
   switch (limit.figure) {
     case 'latency':
@@ -26,28 +32,29 @@ export function reservationOf(measured: CellResult, limit: Limit): Reservation |
       // One stall delays many writes, so they are not independent samples, and give no confidence bound.
       return limit.writeShare !== undefined && limit.writeShare < 1
         ? sampleShortage(measured, limit)
-        : waitReservation(measured);
+        : waitReservation(measured, unit);
     case 'falseElections': {
-      if (measured.stability !== undefined) return rateReservation(measured, limit);
+      if (measured.stability !== undefined) return rateReservation(measured, limit, unit);
       if (measured.cell.fault !== null && measured.cell.contention !== null)
         return { doubt: Number.MAX_VALUE, text: `injected ${faultsHide(lossNoun([measured]))}` };
-      if (interruptionsOf(measured.runs)?.exact === false)
+      const { count, counting } = falseElectionsOf(measured);
+      if (counting === 'polled')
         return {
           doubt: Number.MAX_VALUE,
           text: 'it is only a lower bound, because polling can miss an interruption',
         };
-      if (isOverTime) return rateReservation(measured, limit);
+      if (isOverTime) return rateReservation(measured, limit, unit);
       const faults = latenciesOf(measured).length;
-      const bound = countBound(measured.summary.falseElections) / faults;
+      const bound = countBound(count) / faults;
       const text = `a run of ${counted(faults, 'fault')} shows only that the rate is below ${formatRate(100 * bound)} per 100 faults, with 95 % confidence`;
       return { doubt: bound, text };
     }
   }
 }
 
-function waitReservation(measured: CellResult): Reservation {
-  const minutes = minutesOf(measured);
-  const text = `${formatDuration(minutes)} of measurement shows only that longer waits occur fewer than ${formatRate((60 * countBound(0)) / minutes)} times per hour, with 95 % confidence`;
+function waitReservation(measured: CellResult, unit: RateUnit): Reservation {
+  const minutes = falseElectionsOf(measured).observedMs / 60_000;
+  const text = `${formatDuration(minutes)} of measurement shows only that longer waits occur fewer than ${formatRate((unit.minutes * countBound(0)) / minutes)} times per ${unit.name}, with 95 % confidence`;
   return { doubt: 1 / minutes, text };
 }
 
@@ -102,12 +109,15 @@ function describeShare(bound: number): string {
 function rateReservation(
   measured: CellResult,
   { per, max }: Extract<Limit, { figure: 'falseElections' }>,
+  unit: RateUnit,
 ): Reservation | null {
-  const minutes = minutesOf(measured);
-  const count = countBound(lossCount(measured, 'minute'));
+  const seen = falseElectionsOf(measured);
+  const minutes = seen.observedMs / 60_000;
+  const count = countBound(seen.count);
+  const name = per ?? unit.name;
   const bound = count / minutes;
   if (per !== null && bound <= max) return null;
-  const shown = `that the rate is below ${formatRate(per === 'minute' ? bound : 60 * bound)} per ${per ?? 'hour'}, with 95 % confidence`;
+  const shown = `that the rate is below ${formatRate(name === 'minute' ? bound : 60 * bound)} per ${name}, with 95 % confidence`;
   const length = `${formatDuration(minutes)} of measurement`;
   const text =
     per === null || max === 0

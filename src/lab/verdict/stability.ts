@@ -1,26 +1,10 @@
-/** Counts the leaders and members that a case lost although no fault had hit them. No side effects. */
+/** Words the leaders and members that a case lost although no fault had hit them. No side effects. */
 import { counted } from '../../base/text/format.js';
 import { whyNoLeader } from '../analysis/no-leader.js';
 import { isLoadedBench } from '../model/cell.js';
-import { stressRunsOf } from '../result/loads.js';
+import { falseElectionsOf } from '../result/false-elections.js';
 import type { CellResult } from '../result/result.js';
 import { countLeaderless } from '../result/kept-leader.js';
-
-/** Counts the false elections or, of an external system, the losses that were seen. A recovery is left out. */
-export function lostLeadersOf(measured: CellResult): number {
-  if (measured.cell.system === undefined) return measured.summary.falseElections;
-  return (
-    measured.lostLeaders ??
-    stressRunsOf(measured).reduce((sum, { system }) => sum + (system?.interruptions?.count ?? 0), 0)
-  );
-}
-
-/** Counts the terms that neither the fault nor a handover explains, for each throughput run that has any. */
-export function unplannedTerms({ cell, throughput }: CellResult): number[] {
-  return throughput
-    .map(({ newTerms = 0, handovers = 0 }) => newTerms - handovers - (cell.fault === null ? 0 : 1))
-    .filter((terms) => terms > 0);
-}
 
 /** Counts the members of a system that exited without an injected fault, and says how the last one did. */
 export function describeMemberExits({ exits, elections }: CellResult): string | null {
@@ -47,7 +31,9 @@ export function describeOlderInterruptions({ cell, runs, lostLeaders }: CellResu
 export function describeUnworkableTiming(measured: CellResult): string | null {
   const { cell, summary, failure } = measured;
   const hasLostLeaders =
-    cell.contention === null && summary.falseElections + (summary.marks.leaderLost ?? 0) > 0;
+    cell.contention === null &&
+    cell.writes === null &&
+    falseElectionsOf(measured).count + (summary.marks.leaderLost ?? 0) > 0;
   // The message of a failure has the reason already.
   return (countLeaderless(measured) > 0 || hasLostLeaders) && failure === undefined
     ? whyNoLeader(cell)

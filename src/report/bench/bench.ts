@@ -19,11 +19,13 @@ import type { CellResult, Result } from '../../lab/result/result.js';
 import { summarize, median } from '../../lab/result/statistics.js';
 import { idealInput } from '../../lab/result/summary.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
-import { formatRate, inMs } from '../../base/text/format.js';
+import { inMs } from '../../base/text/format.js';
 import { onPage, say, type Block, type Line, type Report } from '../blocks.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, describeFault, titleOf, unelectedAlert } from '../setup/conditions.js';
 import { loadWarnings } from '../findings/load-warnings.js';
+import { pauseDescriptions } from '../setup/pauses.js';
+import { closestCall, judge } from '../stress/cases.js';
 import { loadEvidence } from '../stress/runs.js';
 import {
   timedInOrder,
@@ -40,7 +42,7 @@ import {
 import { counted, digits, markWords, percent, phaseName, phaseWords } from '../words.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
 import { faults } from '../../lab/model/faults.js';
-import { describeRate, hasRate, rateOf } from '../false-election-rate.js';
+import { describeRate, hasRate } from '../false-election-rate.js';
 
 const minHistogramSamples = 20;
 /** A smaller delay than this share of an election's latency is not worth a sentence in the terminal. */
@@ -58,7 +60,10 @@ export function benchReport(result: Result, measured: CellResult): Report {
       say(headline(measured), 'answer'),
       say(describeFault([measured]), 'quiet'),
       ...onPage(...latencyParts(measured)),
-      ...(hasRate(measured) ? [say(`Without a fault: ${describeRate(measured)}.`)] : []),
+      ...(hasRate(measured)
+        ? [say(`Without a fault: ${describeRate(measured)}.${marginNote(measured)}`)]
+        : []),
+      ...pausesOfBenchmark([measured]),
       ...loadWarnings(result),
       ...caseDetails(measured, won, [
         ...(won.length < minHistogramSamples
@@ -73,6 +78,19 @@ export function benchReport(result: Result, measured: CellResult): Report {
       ...conditions(result),
     ],
   };
+}
+
+/** Qualifies a count of 0 as `stress` does. */
+function marginNote(measured: CellResult): string {
+  const judged = judge(measured);
+  const call = judged.falseElections === 0 ? closestCall([judged]) : null;
+  return call === null ? '' : ` The margin was small: ${call.text}.`;
+}
+
+/** Words the pauses of benchmarks. A simulation counts false elections under them, so a terminal always gets its own. */
+export function pausesOfBenchmark(cells: readonly CellResult[]): Block[] {
+  const blocks = pauseDescriptions(cells);
+  return cells.some(hasRate) ? blocks : blocks.map((block) => ({ ...block, needsRoom: true }));
 }
 
 /** Returns a sentence for the page, which a terminal also gets if it is notable and has room. */
@@ -220,9 +238,7 @@ function headline(measured: CellResult): string {
   const load = (cell.contention ?? 'none') === 'none' ? '' : ` under ${cell.contention}`;
   const subject = `Election latency${isNew ? ' at cold start' : ''}`;
   const unstable = losses === null ? '' : `, but unstable: ${losses}`;
-  const ending = hasRate(measured)
-    ? `; ${rateOf(measured) === 0 ? describeFalseElections(measured) : `${formatRate(rateOf(measured))} false elections per hour`}`
-    : unstable;
+  const ending = hasRate(measured) ? `; ${describeFalseElections(measured)}` : unstable;
   const withInterval = formatPercentiles(latency, formatMedianInterval(measured));
   return inTwoLines(
     `${subject}${load}: ${withInterval}${ending}`,

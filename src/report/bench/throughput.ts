@@ -1,7 +1,7 @@
 /** The throughput report: writes and reads per second and their latency, with one row per benchmark case. */
 import type { Calls, CellResult, CellSummary, Result, Throughput } from '../../lab/result/result.js';
 import { median, medianInterval, summarize, type Summary } from '../../lab/result/statistics.js';
-import { unplannedTerms } from '../../lab/verdict/stability.js';
+import { unplannedTerms } from '../../lab/result/false-elections.js';
 import { inMs, listed } from '../../base/text/format.js';
 import { caseAlert } from '../findings/alerts.js';
 import { onPage, say, type Block, type Report } from '../blocks.js';

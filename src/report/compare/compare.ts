@@ -13,6 +13,7 @@ import { judgement } from '../findings/judgement.js';
 import { clientMethodLabel, type SetupDifference } from './setup-differences.js';
 import { distributionCharts } from './page.js';
 import { describePossibleRegression } from './possible-regression.js';
+import { tooFewFalseElections, unitOf } from './rates.js';
 import { caseTable, isOnlyDoubled, isUndecided, overviewTable, stallEffect } from './tables.js';
 import { modelCaveat } from '../setup/model-caveat.js';
 import { counted, percent } from '../words.js';
@@ -35,6 +36,7 @@ export function comparisonReport(
   files?: ComparedFiles,
 ): Report {
   const { cells, tables, problems } = comparison;
+  const unit = unitOf(comparison);
   const level = cells[0]?.level ?? comparisonLevel;
   const method = `Each difference has a ${Number((100 * level).toFixed(Math.ceil(-Math.log10(1 - level)) - 1))} % confidence interval, so that equal results fail the whole comparison at most ${percent(1 - comparisonLevel)} of the time.`;
   const details = cells.flatMap((each, at): Block[] => {
@@ -42,7 +44,7 @@ export function comparisonReport(
     const heading = name === '' ? [] : [{ type: 'heading', text: name } as const];
     return [
       ...heading,
-      caseTable(each),
+      caseTable(each, tables[at] as Table, unit),
       ...distributionCharts(tables[at] as Table, name),
       ...stallEffect(each),
     ];
@@ -67,7 +69,7 @@ export function comparisonReport(
       ...modelCaveats(tables).map((text) => say(text)),
       ...(files === undefined ? [] : [describeFiles(files)]),
       ...(cells.length > 1
-        ? [overviewTable(cells), ...setup, ...onPage(...details)]
+        ? [overviewTable(comparison), ...setup, ...onPage(...details)]
         : [...details, ...setup]),
       ...(cells.length === 0 ? [] : onPage(say(method, 'quiet'))),
     ],
@@ -160,6 +162,15 @@ export function verdictOf(
   const [finding] = comparison.newFindings;
   if (better.length > 0 && finding !== undefined)
     return judgement(describeChange(better, 1, `, but it ${caseRules[finding.type].what}`), 'warning');
+  const few = tooFewFalseElections(comparison);
+  if (better.length > 0 && few !== null) {
+    const doubt = ', but its false elections are too few to judge';
+    const remedy = '; raise `--duration`';
+    return say(
+      describeChange(better, 1, `${doubt} (${few[1]} against ${few[0]})${remedy}`, doubt + remedy),
+      'answer',
+    );
+  }
   const but = campaign && `, but ${campaign}`;
   if (better.length > 0) return say(describeChange(better, 1, but), but === '' ? 'good' : 'answer');
   const reservation = but && ` in any deciding figure${but}`;

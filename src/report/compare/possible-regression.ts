@@ -3,8 +3,11 @@ import { formatRate } from '../../base/text/format.js';
 import { hasPassed, type Comparison } from '../../lab/comparison/compare.js';
 import type { ComparedCells, ComparedFigure } from '../../lab/comparison/compared.js';
 import { specOf } from '../../lab/comparison/figures.js';
+import { isSimulatedControl } from '../../lab/model/cell.js';
 import { asksForStability } from '../../lab/result/false-elections.js';
+import type { RateUnit } from '../../lab/result/observed-time.js';
 import { isHigherBetter } from '../../lab/result/quality.js';
+import { isRate, unitOf } from './rates.js';
 
 /** The table has the intervals of any further figures. */
 const maxFigures = 3;
@@ -12,9 +15,12 @@ const maxFigures = 3;
 /** Gives the worst case of each main figure. Returns no sentence after a failure, or if those figures cannot be worse. */
 export function describePossibleRegression(comparison: Comparison): string[] {
   if (!hasPassed(comparison)) return [];
+  const unit = unitOf(comparison);
   const bounds = comparison.cells
+    // No flag makes that control longer.
+    .filter(({ b }) => !isSimulatedControl(b.cell))
     .flatMap((compared) =>
-      mainFigures(compared).map((each) => ({ ...boundOf(each), figure: each.figure, compared })),
+      mainFigures(compared).map((each) => ({ ...boundOf(each, unit), figure: each.figure, compared })),
     )
     .filter(({ size }) => size > 0);
   const widestFirst = bounds.toSorted((a, b) => b.size - a.size);
@@ -23,7 +29,8 @@ export function describePossibleRegression(comparison: Comparison): string[] {
     .slice(0, maxFigures);
   if (widest.length === 0) return [];
   const flags = widest.flatMap(({ compared, figure }) => {
-    if (compared.b.cell.runs !== null) return ['`--runs`', '`--duration`'];
+    if (compared.b.cell.runs !== null && compared.b.cell.engine === 'threads')
+      return ['`--runs`', '`--duration`'];
     return figure === 'needless' ? '`--duration`' : '`--elections`';
   });
   return [
@@ -44,11 +51,16 @@ function mainFigures({ a, b, figures }: ComparedCells): ComparedFigure[] {
 }
 
 /** Words the worse end of a confidence interval. A count of events is often 0, so it gets no percentage. */
-function boundOf({ figure, statistic, a, interval }: ComparedFigure): { size: number; text: string } {
+function boundOf(
+  { figure, statistic, a, interval }: ComparedFigure,
+  unit: RateUnit,
+): { size: number; text: string } {
   const { label, decides } = specOf(figure);
   const name = `${label.replace(/,.*/u, '').replace(/^until/u, 'time until')}${statistic === 'mean' ? '' : ` ${statistic}`}`;
   if (interval === null) return { size: Number.MAX_VALUE, text: `any regression of the ${name}` };
   const [low, high] = interval;
+  if (isRate({ figure }))
+    return { size: high, text: `${formatRate(high * unit.minutes)} more ${name} per ${unit.name}` };
   if (decides === 'stability') return { size: high, text: `${formatRate(high)} more ${name}` };
   const [share, direction] = isHigherBetter(decides)
     ? [Math.min(1, -low / a), 'lower']

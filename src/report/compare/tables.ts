@@ -1,25 +1,30 @@
 /** The tables of a comparison: all figures of one case, and the main figures of several. */
+import type { Comparison } from '../../lab/comparison/compare.js';
 import type { ComparedCells, ComparedFigure } from '../../lab/comparison/compared.js';
 import { specOf } from '../../lab/comparison/figures.js';
+import type { Table } from '../../lab/comparison/sample-table.js';
+import type { RateUnit } from '../../lab/result/observed-time.js';
 import { say, type Block } from '../blocks.js';
 import { counted, formatDifference, digits, phaseWords } from '../words.js';
+import { countsOf, inUnit, isRate, unitOf } from './rates.js';
 
 const columns = ['first', 'second', 'difference', 'verdict'];
 
 /** Lists the figures of a case. A terminal shows the campaign, and those that decide or have changed. */
-export function caseTable(compared: ComparedCells): Block {
+export function caseTable(compared: ComparedCells, table: Table, unit: RateUnit): Block {
   const { a, b, sampled, figures, distanceP } = compared;
   return {
     type: 'table',
     head: [sampled === 'run' ? '' : 'ms', ...columns],
     rows: figures
       .filter((figure, at) => at === 0 || !isEmptyRow(figure))
-      .map((figure) => [labelOf(figure, compared), ...valuesOf(figure)]),
+      .map((figure) => [labelOf(figure, compared, unit), ...valuesOf(figure, table, unit)]),
     pageOnlyParts: figures
       .filter((figure) => !isMain(figure) && figure.shown === 'none')
-      .map((figure) => labelOf(figure, compared)),
+      .map((figure) => labelOf(figure, compared, unit)),
     note: [
       describeSamples(compared),
+      ...countNote(figures.filter(isMain)),
       ...undecidingNote(figures),
       ...omittedFaults(figures, a.samples, b.samples),
     ].join(' '),
@@ -32,12 +37,15 @@ export function caseTable(compared: ComparedCells): Block {
 }
 
 /** Lists the cases under each figure: all under their first one, and under another only those that need a look. */
-export function overviewTable(cells: readonly ComparedCells[]): Block {
+export function overviewTable({ cells, tables }: Comparison): Block {
+  const unit = unitOf({ tables });
   const groups = new Map<string, string[][]>();
-  for (const each of cells)
-    for (const figure of each.figures.filter((one, at) => at === 0 || needsAttention(one))) {
-      const label = labelOf(figure, each);
-      const row = [each.b.cell.name || each.a.cell.name, ...valuesOf(figure)];
+  const shownOf = ({ figures }: ComparedCells): ComparedFigure[] =>
+    figures.filter((one, at) => at === 0 || needsAttention(one));
+  for (const [at, each] of cells.entries())
+    for (const figure of shownOf(each)) {
+      const label = labelOf(figure, each, unit);
+      const row = [each.b.cell.name || each.a.cell.name, ...valuesOf(figure, tables[at] as Table, unit)];
       groups.set(label, [...(groups.get(label) ?? []), row]);
     }
   return {
@@ -46,9 +54,16 @@ export function overviewTable(cells: readonly ComparedCells[]): Block {
     rows: [...groups].flatMap(([label, rows]) => [[`${label}:`, ...columns.map(() => '')], ...rows]),
     note: [
       ...new Set(cells.map(describeSamples)),
+      ...countNote(cells.flatMap(shownOf)),
       ...undecidingNote(cells.flatMap(({ figures }) => figures.filter(isMain))),
     ].join(' '),
   };
+}
+
+function countNote(figures: readonly ComparedFigure[]): string[] {
+  return figures.some((each) => isRate(each) && each.a + each.b > 0)
+    ? ['Each rate is followed by its count.']
+    : [];
 }
 
 function undecidingNote(figures: readonly ComparedFigure[]): string[] {
@@ -111,17 +126,21 @@ export function stallEffect({ a, b, undisturbed, figures }: ComparedCells): Bloc
 const phaseLabels: Partial<Record<ComparedFigure['figure'], string>> = phaseWords;
 
 /** All figures of runs are means, which the note of the table says. */
-function labelOf({ figure, statistic }: ComparedFigure, { sampled }: ComparedCells): string {
+function labelOf({ figure, statistic }: ComparedFigure, { sampled }: ComparedCells, unit: RateUnit): string {
   const words = phaseLabels[figure] ?? specOf(figure).label;
+  if (isRate({ figure })) return `${words} per ${unit.name}`;
   return sampled === 'run' ? words : `${words}, ${statistic}`;
 }
 
-function valuesOf(figure: ComparedFigure): string[] {
+function valuesOf(compared: ComparedFigure, table: Table, unit: RateUnit): string[] {
+  const figure = isRate(compared) ? inUnit(compared, unit) : compared;
+  const counts = isRate(figure) ? countsOf(figure, table) : [];
   const isExcused = !figure.decides && specOf(figure.figure).decides !== null;
   const verdict = isOnlyDoubled(figure) ? 'doubled' : figure.shown === 'none' ? '' : figure.shown;
   return [
-    digits(figure.a),
-    digits(figure.b),
+    ...[figure.a, figure.b].map(
+      (value, side) => `${digits(value)}${counts[side] ? ` (${counts[side]})` : ''}`,
+    ),
     formatDifference(figure),
     verdict && !figure.decides ? `(${verdict})` : verdict || (isExcused ? 'not judged' : ''),
   ];

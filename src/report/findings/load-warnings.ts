@@ -8,7 +8,7 @@ import { hasFinding } from '../../lab/verdict/findings.js';
 import { caseAlert } from './alerts.js';
 import type { Block } from '../blocks.js';
 import { brieflyListed, judge, type Contended } from '../stress/cases.js';
-import { followersOnlyNote, leftLeaderNote, sharedPauseNotes } from '../stress/loads.js';
+import { followersOnlyNote, leftLeaderNote, missedLeaderNote, sharedPauseNotes } from '../stress/loads.js';
 import { counted } from '../words.js';
 
 /** The number of different reasons for missing runs that a warning names. */
@@ -28,6 +28,7 @@ export function loadWarnings({ cells, complete }: Result): Block[] {
     ...leftLeaderNote([...cases, ...simulated]),
     ...sharedPauseNotes(simulated),
     ...followersOnlyNote(simulated),
+    ...missedLeaderNote(simulated),
   ];
 }
 

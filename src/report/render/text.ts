@@ -42,7 +42,7 @@ export function renderText(
       before.tone === 'answer' &&
       block.type === 'sentence' &&
       block.tone === 'quiet';
-    const isAttached = isSubtitle || (block.type === 'sentence' && block.isAttached);
+    const isAttached = isSubtitle || ('isAttached' in block && block.isAttached);
     if (before !== null) text += before.type === 'heading' || isAttached ? '\n' : '\n\n';
     text += lines.map((line) => line.trimEnd()).join('\n');
     before = block;

@@ -1,7 +1,7 @@
 /** Says which figures of a model may not hold for its library. Every view of a result calls this. */
 import { counted, listed } from '../../base/text/format.js';
 import { designOf } from '../../base/options/designs.js';
-import { isOutsideModel } from '../../lab/result/model-scope.js';
+import { whyOutsideModel } from '../../lab/result/model-scope.js';
 import type { CellResult } from '../../lab/result/result.js';
 
 type Measured = Pick<CellResult, 'cell' | 'hasOlderHosts'>;
@@ -11,7 +11,7 @@ type Measured = Pick<CellResult, 'cell' | 'hasOlderHosts'>;
  * @param side The side of a comparison to which the sentence is limited.
  */
 export function modelCaveat(cells: readonly Measured[], side?: 'first' | 'second'): string[] {
-  const outside = cells.filter(isOutsideModel);
+  const outside = cells.filter((each) => whyOutsideModel(each) !== null);
   const designs = [...new Set(outside.map(({ cell }) => designOf(cell.cluster)))];
   if (designs.length === 0) return [];
   const subjects = designs.map((design) => {
@@ -26,8 +26,14 @@ export function modelCaveat(cells: readonly Measured[], side?: 'first' | 'second
     );
   });
   const where = side === undefined ? '' : ` in the ${side} result`;
+  const [condition, ...others] = new Set(outside.flatMap((each) => whyOutsideModel(each) ?? []));
+  const conditions =
+    others.length > 1
+      ? `${condition} or ${others.length} other conditions`
+      : [condition, ...others].join(' or ');
+  const [library, model] = designs.length === 1 ? ['library', 'model does'] : ['libraries', 'models do'];
   return [
-    `The figures of ${listed(subjects)}${where} reflect electorate's messages, storage, handover or CPU cost, and may not hold for the ${designs.length === 1 ? 'library' : 'libraries'}.`,
+    `The figures of ${listed(subjects)}${where} may not hold for the ${library}: the ${model} not cover ${conditions}.`,
   ];
 }
 

@@ -1,7 +1,7 @@
 /** Collects the figures and the outcome of each case of a stress test, and words their counts. */
-import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from '../../lab/result/system-figures.js';
+import { whySeveralLeaders, whyStoppedServing } from '../../lab/result/system-figures.js';
 import type { Election } from '../../lab/result/election.js';
-import { recoveryTest, unforcedElections } from '../../lab/result/false-elections.js';
+import { falseElectionsOf, recoveryTest, type FalseElections } from '../../lab/result/false-elections.js';
 import { completedRuns, loadsByRun } from '../../lab/result/loads.js';
 import type { CellResult } from '../../lab/result/result.js';
 import type { Run, RunLoad } from '../../lab/result/run.js';
@@ -24,7 +24,7 @@ export interface Contended {
   /** The false elections after the load had ended. */
   readonly inRecovery: number;
   /** Whether the count is complete, may lack what happened between two polls, or lacks whole runs. */
-  readonly counting: 'exact' | 'polled' | 'unknown';
+  readonly counting: FalseElections['counting'];
   /** Why the system or cluster stopped serving, or null. */
   readonly stoppedServing: string | null;
   /** Which members of an external system kept claiming to lead at the same time, or null. */
@@ -39,7 +39,7 @@ export interface Contended {
   readonly failures: readonly MatchedRule[];
   /** The longest heartbeat gap as a fraction of the election timeout. Null if the gaps are unknown. */
   readonly gapShare: number | null;
-  /** The total duration of the completed runs. */
+  /** The time in which false elections were counted. */
   readonly minutes: number;
   /** The elections that started under the load without an injected fault, including those that pre-vote averted. */
   readonly suspicions: readonly Election[];
@@ -48,14 +48,12 @@ export interface Contended {
 
 export function judge(of: CellResult): Contended {
   const runs = completedRuns(of.runs);
-  const gaps = runs.flatMap(({ heartbeatGaps }) => heartbeatGaps?.max ?? []);
   const isInRecovery = recoveryTest(of);
-  const { underLoad, inRecovery } = unforcedElections(of);
+  const { count, counting, observedMs, longestGapShare, inRecovery } = falseElectionsOf(of);
   return {
-    ...(of.cell.system === undefined
-      ? { falseElections: underLoad.length, counting: 'exact' as const }
-      : countOf(runs)),
-    inRecovery: inRecovery.length,
+    falseElections: count,
+    counting,
+    inRecovery,
     system: of.cell.system?.name ?? null,
     stoppedServing: whyStoppedServing(runs) ?? whyClusterStoppedServing(of),
     severalLeaders: whySeveralLeaders(runs),
@@ -66,19 +64,16 @@ export function judge(of: CellResult): Contended {
     loads: loadsByRun(of),
     limitation: caseFindings(of, 'timeout')[0]?.type ?? null,
     failures: caseFindings(of).filter(({ type, stress }) => stress === 'broke' && type !== 'unstable'),
-    gapShare: gaps.length === 0 ? null : Math.max(...gaps),
-    minutes: runs.reduce((sum, { durationMs }) => sum + durationMs, 0) / 60_000,
+    gapShare: longestGapShare,
+    minutes: observedMs / 60_000,
     suspicions: of.elections.filter((election) => election.fault === null && !isInRecovery(election)),
     verdict: stressOutcomeOf(of),
   };
 }
 
-/** Counts the interruptions of an external system. */
-function countOf(runs: readonly Run[]): Pick<Contended, 'falseElections' | 'counting'> {
-  const falseElections = runs.reduce((sum, { system }) => sum + (system?.interruptions?.count ?? 0), 0);
-  const all = interruptionsOf(runs);
-  if (all === null) return { falseElections, counting: 'unknown' };
-  return { falseElections, counting: all.exact ? 'exact' : 'polled' };
+/** Whether a case has a completed run. That of a simulated benchmark is its run without a fault. */
+export function hasRun({ runs, of }: Contended): boolean {
+  return runs.length > 0 || of.stability !== undefined;
 }
 
 /** Whether a case broke, or ran in full under its load. */
@@ -110,7 +105,7 @@ export function brieflyListed(names: readonly string[]): string {
 }
 
 /** Adds up the false elections of these cases. */
-export function falseElectionsOf(cases: readonly Contended[]): number {
+export function totalFalseElections(cases: readonly Contended[]): number {
   return cases.reduce((sum, { falseElections }) => sum + falseElections, 0);
 }
 
@@ -126,7 +121,7 @@ export function eventOf(cases: readonly Contended[]): string {
 
 /** Whether the count of these cases can have missed nothing. A case without a run adds nothing to it. */
 export function isExact(cases: readonly Contended[]): boolean {
-  return cases.every(({ counting, runs }) => counting === 'exact' || runs.length === 0);
+  return cases.every((each) => each.counting === 'exact' || !hasRun(each));
 }
 
 /**
@@ -134,7 +129,7 @@ export function isExact(cases: readonly Contended[]): boolean {
  * @param observed The cases whose time is given, if the sentence attributes the whole count to them.
  */
 export function describeCount(cases: readonly Contended[], observed: readonly Contended[] = cases): string {
-  const count = falseElectionsOf(cases);
+  const count = totalFalseElections(cases);
   const time = inObservedTime(observed.map(({ of }) => of));
   const text = `${counted(count, eventOf(cases))}${time}`;
   if (isExact(cases)) return text;
@@ -152,7 +147,7 @@ export function describeLosses(cases: readonly Contended[]): string {
 
 /** Formats the count of these cases for a table: `2`, `≥2` for a lower bound, or a dash if nothing is known. */
 export function formatCount(cases: readonly Contended[]): string {
-  const count = falseElectionsOf(cases);
+  const count = totalFalseElections(cases);
   if (isExact(cases)) return String(count);
   return count === 0 && cases.every(({ counting }) => counting === 'unknown') ? '–' : `≥${count}`;
 }

@@ -5,6 +5,7 @@ import {
   contentionsOf,
   describeCount,
   eventOf,
+  hasRun,
   isExact,
   isTested,
   loadPhrase,
@@ -35,7 +36,7 @@ export interface Verdict {
 
 /** Sums up cases between which there is nothing to choose. */
 export function countVerdict(cases: readonly Contended[]): Verdict {
-  if (cases.every(({ runs }) => runs.length === 0)) return { wordings: ['Nothing was measured.'] };
+  if (!cases.some(hasRun)) return { wordings: ['Nothing was measured.'] };
   const broken = stoppedVerdict(cases);
   if (broken !== null) return broken;
   const untested = cases.filter((each) => !isTested(each));

@@ -1,7 +1,9 @@
 /** Says how long the loads behind a verdict of `stress` ran, and which rate of false elections that rules out. */
 import { formatDuration, formatRate } from '../../base/text/format.js';
+import { rateUnitOf } from '../../lab/result/observed-time.js';
 import { describeLimitation } from '../../lab/verdict/words.js';
 import { contentionsOf, eventOf, isExact, withoutControls, type Contended } from './cases.js';
+import { hasMissedLeader } from './loads.js';
 
 /**
  * Returns no sentence if no case held.
@@ -12,6 +14,7 @@ export function describeEvidence(all: readonly Contended[], claimed: readonly Co
     claimed.length > 0
       ? claimed
       : withoutControls(all).filter((each) => each.verdict === 'held' && whyNoBound(each) === null);
+  const unit = rateUnitOf(all.map(({ of }) => of));
   return [...new Set(cases.map(whyNoBound))].map((obstacle) => {
     const own = cases.filter((each) => whyNoBound(each) === obstacle);
     const minutes = Math.min(...own.map((each) => each.minutes));
@@ -20,8 +23,7 @@ export function describeEvidence(all: readonly Contended[], claimed: readonly Co
     const name = load.length > 40 ? 'the heaviest load that held' : load;
     const time = `${formatDuration(minutes)}${isNamed ? ` under ${name}` : own.length > 1 ? ' per case' : ''}`;
     // By the rule of three, an event that did not occur in a time T has a rate below 3/T, with 95 % confidence.
-    const bound =
-      minutes > 3 ? `${formatRate(180 / minutes)} per hour` : `${formatRate(3 / minutes)} per minute`;
+    const bound = `${formatRate((3 * unit.minutes) / minutes)} per ${unit.name}`;
     return obstacle === null
       ? `With no ${eventOf(own)} in ${time}, the rate is below ${bound} with 95 % confidence.`
       : `A test of ${time} rules out no rate of ${eventOf(own)}s, because ${obstacle}.`;
@@ -31,7 +33,7 @@ export function describeEvidence(all: readonly Contended[], claimed: readonly Co
 /** Says why a case without a false election bounds no rate from above, or returns null. */
 function whyNoBound(each: Contended): string | null {
   const { limitation } = each;
-  if (limitation !== null && limitation !== 'followersOnly')
+  if (limitation !== null && (limitation !== 'followersOnly' || hasMissedLeader(each)))
     return describeLimitation(limitation, 'the load');
   return isExact([each]) ? null : 'polling can miss them';
 }

@@ -1,4 +1,5 @@
 /** Arranges the cases of a `stress` sweep by load and option value, and charts their false elections. */
+import { rateUnitOf, type RateUnit } from '../../lab/result/observed-time.js';
 import { caseFindings } from '../../lab/verdict/findings.js';
 import { reasonSuffix } from '../../lab/verdict/words.js';
 import { formatRate } from '../../base/text/format.js';
@@ -89,14 +90,16 @@ export function describeValue(option: string, value: Value): string {
 }
 
 export function gridChart({ option, values, rows }: Grid): Block {
-  const tiled = rows.map(({ label, cases }) => ({ label, tiles: cases.map(tileOf) }));
-  const texts = new Set(tiled.flatMap(({ tiles }) => tiles.map(({ text }) => text)));
   const all = rows.flatMap(({ cases }) => cases.filter((each) => each !== undefined));
+  const unit = rateUnitOf(all.map(({ of }) => of));
+  const tiled = rows.map(({ label, cases }) => ({ label, tiles: cases.map((each) => tileOf(each, unit)) }));
+  const texts = new Set(tiled.flatMap(({ tiles }) => tiles.map(({ text }) => text)));
   const isOutside = areSystems(all);
   const failures = new Set(
-    all.filter((each) => tileOf(each).text === 'broke').flatMap((each) => each.failures[0]?.what ?? []),
+    all.filter((each) => tileOf(each, unit).text === 'broke').flatMap((each) => each.failures[0]?.what ?? []),
   );
   const notes = [
+    ...(all.some(({ falseElections }) => falseElections > 0) ? ['The count is in parentheses.'] : []),
     'A rate of 0 does not show that clients were served; the table does.',
     ...(failures.size > 0 ? [`broke: the case ${[...failures].join(', or ')}.`] : []),
     ...(texts.has('0*') ? ['0*: none, but the load did not take effect.'] : []),
@@ -104,7 +107,7 @@ export function gridChart({ option, values, rows }: Grid): Block {
   ];
   return {
     type: 'grid',
-    title: `${isOutside ? 'Interruptions' : 'False elections'} per minute`,
+    title: `${isOutside ? 'Interruptions' : 'False elections'} per ${unit.name}`,
     note: notes.join(' '),
     x: `${optionWords(option).words}${option.endsWith('Ms') ? ' in ms' : ''}`,
     y: 'Contention',
@@ -113,7 +116,7 @@ export function gridChart({ option, values, rows }: Grid): Block {
   };
 }
 
-function tileOf(each: Contended | undefined): Tile {
+function tileOf(each: Contended | undefined, unit: RateUnit): Tile {
   if (each === undefined) return { value: null, text: '–', about: 'not measured' };
   const { name, verdict, minutes, suspicions, falseElections, counting, stoppedServing } = each;
   const withoutRate = (text: string, why: string): Tile => ({ value: null, text, about: `${name}: ${why}` });
@@ -130,11 +133,11 @@ function tileOf(each: Contended | undefined): Tile {
   if (finding?.type === 'notTested' || finding?.type === 'allRejected') return tile('untested');
   if (verdict === 'ineffective') return withoutRate('0*', 'the load did not take effect');
   if (verdict === 'broke' && (each.failures.length > 0 || falseElections === 0)) return tile('broke');
-  const value = falseElections === 0 ? 0 : falseElections / minutes;
+  const value = falseElections === 0 ? 0 : (falseElections * unit.minutes) / minutes;
   const about = `${name}: ${describeCount([each])}`;
   return {
     value,
-    text: `${counting === 'exact' ? '' : '≥'}${formatRate(value)}`,
+    text: `${counting === 'exact' ? '' : '≥'}${formatRate(value)}${falseElections === 0 ? '' : ` (${falseElections})`}`,
     about,
     election: suspicions.toSorted(worstFirst)[0],
   };

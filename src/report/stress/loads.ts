@@ -3,7 +3,7 @@
  * is not on the leader, and a slow leader that keeps its role.
  */
 import { perNodeContention } from '../../lab/contention/declared-load.js';
-import { hasLeftLeader } from '../../lab/result/loads.js';
+import { hasMissedLeaderByChance, loadsThatLeftLeader } from '../../lab/result/loads.js';
 import type { Run } from '../../lab/result/run.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
 import { caseAlert } from '../findings/alerts.js';
@@ -73,7 +73,7 @@ export function leftLeaderNote(cases: readonly Contended[]): Block[] {
   const left = cases.filter(({ of }) => hasFinding(of, 'leftLeader'));
   if (left.length === 0) return [];
   const shares = left
-    .flatMap(({ loads }) => loads.flat().filter(hasLeftLeader))
+    .flatMap(({ of }) => loadsThatLeftLeader(of))
     .map(({ ledMs, othersLedMs }) => Number(othersLedMs) / (Number(ledMs) + Number(othersLedMs)));
   const text = `The load left the leader (${brieflyListed(contentionsOf(left))}): a node without the load led for ${percent(Math.max(...shares))} of a run. To load every leader, use ${perNodeFlag(left)}.`;
   return caseAlert(left, ['leftLeader'], text);
@@ -81,9 +81,21 @@ export function leftLeaderNote(cases: readonly Contended[]): Block[] {
 
 /** Says why a sweep of timeouts does not judge by a load on followers. */
 export function followersOnlyNote(cases: readonly Contended[]): Block[] {
-  const spared = cases.filter((each) => each.limitation === 'followersOnly');
+  const spared = cases.filter((each) => each.limitation === 'followersOnly' && !hasMissedLeader(each));
   const text = `A load on followers (${brieflyListed(contentionsOf(spared))}) confirms no timeout, because a loaded node can become the leader. To test that, use ${perNodeFlag(spared)}.`;
   return spared.length === 0 ? [] : [say(text)];
+}
+
+/** Says that a run was too short for a random pause to hit the leader. */
+export function missedLeaderNote(cases: readonly Contended[]): Block[] {
+  const spared = cases.filter(hasMissedLeader);
+  const text = `No pause hit a leader in a run of ${brieflyListed(contentionsOf(spared))}, so it confirms no timeout. Use a longer \`--duration\`, or \`@current-leader\`.`;
+  return spared.length === 0 ? [] : [say(text)];
+}
+
+/** Whether chance has kept every pause of a run from the leader. */
+export function hasMissedLeader({ limitation, loads }: Contended): boolean {
+  return limitation === 'followersOnly' && loads.flat().some(hasMissedLeaderByChance);
 }
 
 /** Suggests `slowLeaderHandover` if a loaded leader kept its role while writes were slow, and no case has the rule. */
@@ -131,5 +143,6 @@ function meanOf(values: readonly (number | null)[]): number {
 /** Qualifies the claim that these cases had no false election. */
 export function loadCaveat(quiet: readonly Contended[]): string {
   if (quiet.every(hadSharedPause)) return ', but all nodes paused together';
+  if (quiet.some(hasMissedLeader)) return ', but a load missed the leader';
   return quiet.some((each) => each.limitation === 'leftLeader') ? ', but a load left the leader' : '';
 }

@@ -96,7 +96,8 @@ function chartOf({ name, of, runs }: Contended, { run, series, timeouts, duratio
 }
 
 /** Even without a false election, the longest stall shows which thread came closest to causing one. */
-function effectsTable({ runs }: Contended): Block {
+function effectsTable({ runs, of }: Contended): Block {
+  if (of.cell.engine === 'simulation') return say(runs.map(({ evidence }) => `Load: ${evidence}.`).join(' '));
   return {
     type: 'table',
     head: ['Run', 'longest stall', 'measured effect'],

@@ -3,7 +3,7 @@ import {
   closestCall,
   describeLosses,
   eventOf,
-  falseElectionsOf,
+  totalFalseElections,
   isTested,
   loadPhrase,
   type Contended,
@@ -68,7 +68,7 @@ export function systemSetting(name: string, cases: readonly Contended[]): Settin
 export function withEquals(choice: Setting, all: readonly Setting[], stable: readonly Setting[]): Setting {
   const peers = all.filter(({ timeoutMs }) => timeoutMs === choice.timeoutMs);
   const outcomeOf = (each: Setting): string | number | null =>
-    failureOf(each) ?? (falseElectionsOf(each.cases) || missingMarginOf(each));
+    failureOf(each) ?? (totalFalseElections(each.cases) || missingMarginOf(each));
   const equals = peers.filter(
     (each) => stable.includes(each) === stable.includes(choice) && outcomeOf(each) === outcomeOf(choice),
   );
@@ -85,9 +85,22 @@ export function withEquals(choice: Setting, all: readonly Setting[], stable: rea
   };
 }
 
+/** Returns the stable settings: nothing speaks against them, or against a longer timeout of the same variant. */
+export function stableAmong<Each extends Setting>(settings: readonly Each[]): Each[] {
+  return settings.filter((setting) =>
+    settings
+      .filter(
+        (other) =>
+          other === setting ||
+          (other.variant === setting.variant && (other.timeoutMs ?? 0) > (setting.timeoutMs ?? Infinity)),
+      )
+      .every((each) => instabilityOf(each) === null),
+  );
+}
+
 /** Says why a setting is not stable, as a predicate, or returns null. */
 export function instabilityOf(setting: Setting): string | null {
-  const count = falseElectionsOf(setting.cases);
+  const count = totalFalseElections(setting.cases);
   return (
     failureOf(setting) ??
     (count > 0 ? `still had ${describeLosses(setting.cases)}` : missingMarginOf(setting))
@@ -104,7 +117,7 @@ export function failureOf({ cases, others, isComplete }: Setting): string | null
 
 /** Says why a longer run would have false elections that the count under the loads does not show, or returns null. */
 export function missingMarginOf({ cases, others }: Setting): string | null {
-  const broken = others.find((each) => falseElectionsOf([each]) > 0);
+  const broken = others.find((each) => totalFalseElections([each]) > 0);
   if (broken !== undefined) return `had ${eventOf(others)}s ${placeOf(broken)}`;
   if ([...cases, ...others].some(({ inRecovery }) => inRecovery > 0))
     return 'had false elections in the recovery';

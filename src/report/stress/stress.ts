@@ -14,6 +14,7 @@ import { aboutCases, onPage, say, type Block, type Report } from '../blocks.js';
 import { severalLeadersWarnings, stoppedWarnings, untestedWarnings } from '../findings/load-warnings.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, describeFault, unelectedAlert } from '../setup/conditions.js';
+import { pauseDescriptions } from '../setup/pauses.js';
 import { renderText } from '../render/text.js';
 import { timesTable } from '../shared.js';
 import {
@@ -25,9 +26,16 @@ import {
   worstFirst,
   type Contended,
 } from './cases.js';
+import { confirmation } from './confirmation.js';
 import { gridChart, gridOf, timeoutOption } from './grid.js';
 import { ladderCharts } from './ladder.js';
-import { followersOnlyNote, leftLeaderNote, sharedPauseNotes, slowLeaderNote } from './loads.js';
+import {
+  followersOnlyNote,
+  leftLeaderNote,
+  missedLeaderNote,
+  sharedPauseNotes,
+  slowLeaderNote,
+} from './loads.js';
 import { runBlocks } from './runs.js';
 import { figureTable } from './table.js';
 import { severalLeadersVerdict, verdictBlocks } from './verdict.js';
@@ -71,9 +79,14 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
     ...onPage(...aboutCases(plannedFaults, latencyCharts(faulted, result.machine.cores))),
     ...differencesTable(sweep),
   ];
+  const pauses = pauseDescriptions(measured.map(({ of }) => of));
+  // A simulated verdict rests on nothing but its pauses, so it always shows them.
+  const isSimulated = result.cells.every(({ cell }) => cell.engine === 'simulation');
   const answer = [
     ...(several === null ? headline : [several]),
     ...(isAboutLatency ? latency : [...table, ...latency]),
+    ...(isSimulated ? pauses : []),
+    ...missedLeaderNote(measured),
   ];
   const remarks = [
     ...jitterNote(result.cells),
@@ -83,6 +96,7 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
     ...(areSystems(cells) ? [] : causeNote(measured)),
     ...slowLeaderNote(measured),
     ...retryNotes(faulted),
+    ...(isSimulated ? [] : pauses),
   ];
   const withoutFaults = planned.filter(({ cell }) => cell.fault === null);
   return {
@@ -113,6 +127,7 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
       ),
       ...others,
       ...conditions(result),
+      ...confirmation(result.cells),
     ],
   };
 }
@@ -128,7 +143,7 @@ function withRemarks(answer: readonly Block[], remarks: readonly Block[], result
   const blocks = [...answer];
   for (const remark of remarks) {
     const lines = renderText({ blocks: [...blocks, remark, ...coverage] }).split('\n');
-    blocks.push({ ...remark, pageOnly: lines.length > maxLines });
+    blocks.push({ ...remark, pageOnly: remark.pageOnly === true || lines.length > maxLines });
   }
   return blocks;
 }

@@ -5,7 +5,7 @@ import { inMs, listed } from '../../base/text/format.js';
 import {
   contentionsOf,
   describeCount,
-  falseElectionsOf,
+  totalFalseElections,
   formatCount,
   isExact,
   isTested,
@@ -20,6 +20,7 @@ import {
   instabilityOf,
   missingMarginOf,
   settingsOf,
+  stableAmong,
   withEquals,
   type Setting,
 } from './settings.js';
@@ -50,9 +51,7 @@ export function sweepVerdict(all: readonly Contended[], grid: Grid, isComplete: 
       : [...(loads.length > 1 ? [` under ${loads.length} loads`] : []), '']),
   ];
   const fixed = settings.filter(({ timeoutMs }) => timeoutMs !== null);
-  const stable = fixed.filter(({ variant }, at) =>
-    fixed.slice(at).every((each) => each.variant !== variant || instabilityOf(each) === null),
-  );
+  const stable = stableAmong(fixed);
   // The setting that stability alone would select is the one that another has to beat.
   const choice = stable[0] ?? fixed.at(-1);
   if (choice === undefined)
@@ -111,7 +110,7 @@ function complaintOf({ cases }: Setting): string | null {
 function marginNotes(choice: Setting, shorter: readonly Setting[]): string[] {
   const next = shorter.findLast(({ variant }) => variant === choice.variant);
   return [
-    ...(next === undefined || falseElectionsOf(next.cases) > 0
+    ...(next === undefined || totalFalseElections(next.cases) > 0
       ? []
       : [`A timeout of ${next.name} ${instabilityOf(next)}.`]),
     ...(choice.cases.some(({ gapShare }) => gapShare === null) ? [unknownMargin] : []),
@@ -143,7 +142,7 @@ export function clientVerdict(
   const better = settings
     .filter((each) => failureOf(each) === null && beatenBy(each) !== undefined)
     .filter((each) => each.timeoutMs === null || missingMarginOf(each) === null)
-    .toSorted((a, b) => falseElectionsOf(a.cases) - falseElectionsOf(b.cases));
+    .toSorted((a, b) => totalFalseElections(a.cases) - totalFalseElections(b.cases));
   const best =
     better.find((each) => !better.some(({ service }) => servesBetter(service, each.service))) ?? better[0];
   const rival = best && beatenBy(best);
@@ -165,14 +164,14 @@ export function clientVerdict(
       ...places.map((place) => `Clients did best${place} with ${name} (${figures}).`),
       `Clients did best with ${winners.length === 1 ? 'one' : winners.length} of ${settings.length} settings (${figures}).`,
     ],
-    held: falseElectionsOf(cases) === 0 ? cases : [],
+    held: totalFalseElections(cases) === 0 ? cases : [],
   };
 }
 
 /** Whether two settings had equally many false elections, and neither served clients clearly better. */
 function areEqual(a: Setting, b: Setting): boolean {
   return (
-    falseElectionsOf(a.cases) === falseElectionsOf(b.cases) &&
+    totalFalseElections(a.cases) === totalFalseElections(b.cases) &&
     !servesBetter(a.service, b.service) &&
     !servesBetter(b.service, a.service)
   );

@@ -1,4 +1,5 @@
 /** The table of the `stress` report, with one row for each case. */
+import { isSimulatedControl } from '../../lab/model/cell.js';
 import { appliesTo, runFigures, valueInCase } from '../../lab/result/run-figures.js';
 import { faultsHide } from '../../lab/verdict/words.js';
 import { formatRate } from '../../base/text/format.js';
@@ -87,13 +88,14 @@ export function figureTable(cells: readonly Contended[], grid: Grid | null): Blo
   const swept = grid === null ? [] : [headOf(grid.option)];
   const head = ['Contention', ...swept, ...shown.map((column) => column.head)];
   const rows =
-    grid?.rows.flatMap(({ label, cases }) =>
-      cases.flatMap((each, at) =>
+    grid?.rows.flatMap(({ label, cases }) => {
+      const own = cases.flatMap((each, at) =>
         each !== undefined && cells.includes(each)
           ? [[label, formatValue(grid.values[at] ?? null), ...figuresOf(each)]]
           : [],
-      ),
-    ) ?? cells.map((each) => [each.name, ...figuresOf(each)]);
+      );
+      return cases.every((each) => each && isSimulatedControl(each.of.cell)) ? mergedIfEqual(own) : own;
+    }) ?? cells.map((each) => [each.name, ...figuresOf(each)]);
   // The share of acknowledged writes says nothing unless a write failed.
   const pageOnlyParts = shown
     .filter(({ of, omitted }) => omitted === 'always' || cells.every((each) => of(each) === '100 %'))
@@ -109,6 +111,13 @@ export function figureTable(cells: readonly Contended[], grid: Grid | null): Blo
     glossary: [...shown.map(({ meaning }) => meaning).filter((text) => text !== ''), ...remarks].join(' '),
     ...(notes.length > 0 && { note: notes.join(' ') }),
   };
+}
+
+/** Simulated controls often have the same figures for every value of an option, and then share one row. */
+function mergedIfEqual(rows: readonly string[][]): string[][] {
+  const [[label, , ...figures] = []] = rows;
+  const areEqual = rows.length > 1 && rows.every((row) => String(row.slice(2)) === String(figures));
+  return areEqual ? [[`${label} (${rows.length} cases)`, '', ...figures]] : [...rows];
 }
 
 /** Returns the width that a table needs if only its head wraps. */

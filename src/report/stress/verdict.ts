@@ -8,7 +8,7 @@ import {
   areSystems,
   closestCall,
   contentionsOf,
-  falseElectionsOf,
+  totalFalseElections,
   isExact,
   loadPhrase,
   withoutControls,
@@ -16,7 +16,7 @@ import {
 } from './cases.js';
 import { describeEvidence } from './evidence.js';
 import { gridOf, timeoutOption, type Grid } from './grid.js';
-import { laddersOf } from './ladder.js';
+import { laddersOf, type Ladder } from './ladder.js';
 import { systemSetting, type Setting } from './settings.js';
 import { thresholdOf } from './threshold.js';
 import { counted } from '../words.js';
@@ -36,9 +36,10 @@ export function verdictBlocks(cases: readonly Contended[], grid: Grid | null, re
   const margin = call === null ? [] : [`The margin was small: ${call.text}.`];
   const evidence = describeEvidence(cases, claimed);
   // A headline that only counts false elections promises nothing that needs evidence.
-  const isPromise = claimed.length > 0 || falseElectionsOf(cases) === 0;
+  const isPromise = claimed.length > 0 || totalFalseElections(cases) === 0;
   const method = isPromise ? [] : [...evidence];
-  if (evidence.length > 0 && isExact(cases) && cases.some(({ minutes }) => minutes < 180))
+  const isShort = ({ minutes, of }: Contended): boolean => minutes < 180 && of.cell.engine !== 'simulation';
+  if (evidence.length > 0 && isExact(cases) && cases.some(isShort))
     method.push('`--duration 1h --runs 3` can show a rate below 1 per hour.');
   if (sweepsTimeout && claimed.length > 0 && !areSystems(cases))
     method.push('`advise` allows for rarer stalls, so it may recommend a longer timeout.');
@@ -72,20 +73,27 @@ function verdictOf(cases: readonly Contended[], grid: Grid | null, { complete, m
   const ladders = laddersOf(cases, machine.cores);
   if (ladders[0]?.cases.length === cases.length) return thresholdOf(ladders[0]) ?? countVerdict(cases);
   const verdict = (grid && sweepVerdict(cases, grid, complete)) ?? countVerdict(cases);
-  const thresholds = (ladders.length > maxLadders ? [] : ladders).flatMap((ladder) => {
+  const thresholds = thresholdLines(ladders);
+  return {
+    ...verdict,
+    parts: thresholds.map(({ text }) => text),
+    claimed: [...(verdict.stable?.cases ?? []), ...thresholds.flatMap(({ claimed }) => claimed)],
+  };
+}
+
+/** Words the threshold of each ladder, with the setting to which it applies. */
+export function thresholdLines(
+  ladders: readonly Ladder[],
+): { readonly text: string; readonly claimed: readonly Contended[] }[] {
+  return (ladders.length > maxLadders ? [] : ladders).flatMap((ladder) => {
     const threshold = thresholdOf(ladder);
     if (threshold === null) return [];
     // The last wording names no load.
     const texts = threshold.wordings
       .slice(0, -1)
       .map((text) => `${ladder.setting && `With ${ladder.setting}: `}${text}`);
-    return { ...threshold, text: inTwoLines(...texts) };
+    return { claimed: threshold.claimed, text: inTwoLines(...texts) };
   });
-  return {
-    ...verdict,
-    parts: thresholds.map(({ text }) => text),
-    claimed: [...(verdict.stable?.cases ?? []), ...thresholds.flatMap(({ claimed }) => claimed)],
-  };
 }
 
 /** Returns a headline that compares several systems, and then the verdict of each. */

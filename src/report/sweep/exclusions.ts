@@ -1,8 +1,7 @@
-/** Decides which cases a sweep compares, and counts the false elections that it names beside a difference. */
+/** Decides which cases a sweep compares. */
 import { latencySummary } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { caseFindings, type MatchedRule } from '../../lab/verdict/findings.js';
-import { lostLeadersOf, unplannedTerms } from '../../lab/verdict/stability.js';
 
 /** Whether a finding keeps a case out of the comparison. False elections do not, because any busy machine has some. */
 export function isExcluded(measured: CellResult): boolean {
@@ -12,11 +11,6 @@ export function isExcluded(measured: CellResult): boolean {
 /** Whether a case has samples, and no finding excludes it. */
 export function isComparable(measured: CellResult): boolean {
   return (measured.throughput.length > 0 || latencySummary(measured) !== null) && !isExcluded(measured);
-}
-
-/** Counts the elections that no injected fault caused. */
-export function countFalseElections(measured: CellResult): number {
-  return unplannedTerms(measured).reduce((sum, terms) => sum + terms, lostLeadersOf(measured));
 }
 
 /** Names what the cases with these findings are not. */

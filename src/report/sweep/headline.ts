@@ -1,13 +1,14 @@
 /** Words what a sweep shows, whatever its options and its figure. */
-import { counted, formatRate, listed, percent } from '../../base/text/format.js';
+import { counted, listed, percent } from '../../base/text/format.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
 import type { Difference } from '../../lab/result/difference.js';
+import { falseElectionsOf } from '../../lab/result/false-elections.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';
 import { lossNoun } from '../../lab/verdict/words.js';
 import { onPage, say, type Block } from '../blocks.js';
-import { countFalseElections, isComparable, isExcluded } from './exclusions.js';
+import { isComparable, isExcluded } from './exclusions.js';
 import { formatRatio, tieShare } from './medians.js';
 import {
   effectsOf,
@@ -25,7 +26,7 @@ import { phraseOf, valuesOf } from './swept-options.js';
 import { formatTails } from './tail-figures.js';
 import { isTailExceededBy, type TailDifference } from '../../lab/result/tails.js';
 import { hasKeptLeader } from '../../lab/result/kept-leader.js';
-import { hasRate, isUntestedZero, rateOf } from '../false-election-rate.js';
+import { formatRunLengths, hasRate, isUntestedZero } from '../false-election-rate.js';
 import { formatRange } from '../words.js';
 
 /** Returns the headline for the first comparison of a sweep, and a sentence for each other one. */
@@ -49,15 +50,18 @@ export function sweepHeadline(sweep: ComparedSweep): Block[] {
 /** Returns the clauses on false elections and on excluded cases. The table says which cases had false elections. */
 export function describeDefects({ cells }: ComparedSweep): string {
   // The time of the stable cases would dilute the rate.
-  const unstable = cells.filter((each) => countFalseElections(each) > 0);
-  const elections = unstable.reduce((sum, each) => sum + countFalseElections(each), 0);
+  const unstable = cells.filter((each) => falseElectionsOf(each).count > 0);
+  const elections = unstable.reduce((sum, each) => sum + falseElectionsOf(each).count, 0);
   // Polling can miss a system's change of leader.
   const bound = cells.some(({ cell }) => cell.system) ? 'at least ' : '';
   const kept = cells.filter(hasKeptLeader).length;
   const excluded = cells.filter(isExcluded).length - kept;
   const rated = cells.filter(hasRate).filter((each) => !isUntestedZero(each));
   const losses = unstable.every(hasRate)
-    ? `${formatRange(rated.map(rateOf), formatRate)} false elections per hour`
+    ? `${formatRange(
+        rated.map((each) => falseElectionsOf(each).count),
+        String,
+      )} false elections in ${formatRunLengths(rated)}`
     : `${bound}${counted(elections, lossNoun(cells))}${inObservedTime(unstable)}`;
   return (
     (elections === 0 ? '' : `; ${losses}`) +

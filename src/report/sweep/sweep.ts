@@ -3,7 +3,7 @@ import { latencySummary } from '../../lab/result/latency.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { listed } from '../../base/text/format.js';
 import { caseAlert } from '../findings/alerts.js';
-import { caseDetails } from '../bench/bench.js';
+import { caseDetails, pausesOfBenchmark } from '../bench/bench.js';
 import { isChart, onPage, say, type Block, type Chart, type Report } from '../blocks.js';
 import { loadWarnings } from '../findings/load-warnings.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
@@ -22,7 +22,8 @@ import { jitterNote } from './jitter-note.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
 import { hasKeptLeader } from '../../lab/result/kept-leader.js';
 import { tradeCharts } from './trade-chart.js';
-import { tradeHint, withTradeFirst } from './trade.js';
+import { simulatedVerdict } from './simulated-verdict.js';
+import { tradeHint } from './trade.js';
 
 /** With more cases, each gets only its tables and timelines, because drawing their charts would take minutes. */
 const maxChartedCases = 60;
@@ -39,6 +40,8 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
     'Client write outage, ms',
     cells.map(({ cell, summary }) => [cell.name, summary.outageMs]),
   );
+  const subtitle = say(describeFault(cells), 'quiet');
+  const { opening, ending } = simulatedVerdict(sweep, result, latencyHeadline(sweep), subtitle);
   const rows = cells.map((of) => ({ of, latency: latencySummary(of) }));
   return {
     title: `${titleOf(fault)} (${counted(cells.length, 'benchmark case')})`,
@@ -47,13 +50,9 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
       ...unelectedAlert(result),
       ...loadWarnings(result),
       ...casesWithoutLeader(cells),
-      ...withTradeFirst(sweep, latencyHeadline(sweep)).toSpliced(
-        1,
-        0,
-        say(describeFault(cells), 'quiet'),
-        ...tradeCharts(sweep),
-      ),
+      ...opening.toSpliced(2, 0, ...tradeCharts(sweep)),
       ...table,
+      ...pausesOfBenchmark(cells),
       ...tradeHint(sweep),
       ...jitterNote(cells),
       ...latencyCharts(cells, result.machine.cores),
@@ -75,6 +74,7 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
         };
       }),
       ...conditions(result),
+      ...ending,
     ],
   };
 }

@@ -1,11 +1,11 @@
 /** Builds the tables of a sweep: one row for each case, and for the page every difference in full. */
 import { formatRate } from '../../base/text/format.js';
+import { falseElectionsOf } from '../../lab/result/false-elections.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { lossNoun } from '../../lab/verdict/words.js';
 import { onPage, type Block } from '../blocks.js';
 import { digits, formatDifference, percent } from '../words.js';
-import { countFalseElections } from './exclusions.js';
 import { keyColumnsOf, type Column } from './option-columns.js';
 import { effectOf, isOfCampaign, isOutweighed, pairsLevel, type ComparedSweep, type Pair } from './pairs.js';
 import { largestGrowth } from './phase-growth.js';
@@ -34,20 +34,19 @@ export function sweepTable(
     ...figures,
     differenceColumn(sweep),
     hasRates
-      ? ['false elections/h', formatHourly]
-      : [`${lossNoun(sweep.cells)}s`, (each) => String(countFalseElections(each) || '')],
+      ? ['false elections', formatHourly]
+      : [`${lossNoun(sweep.cells)}s`, (each) => String(falseElectionsOf(each).count || '')],
   ]);
   const pageOnlyParts = [...(parts.pageOnlyParts ?? [])];
   for (const head of expendable) if (widthOf(table, pageOnlyParts) > terminalWidth) pageOnlyParts.push(head);
   return { ...table, ...parts, pageOnlyParts };
 }
 
-/** A case on threads has no run of its own for a rate, and shows its count. */
+/** Formats a count with its rate. A case on threads has no run of its own for a rate, and shows its time. */
 function formatHourly(measured: CellResult): string {
-  if (isWatched(measured)) return formatRate(rateOf(measured));
-  return measured.cell.engine === 'simulation'
-    ? '–'
-    : `${countFalseElections(measured)}${inObservedTime([measured])}`;
+  const { count, counting } = falseElectionsOf(measured);
+  if (isWatched(measured)) return count === 0 ? '0' : `${count} (${formatRate(rateOf(measured))}/h)`;
+  return counting === 'unknown' ? '–' : `${count}${inObservedTime([measured])}`;
 }
 
 /** Leaves out the columns that are empty. */

@@ -2,7 +2,13 @@
  * The actor is one node on its thread. This file connects the node's ports, timers, store and state machine to its
  * mailbox, and closes them at the end. `mailbox-loop.ts` processes the mailbox; read that file first.
  */
-import { NodeClock, nodeEventLoop, idleTickMsFor, tickMsFor } from '../../base/time/clock.js';
+import {
+  NodeClock,
+  nodeEventLoop,
+  countedStallMsFor,
+  idleTickMsFor,
+  tickMsFor,
+} from '../../base/time/clock.js';
 import { ElectorateError } from '../../base/errors.js';
 import { failureOf } from '../../base/failure.js';
 import { maxApplyLag } from '../../base/limits.js';
@@ -132,7 +138,7 @@ class Actor {
     this.#clock = new NodeClock(
       loop,
       tickMsFor(heartbeatMs),
-      rules.runningClock,
+      countedStallMsFor(init.options),
       (fromMs, untilMs) => this.#stallReporter.record(fromMs, untilMs),
       (hasStalled) => {
         // Under a scarce quota, more ticks would cause the very stalls that they measure. An election needs them.

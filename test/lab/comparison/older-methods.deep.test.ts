@@ -99,12 +99,12 @@ test('against the older schedule of a load, a case is neither worse nor better',
 });
 
 test('a figure under another dose does not look like one without a difference', (t) => {
-  const { cells } = compareCases(
+  const comparison = compareCases(
     [resultWith(present(following, 200))],
     [resultWith(scheduled(following, 50))],
     0,
   );
-  t.regex(JSON.stringify(overviewTable(cells)), /"not judged"/u);
+  t.regex(JSON.stringify(overviewTable(comparison)), /"not judged"/u);
 });
 
 test('regression: another dose excuses no fault without a new leader', (t) => {

@@ -39,3 +39,9 @@ test('a pause after the run is no evidence that the load took effect', async (t)
   ] as const)
     t.like((await around(pauses)).verify({ text: 'hog', exerted: true, evidence: '' }), { exerted });
 });
+
+test('regression: pauses in a random order need not reach every node within the run', async (t) => {
+  const text = 'hog:400/~5000@all';
+  const last = await around([pause(10, 400, { text }), pause(1010, 1400, { text, turn: 1 })]);
+  t.like(last.verify({ text, exerted: true, evidence: '' }), { exerted: true });
+});

@@ -80,3 +80,15 @@ test.serial('a stress run is read and explained like any other result', async (t
   if (quiet === undefined || election === undefined) return t.fail('no leader was lost');
   t.regex(explain(election, quiet).sentence, /\.$/);
 });
+
+test.serial('a run on threads counts its pauses, and those that hit the leader', async (t) => {
+  const { cells } = await stress({
+    contentions: ['hog:1/~9@all'],
+    durationMs: 3000,
+    clients: 0,
+    cluster: { nodes: 3, electionTimeoutMs: 5000, seed: 1 },
+  });
+  const { all = 0, onLeader = 0 } = cells[1]?.runs[0]?.loads?.[0]?.pauseCounts ?? {};
+  // A stall of the machine leaves pauses out.
+  t.true(all > 0 && all < 1300 && onLeader > 0 && onLeader < all, `${onLeader} of ${all}`);
+});

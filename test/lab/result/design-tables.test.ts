@@ -50,7 +50,7 @@ for (const [design, scope] of Object.entries(modelScopes))
   test(`the reference has the scope of the model ${design}`, (t) => {
     const entries = columnOf('Condition', design).map(([label, text]) => [
       label,
-      label.endsWith('up to') ? valueOf(text, 1) : namesIn(text),
+      /up to$|heartbeats$/u.test(label) ? valueOf(text, 1) : namesIn(text),
     ]);
     t.deepEqual(Object.fromEntries(entries), {
       'Every fault but': faultNames.filter((fault) => !scope.faults.includes(fault)),
@@ -60,5 +60,6 @@ for (const [design, scope] of Object.entries(modelScopes))
       'Store delay, up to': scope.maxStoreDelay,
       'Loads without clients': scope.loads,
       'Loads with clients': scope.loadsWithClients,
+      'Pauses differ from T by, in heartbeats': scope.uncertainHeartbeats,
     });
   });

@@ -50,3 +50,21 @@ test.serial(
     t.true(Number(measured?.droppedTrials) > 0 && Number(measured?.summary.falseElections) > 0);
   },
 );
+
+test.serial(
+  'regression: even the first fault of a short turn meets an adaptive timeout that has settled',
+  async (t) => {
+    const { cells } = await runExperiment('bench', [
+      {
+        contention: 'hog:200/1500@all',
+        elections: 4,
+        cluster: { nodes: 3, electionTimeoutMs: 'adaptive', seed: 1 },
+      },
+    ]);
+    const [first] = cells[0]?.elections.filter(isFaultInduced) ?? [];
+    t.true(
+      Number(first?.atMs) > 5000 && Number(first?.electedMs) > 250,
+      `${first?.electedMs} ms at ${first?.atMs}`,
+    );
+  },
+);

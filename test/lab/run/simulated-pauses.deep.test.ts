@@ -1,5 +1,6 @@
 /** Benchmarks under pauses in virtual time, against known answers. */
 import test from 'ava';
+import { stress } from '../../../src/lab/experiments/stress.js';
 import { faultNames, faults } from '../../../src/lab/model/faults.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
@@ -70,7 +71,7 @@ test.serial('a duration without a load leaves the seeded elections as they are',
     await simulated({ elections: 5, durationMs: 90_000 }),
   ];
   t.deepEqual(long.elections, brief.elections);
-  t.deepEqual(long.stability, { durationMs: 90_000, falseElections: 0 });
+  t.like(long.stability, { durationMs: 90_000, falseElections: 0 });
 });
 
 test.serial('writes act as heartbeats, also beyond the first snapshots', async (t) => {
@@ -154,3 +155,146 @@ test.serial('a run of a week reports its progress, and keeps its count after an 
   t.false(complete);
   t.true(durationMs > 6000 && durationMs < 1e8 && Math.abs(falseElections - durationMs / 1000) < 2);
 });
+
+test.serial(
+  'regression: three nodes that each freeze once a minute lose about one leader a minute',
+  async (t) => {
+    const { summary } = await simulated({
+      contention: 'stop:6000/~60000@all',
+      durationMs: 3 * 3_600_000,
+      cluster: { electionTimeoutMs: 3000 },
+    });
+    t.true(Math.abs(summary.falseElections / 3 - 63) < 13, `${summary.falseElections} in 3 hours`);
+  },
+);
+
+// The heartbeats begin anew after each pause, so the rest decides how old the last one is at the next.
+for (const periodMs of [1400, 1610, 1650, 2000])
+  test.serial(
+    `regression: pauses of 1300 ms every ${periodMs} ms cost no leader at a timeout of 1500 ms`,
+    async (t) => {
+      const options = {
+        contention: `stop:1300/${periodMs}@current-leader`,
+        cluster: { electionTimeoutMs: 1500 },
+      };
+      t.like((await simulated(options)).summary, { falseElections: 0 });
+    },
+  );
+
+for (const [design, clientIntervalMs, forMs] of [
+  ['etcd', 1000, 1000],
+  ['standard', 500, 500],
+] as const)
+  test.serial(
+    `regression: a write every ${clientIntervalMs} ms does not lock onto the disk stalls of ${design}`,
+    async (t) => {
+      const [exact = 0, random = 0] = await Promise.all(
+        ['', '~'].map(async (mark) => {
+          const { summary } = await simulated({
+            contention: `disk:${forMs}/${mark}2000@current-leader`,
+            clients: 1,
+            clientIntervalMs,
+            durationMs: design === 'etcd' ? 400_000 : 100_000,
+            cluster: { design, electionTimeoutMs: design === 'etcd' ? 500 : 150 },
+          });
+          return summary.falseElections;
+        }),
+      );
+      t.true(random > 5 && exact > random / 3 && exact < random * 3, `${exact} and ${random}`);
+    },
+  );
+
+test.serial('regression: pauses below one tick hardly slow the etcd model', async (t) => {
+  const cluster = { design: 'etcd', electionTimeoutMs: 1000, heartbeatMs: 100 } as const;
+  const { summary } = await simulated({
+    contention: 'stop:80/100',
+    fault: 'hang',
+    elections: 60,
+    durationMs: 1000,
+    cluster,
+  });
+  // The server of etcd 3.4 needs about 1,300 ms.
+  t.true(Math.abs(Number(summary.electedMs?.p50) - 1300) < 150, `${summary.electedMs?.p50}`);
+});
+
+for (const [contention, minMs] of [
+  ['hog:120/1000@all', 350],
+  ['hog:~80/~1000@all', 200],
+  ['hog:300/5000@current-leader', 600],
+] as const)
+  test.serial(
+    `regression: the trials under ${contention} have an adaptive timeout that has settled`,
+    async (t) => {
+      const cluster = { electionTimeoutMs: 'adaptive', nodes: 5 } as const;
+      const { summary } = await simulated({ contention, elections: 25, durationMs: 1000, cluster });
+      t.true(Number(summary.electedMs?.p50) > minMs, `${summary.electedMs?.p50}`);
+    },
+  );
+
+test.serial('a benchmark leaves out the false elections from which an adaptive timeout learns', async (t) => {
+  const options = { engine: 'simulation', durationMs: 20_000, clients: 0 } as const;
+  const cluster = { electionTimeoutMs: 'adaptive', nodes: 3, seed: 1 } as const;
+  const contention = 'hog:300/1000@current-leader';
+  const { stability } = await simulated({ ...options, contention, cluster });
+  t.like(stability, { durationMs: 20_000, falseElections: 0 });
+  t.is(stability?.loads?.[0]?.pauseCounts?.all, 20);
+  const { cells } = await stress({ ...options, contentions: [contention], cluster });
+  t.true(Number(cells[1]?.summary.falseElections) > 0);
+});
+
+test.serial('a handover to a preferred node is no false election', async (t) => {
+  const { stability } = await simulated({
+    contention: 'hog:2000/20000@n1',
+    durationMs: 100_000,
+    cluster: { priorities: { n1: 1 } },
+  });
+  t.like(stability, {
+    falseElections: 5,
+    loads: [{ pauseCounts: { all: 5, onLeader: 5, longestMs: 2000 } }],
+  });
+  t.true(Number(stability?.loads?.[0]?.leaderMoves) >= 9);
+});
+
+test.serial('a leader that the last pause costs counts without a successor', async (t) => {
+  // Nobody replies to the leader, and its followers take longer to elect another than the run waits.
+  const { stability } = await simulated({
+    contention: 'stop:2000/2100@n2+hog:2000/2100@n3',
+    durationMs: 2000,
+    cluster: { design: 'hashicorp', priorities: { n1: 1 }, electionJitterMs: 50_000 },
+  });
+  t.like(stability, { falseElections: 1 });
+});
+
+test.serial('a pause that outlasts the run costs its leader', async (t) => {
+  const { stability } = await simulated({
+    contention: 'stop:2000/2100@current-leader',
+    durationMs: 1000,
+  });
+  t.like(stability, { durationMs: 1000, falseElections: 1 });
+});
+
+test.serial('a periodic disk stall does not end the fault disk-stall', async (t) => {
+  const { won } = await simulated({
+    contention: 'disk:20/100',
+    fault: 'disk-stall',
+    clients: 1,
+    elections: 3,
+    durationMs: 500,
+  });
+  t.is(won.length, 3);
+});
+
+test.serial(
+  'a fault hits the leader that a pause has brought, and its latency has no earlier round',
+  async (t) => {
+    const { won } = await simulated({
+      contention: 'hog:700/2500@current-leader',
+      elections: 60,
+      durationMs: 500,
+    });
+    // The first voter leads a new cluster, and nearly every trial has a pause that deposes it.
+    t.true(won.filter(({ leader }) => leader !== 'n1').length > 25);
+    t.true(won.every(({ timeline }) => timeline?.leaders.every(({ electedMs }) => electedMs >= 0) ?? true));
+    t.true(won.every(({ timeline }) => timeline?.rounds.every(({ openedMs }) => openedMs > -100) ?? true));
+  },
+);

@@ -2,7 +2,8 @@
 import test from 'ava';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
-import { pauseLoadsOf, SimulatedPauses } from '../../../src/lab/run/simulated-pauses.js';
+import { pauseLoadsOf } from '../../../src/lab/faults/load-timing.js';
+import { SimulatedPauses } from '../../../src/lab/run/simulated-pauses.js';
 import { createWorld } from '../../../src/lab/run/simulated-world.js';
 import type { ClusterOptions } from '../../../src/index.js';
 
@@ -47,13 +48,15 @@ for (const [target, ids] of [
   });
 
 test('a simulated pause with an exact period is late by a random part of a heartbeat interval', (t) => {
-  const delaysMs = pausesOf('hog:100/1000@n1', 20_000).map(({ atMs }, period) => atMs - 1000 * period - 900);
+  const delaysMs = pausesOf('hog:100/5000@n1', 100_000).map(
+    ({ atMs }, period) => atMs - 5000 * period - 4900,
+  );
   t.true(delaysMs.every((ms) => ms >= 0 && ms <= heartbeatMs));
   t.true(Math.max(...delaysMs) - Math.min(...delaysMs) > heartbeatMs / 2);
 });
 
 test('simulated pauses that coincide on the schedule still do, also with different periods', (t) => {
-  const pauses = pausesOf('hog:100/1000@n1+stop:100/2000@n2', 10_000);
+  const pauses = pausesOf('hog:100/5000@n1+stop:100/10000@n2', 50_000);
   const startsOf = (node: string) => pauses.filter(({ id }) => id === node).map(({ atMs }) => atMs);
   t.is(startsOf('n2').length, 5);
   t.deepEqual(
@@ -91,4 +94,19 @@ for (const [options, message] of [
 ] as const)
   test(`the engine refuses ${JSON.stringify(options)}`, (t) => {
     t.throws(() => resolveCell({ engine: 'simulation', ...options }), { code: 'invalidOption', message });
+  });
+
+for (const contention of ['hog:100/3000@all', 'hog:1900/6000@all', 'hog:100/6000@all'])
+  test(`the nodes of ${contention} take turns, and the delay against locking makes none overlap`, (t) => {
+    const pauses = pausesOf(contention, 120_000);
+    t.true(pauses.every(({ atMs, forMs }, at) => atMs + forMs < (pauses[at + 1]?.atMs ?? Infinity)));
+  });
+
+for (const restMs of [100, 400, 410, 450, 900, 3900])
+  test(`regression: a simulated rest of ${restMs} ms keeps its length beside heartbeats every 400 ms`, (t) => {
+    const periodMs = 1000 + restMs;
+    t.deepEqual(
+      pausesOf(`stop:1000/${periodMs}@n1`, 4 * periodMs).map(({ atMs }) => Math.round(atMs)),
+      [0, 1, 2, 3].map((period) => restMs + period * periodMs),
+    );
   });

@@ -58,7 +58,7 @@ export function simulatedUnder(load: string, falseElections = 0, durationMs = 3_
   const { voters } = of.cell.cluster;
   const reach = { exerted: true, nodes: voters, ledMs: durationMs, othersLedMs: 0 };
   const loads = declaredLoads(load, voters).map((each) => ({ ...each, ...reach }));
-  return measuredOf({ ...of, stability: { durationMs, falseElections, loads } });
+  return measuredOf({ ...of, stability: { durationMs, falseElections, longestGapShare: 0.5, loads } });
 }
 
 /** Changes what each load did in every run. */

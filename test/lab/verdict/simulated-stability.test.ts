@@ -24,7 +24,7 @@ test('a limit on false elections takes its count or rate from the run without a 
     [lost(0), '0', true, /0 in 60 minutes .* below 3 per hour/u],
     [lost(3), '2', false, /count of 3 in 60 minutes exceeds/u],
     [lost(3), '3/h', true, /too short to confirm/u],
-    [lost(3, hourMs / 2), '5/h', false, /rate of 6 per hour exceeds/u],
+    [lost(3, hourMs / 2), '5/h', false, /rate of 6 per hour \(3 in 30 minutes\) exceeds/u],
     [lost(3), '1234/h', true, /limit of 1234 per hour\./u],
     [lost(1, 168 * hourMs), '0/min', false, /rate of 0\.000099 per minute/u],
     [unloaded, '1', false, /count of 2/u],
@@ -48,7 +48,7 @@ for (const [what, measured, inReport, inVerdict] of [
   ],
   [
     'left the leader',
-    withLoad(simulatedUnder('hog:200/1000@leader'), { othersLedMs: hourMs }),
+    withLoad(simulatedUnder('hog:200/1000@leader'), { nodes: ['n1'], othersLedMs: hourMs }),
     /left the leader.*50 %/u,
     /prove less.*left the leader/u,
   ],

@@ -231,8 +231,8 @@ test.serial('the vote log has a line for each vote given, written before it is s
 
 for (const [pauseWhileWriting, expectedMs] of [
   [false, 100],
-  // A pause counts as one tick, which is a quarter of the heartbeat interval.
-  [true, 10],
+  // A pause counts as one of etcd's ticks, which is a heartbeat interval.
+  [true, 40],
 ] as const)
   test.serial(
     `a write of 100 ms advances the running clock by ${expectedMs} ms if pauseWhileWriting is ${pauseWhileWriting}`,

@@ -1,6 +1,6 @@
 import test from 'ava';
 import * as fc from 'fast-check';
-import { NodeClock, idleTickMsFor, tickMsFor } from '../../../src/base/time/clock.js';
+import { NodeClock, countedStallMsFor, idleTickMsFor, tickMsFor } from '../../../src/base/time/clock.js';
 import { Timers } from '../../../src/runtime/actor/timers.js';
 import { coreOptions } from '../../../src/base/options/core-options.js';
 import { seeded } from '../../support/seeded.js';
@@ -14,7 +14,7 @@ function ticking(...parts: ConstructorParameters<typeof NodeClock>): NodeClock {
 }
 
 function clockOn(loop: FakeLoop): NodeClock {
-  return ticking(loop, 7.5, true, () => {});
+  return ticking(loop, 7.5, 7.5, () => {});
 }
 
 test('the running clock keeps step while its thread runs, tick by tick and in between', (t) => {
@@ -61,7 +61,7 @@ for (const finder of ['reading', 'tick'] as const) {
     test(`a stall is reported once, with its start and end, by a ${finder} (rule runningClock ${losesStalls})`, (t) => {
       const loop = new FakeLoop();
       const stalls: [fromMs: number, untilMs: number][] = [];
-      const clock = ticking(loop, 7.5, losesStalls, (...stall) => stalls.push(stall));
+      const clock = ticking(loop, 7.5, losesStalls ? 7.5 : Infinity, (...stall) => stalls.push(stall));
       loop.advance(70);
       loop.stall(9.5);
       clock.read();
@@ -76,7 +76,7 @@ for (const finder of ['reading', 'tick'] as const) {
 
 test('with rule runningClock off, both clocks stay equal through stalls', (t) => {
   const loop = new FakeLoop();
-  const clock = new NodeClock(loop, 7.5, false, () => {});
+  const clock = new NodeClock(loop, 7.5, Infinity, () => {});
   loop.stall(500);
   t.deepEqual(clock.read(), { nowMs: 1500, runningMs: 1500 });
   t.is(clock.lostMs, 0);
@@ -112,7 +112,7 @@ test('an idle clock ticks rarely; a stall counts as one short tick and ends idle
   const clock = ticking(
     loop,
     7.5,
-    true,
+    7.5,
     () => {},
     (hasStalled) => (hasStalled ? 0 : 30),
   );
@@ -140,7 +140,7 @@ function ranMs(options: ReturnType<typeof coreOptions>, silence: (loop: FakeLoop
     const clock = ticking(
       loop,
       tickMsFor(options.heartbeatMs),
-      true,
+      tickMsFor(options.heartbeatMs),
       () => {},
       (hasStalled) => (hasStalled ? 0 : idleTickMsFor(options)),
     );
@@ -198,7 +198,7 @@ test('a sleep of 100 ms that ends 4 ms late is no stall, and one that ends 6 ms 
   const clock = new NodeClock(
     loop,
     25,
-    true,
+    25,
     () => {},
     (hasStalled) => (hasStalled ? 0 : 125),
   );
@@ -210,3 +210,20 @@ test('a sleep of 100 ms that ends 4 ms late is no stall, and one that ends 6 ms 
   };
   t.deepEqual([lostAfter(104), lostAfter(106)], [0, 81]);
 });
+
+for (const [design, stallMs, countedMs] of [
+  ['etcd', 80, 80],
+  ['etcd', 500, 100],
+  ['standard', 80, 25],
+  ['vanilla', 500, 500],
+] as const)
+  test(`the running clock of ${design} counts ${countedMs} ms of a stall of ${stallMs} ms`, (t) => {
+    const loop = new FakeLoop();
+    const options = coreOptions({ design, electionTimeoutMs: 1000, heartbeatMs: 100 });
+    const stalls: number[] = [];
+    const clock = new NodeClock(loop, 25, countedStallMsFor(options), (fromMs) => stalls.push(fromMs));
+    loop.stall(stallMs);
+    t.is(clock.peek().runningMs, 1000 + countedMs);
+    t.is(clock.read().runningMs, 1000 + countedMs);
+    t.is(stalls.length, 1);
+  });

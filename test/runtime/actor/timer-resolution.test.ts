@@ -52,7 +52,7 @@ test('a node with coarse timers sees no stall while it runs, and still sees a re
   for (const tickMs of [1, 7.5, 16, 40]) {
     const loop = windowsLoop();
     const stallsMs: number[] = [];
-    const clock = new NodeClock(loop, tickMs, true, (fromMs, untilMs) => stallsMs.push(untilMs - fromMs));
+    const clock = new NodeClock(loop, tickMs, tickMs, (fromMs, untilMs) => stallsMs.push(untilMs - fromMs));
     void new Timers(loop, clock, true, () => {});
     loop.advance(1000);
     t.is(clock.read().runningMs, loop.nowMs());
@@ -66,7 +66,7 @@ test('election timers that are less than a coarse tick apart each fire on time',
   for (const afterMs of [3, 150, 158, 166]) {
     const loop = windowsLoop();
     const firedMs: number[] = [];
-    const clock = new NodeClock(loop, 7.5, true, () => {});
+    const clock = new NodeClock(loop, 7.5, 7.5, () => {});
     const timers = new Timers(loop, clock, true, () => firedMs.push(loop.nowMs()));
     const deadlineMs = loop.nowMs() + afterMs;
     timers.set({ type: 'setTimer', timer: 'election', generation: 1, deadlineMs, clock: 'running' });

@@ -19,7 +19,7 @@ interface Bench {
 /** @param tickMs null for a clock that ignores stalls and schedules no ticks on the loop */
 function bench(tickMs: number | null = null, spins = true): Bench {
   const loop = new FakeLoop();
-  const clock = tickMs === null ? stillClock(loop) : new NodeClock(loop, tickMs, true, () => {});
+  const clock = tickMs === null ? stillClock(loop) : new NodeClock(loop, tickMs, tickMs, () => {});
   const expiries: Bench['expiries'] = [];
   const timers = new Timers(loop, clock, spins, (expiry) => expiries.push({ ...expiry, atMs: loop.nowMs() }));
   return {
@@ -36,7 +36,7 @@ function bench(tickMs: number | null = null, spins = true): Bench {
 }
 
 function stillClock(loop: FakeLoop): NodeClock {
-  return new NodeClock(loop, 1e6, false, () => {});
+  return new NodeClock(loop, 1e6, Infinity, () => {});
 }
 
 const delay = fc.double({ min: 0, max: 300, noNaN: true });
@@ -238,7 +238,7 @@ test('a follower wakes only for its clock ticks, and a leader only for its heart
   const loop = new FakeLoop();
   const beat = (deadlineMs: number): void =>
     timers.set({ type: 'setTimer', timer: 'heartbeat', generation: deadlineMs, deadlineMs, clock: 'now' });
-  const clock = new NodeClock(loop, 60, true, () => {});
+  const clock = new NodeClock(loop, 60, 60, () => {});
   const timers = new Timers(loop, clock, true, ({ deadlineMs }) => beat(deadlineMs + 30));
   beat(loop.nowMs() + 30);
   loop.advance(95);

@@ -1,7 +1,7 @@
 /** The forms of `quota`, `burners` and `stop` that target nodes, and the evidence of each. */
 import { counted, inMs, listed } from '../../../base/text/format.js';
 import { prepareBurners, type IdleNeighbours } from '../burners.js';
-import { allHave, eachOf, minBusyMs, minShare, overrunOf } from '../evidence.js';
+import { allHave, eachOf, havePaused, overrunOf } from '../evidence.js';
 import type { NodeChoice } from '../level.js';
 import type { ContainerLoad, MovableLoad } from '../load-generator.js';
 import { schedulePauses, type DutyCycle } from '../../../cluster/pause-schedule.js';
@@ -89,9 +89,8 @@ export function stopOn(nodes: NodeChoice, cycle: DutyCycle): ContainerLoad {
         node: id,
         amount: (lengths[at] ?? []).reduce((sum, ms) => sum + ms, 0),
       }));
-      const expectedMs = minBusyMs(cycle, durationMs, nodes);
       return {
-        exerted: allHave(suspended, nodes, minShare * Math.min(expectedMs, durationMs)),
+        exerted: havePaused(suspended, nodes, cycle, durationMs),
         evidence: `time suspended: ${eachOf(suspended, inMs)}`,
         overrun: overrunOf(lengths.flat(), forMs),
       };

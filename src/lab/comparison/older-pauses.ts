@@ -1,0 +1,44 @@
+/** Finds the results of 1.2.0 and earlier whose figures under pauses have been corrected. No side effects. */
+import { declaredLoads } from '../contention/contentions.js';
+import { learningMs, mayDelayPauses, pauseLoadsOf } from '../faults/load-timing.js';
+import { isLoadedBench, type Cell } from '../model/cell.js';
+import { dependsOnDisks } from '../result/model-scope.js';
+import type { CellResult } from '../result/result.js';
+
+/** Returns a measurement whose pauses, ticks or adaptive timeout differed, if another has the corrected ones. */
+export function otherPausesIn(measured: readonly CellResult[]): CellResult | undefined {
+  return uncorrected(measured).find(
+    ({ cell }) =>
+      pausedInRotation(cell) ||
+      hadStretchedRests(cell) ||
+      (isLoadedBench(cell) && learningMs(cell) > 0) ||
+      (cell.cluster?.rules?.pauseWhileWriting === true && (hasLoad(cell) || dependsOnDisks(cell))),
+  );
+}
+
+/** Returns a simulation whose clients wrote at exact intervals under a load, if those of another one did not. */
+export function lockedClientsIn(measured: readonly CellResult[]): CellResult | undefined {
+  return uncorrected(measured).find(
+    ({ cell }) => cell.engine === 'simulation' && cell.clients !== null && hasLoad(cell),
+  );
+}
+
+function uncorrected(measured: readonly CellResult[]): CellResult[] {
+  const older = measured.filter(({ pauseMethod }) => pauseMethod === undefined);
+  return older.length === measured.length ? [] : older;
+}
+
+function hasLoad({ contention }: Cell): boolean {
+  return (contention ?? 'none') !== 'none';
+}
+
+function pausedInRotation({ contention }: Cell): boolean {
+  return declaredLoads(contention ?? 'none').some(
+    ({ text, selector }) => text.includes('/~') && (selector === 'all' || selector?.includes(':') === true),
+  );
+}
+
+function hadStretchedRests(cell: Cell): boolean {
+  const { engine, cluster } = cell;
+  return engine === 'simulation' && !mayDelayPauses(pauseLoadsOf(cell), cluster.voters, cluster.heartbeatMs);
+}

@@ -1,0 +1,64 @@
+/** Refuses what a stress test cannot do in virtual time, and names the command that can. */
+import { refuseOption } from '../../base/options/option-table.js';
+import { readContention } from '../contention/contentions.js';
+import { readScenarios } from '../contention/scenarios.js';
+
+interface Given {
+  readonly contentions?: readonly string[] | undefined;
+  readonly fault?: unknown;
+  readonly system?: string | undefined;
+  readonly runs?: number | undefined;
+  readonly recovery?: boolean | undefined;
+}
+
+const exampleLoad = 'stop:90/100@current-leader';
+
+/** @throws {ElectorateError} `invalidOption` */
+export function checkSimulatedStress({ contentions, fault, system, runs, recovery }: Given): void {
+  const loads = readScenarios(contentions ?? []).slice(1);
+  const flag = `--contention ${loads.join(',') || exampleLoad}`;
+  const refuse = (option: string, value: unknown, why: string, command: string): never =>
+    refuseOption(option, value, `${why} (use \`electorate ${command}\`)`);
+  if (system !== undefined)
+    refuse(
+      'system',
+      system,
+      'to be omitted in a simulation, which runs no process',
+      `stress --system ${system}${loads.length === 0 ? '' : ` ${flag}`}`,
+    );
+  const real = loads.find((text) => readContention(text).generators.some(({ simulated }) => !simulated));
+  if (real !== undefined)
+    refuse(
+      'contentions',
+      real,
+      `in a simulation to be pauses such as ${exampleLoad}, because virtual time has no CPU or disk to compete for`,
+      `stress --contention ${loads.join(',').replaceAll(':~', ':')}`,
+    );
+  if (fault !== undefined && fault !== null)
+    refuse(
+      'fault',
+      fault,
+      'to be omitted in a simulated stress test',
+      `bench --engine simulation --fault ${String(fault)} ${flag}`,
+    );
+  if (loads.length === 0)
+    refuse(
+      'contentions',
+      contentions,
+      'to name the pauses to simulate',
+      `stress --engine simulation ${flag}`,
+    );
+  if (recovery === true)
+    refuse(
+      'recovery',
+      recovery,
+      'to be omitted in a simulation',
+      `stress --recovery ${flag.replaceAll(':~', ':')}`,
+    );
+  if (runs !== undefined)
+    refuseOption(
+      'runs',
+      runs,
+      'to be omitted in a simulation, which has one long run (set `durationMs` instead)',
+    );
+}

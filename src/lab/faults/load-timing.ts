@@ -1,0 +1,46 @@
+/** The times by which a benchmark fits its measurements to a load, on both engines. No side effects. */
+import { readContention } from '../contention/contentions.js';
+import { chosenNodes } from '../contention/level.js';
+import type { SimulatedLoad } from '../contention/load-generator.js';
+import type { NodeId } from '../../raft/brands.js';
+import type { Cell } from '../model/cell.js';
+
+/** Returns the loads of a simulated case, in the order of its contention. */
+export function pauseLoadsOf({ contention }: Cell): SimulatedLoad[] {
+  return readContention(contention ?? 'none').generators.flatMap(({ simulated, text, nodes }) =>
+    simulated === undefined ? [] : { ...simulated, text, nodes: nodes ?? 'all' },
+  );
+}
+
+/** A delay of up to one heartbeat interval changes a rest of this many by at most a tenth. */
+const minRestHeartbeats = 10;
+
+/**
+ * Whether the simulation may delay the pauses with an exact period by up to a heartbeat interval, so that they meet
+ * every phase of the heartbeats. In a short rest that would add or remove a heartbeat, and between close pauses of two
+ * nodes it would cause an overlap.
+ */
+export function mayDelayPauses(
+  loads: readonly SimulatedLoad[],
+  voters: readonly NodeId[],
+  heartbeatMs: number,
+): boolean {
+  return loads.every(({ cycle: { forMs, everyMs, random }, nodes, isShared }) => {
+    const turns = isShared ? 1 : chosenNodes(nodes, voters[0] as NodeId, voters).length;
+    return (
+      random || (everyMs - forMs >= minRestHeartbeats * heartbeatMs && everyMs / turns - forMs >= heartbeatMs)
+    );
+  });
+}
+
+/**
+ * Returns for how long a load must have run until an adaptive timeout is as it would be after any longer time, or 0
+ * for a fixed timeout. By then, the timeout has forgotten any gap from before.
+ * @param longestGapMs The longest heartbeat gap that the load is likely to cause, if that is known.
+ */
+export function learningMs({ cluster, contention }: Cell, longestGapMs: number = Infinity): number {
+  const { adaptiveTimeout, heartbeatMs } = cluster;
+  if (!adaptiveTimeout || (contention ?? 'none') === 'none') return 0;
+  const { holdMs, halfLifeMs, maxMs } = adaptiveTimeout;
+  return holdMs + halfLifeMs * Math.ceil(Math.log2(Math.min(maxMs, longestGapMs) / heartbeatMs));
+}

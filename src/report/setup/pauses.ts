@@ -1,0 +1,75 @@
+/** Says in words what each load of pauses does, and how many of its pauses hit a leader. */
+import { counted, listed } from '../../base/text/format.js';
+import { declaredPauses, type DeclaredPause } from '../../lab/contention/contentions.js';
+import { loadsByRun } from '../../lab/result/loads.js';
+import type { CellResult } from '../../lab/result/result.js';
+import { say, type Block } from '../blocks.js';
+import { formatRange } from '../words.js';
+
+/** Returns a paragraph for each contention with pauses. A terminal gets only the first, as an example. */
+export function pauseDescriptions(cells: readonly CellResult[]): Block[] {
+  const all = [...new Set(cells.map(({ cell }) => cell.contention ?? 'none'))].filter(
+    (text) => text !== 'none',
+  );
+  return all
+    .filter((contention) => declaredPauses(contention).length > 0)
+    .map((contention, at) => {
+      const own = cells.filter(({ cell }) => cell.contention === contention);
+      const sentences = declaredPauses(contention).map(
+        (load) => `${describe(load)}${describeHits(load, own)}.`,
+      );
+      const text = `${all.length > 1 ? `${contention}: ` : ''}${sentences.join(' ')}`;
+      return { ...say(text), isAttached: true, pageOnly: at > 0 };
+    });
+}
+
+function describe({ kind, selector, cycle }: DeclaredPause): string {
+  const { forMs, everyMs, random, hasRandomLength } = cycle;
+  const period = `${random ? 'about ' : ''}${periodWords.get(everyMs) ?? `every ${formatTime(everyMs)}`}`;
+  const clause = `${whoPauses(kind, selector)} ${period}, for ${formatTime(forMs)}${hasRandomLength ? ' on average' : ''}`;
+  return clause.replace(/^(?:the|each|one|all)\b/u, (word) => word.charAt(0).toUpperCase() + word.slice(1));
+}
+
+const periodWords = new Map([
+  [1000, 'once a second'],
+  [60_000, 'once a minute'],
+]);
+
+const selectorWords = new Map([
+  ['all', 'each node'],
+  ['current-leader', 'the current leader'],
+  ['leader', 'the first leader'],
+  ['follower', 'one follower'],
+]);
+
+function whoPauses(kind: string, selector: string | null): string {
+  if (selector === null) return kind === 'disk' ? 'all disks stall together' : 'all nodes pause together';
+  const ids = selector.split(':');
+  const nodes = selectorWords.get(selector) ?? `${ids.length > 1 ? 'each of ' : ''}${listed(ids)}`;
+  return kind === 'disk' ? `the disk of ${nodes} stalls` : `${nodes} pauses`;
+}
+
+function formatTime(ms: number): string {
+  return ms >= 1000 && ms % 100 === 0 ? `${ms / 1000} s` : `${ms} ms`;
+}
+
+/** Returns a clause with the counts of each case, or nothing if they were not recorded. */
+function describeHits({ text, kind }: DeclaredPause, cells: readonly CellResult[]): string {
+  const cases = cells
+    .map((each) =>
+      loadsByRun(each).flatMap((loads) => loads.find((load) => load.text === text)?.pauseCounts ?? []),
+    )
+    .filter(({ length }) => length > 0);
+  if (cases.length === 0) return '';
+  const [all = [], hits = []] = (['all', 'onLeader'] as const).map((field) =>
+    cases.map((runs) => runs.reduce((sum, counts) => sum + counts[field], 0)),
+  );
+  const noun = kind === 'disk' ? 'stall' : 'pause';
+  const most = Math.max(...all);
+  if (most === 0) return `; no ${noun} began in the run`;
+  const format = (counts: readonly number[]): string =>
+    formatRange(counts, (count) => count.toLocaleString('en'));
+  const total = Math.min(...all) === most ? counted(most, noun) : `${format(all)} ${noun}s`;
+  const share = hits.every((count, at) => count === all[at]) ? total : `${format(hits)} of ${total}`;
+  return `; ${share}${cases.length > 1 && share !== counted(most, noun) ? ' per case' : ''} hit a leader`;
+}

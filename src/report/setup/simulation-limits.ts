@@ -1,0 +1,43 @@
+/** Says where a simulated count of false elections says less than it seems to. These are no findings. */
+import { isDeepStrictEqual } from 'node:util';
+import { fixedDelay } from '../../base/options/delay.js';
+import { declaredPauses } from '../../lab/contention/contentions.js';
+import { caseDefaults } from '../../lab/model/case-defaults.js';
+import { layoutOf } from '../../lab/result/layout.js';
+import type { CellResult, Result } from '../../lab/result/result.js';
+
+export function simulationLimits(result: Result): string[] {
+  // The other experiments show no such count.
+  if (!['bench', 'stress'].includes(layoutOf(result))) return [];
+  const counted = result.cells.filter(({ stability }) => stability !== undefined);
+  return [
+    ...(counted.some(hasUnusedDisk)
+      ? [
+          'Without clients, the run without a fault wrote nothing, so its count of false elections says nothing about the disk. Add `--clients 1`.',
+        ]
+      : []),
+    ...(counted.some(mayWakeTimedOut)
+      ? [
+          'Without pre-vote, a process that is really suspended can time out before it reads its heartbeats. Virtual time misses those false elections.',
+        ]
+      : []),
+  ];
+}
+
+function hasUnusedDisk({ cell: { storeDelay, clients } }: CellResult): boolean {
+  const harmless = [0, caseDefaults.simulatedMs.storeDelay].map(fixedDelay);
+  return clients === null && !harmless.some((delay) => isDeepStrictEqual(delay, storeDelay));
+}
+
+/** Whether a follower without pre-vote can be suspended until after its timeout. */
+function mayWakeTimedOut({ cell: { contention, cluster } }: CellResult): boolean {
+  return (
+    cluster.rules?.preVote === false &&
+    declaredPauses(contention ?? 'none').some(
+      ({ kind, selector, cycle }) =>
+        (kind === 'stop' || kind === 'freeze') &&
+        selector !== 'current-leader' &&
+        (cycle.hasRandomLength === true || cycle.forMs + cluster.heartbeatMs >= cluster.electionTimeoutMs),
+    )
+  );
+}

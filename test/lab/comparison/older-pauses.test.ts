@@ -1,0 +1,44 @@
+/** A baseline of 1.2.0 is not judged where its figures under pauses have been corrected, and is judged elsewhere. */
+import test from 'ava';
+import { compareCases, hasPassed } from '../../../src/lab/comparison/compare.js';
+import type { CellResult } from '../../../src/lab/result/result.js';
+import type { CellOptions } from '../../../src/lab/run/cell-options.js';
+import { cellOf, electionOf, runOf } from '../../report/fixture.js';
+import { resultWith } from '../verdict/kinds.js';
+
+function caseOf(options: CellOptions, latencyMs: number, falseElections: number): CellResult {
+  const elections = [1, 2, 3, 4, 5, 6].map((n) =>
+    electionOf(latencyMs + n, { atMs: 1000 * n, outageMs: 900 + n }),
+  );
+  const isReal = options.engine === 'threads';
+  const measured = cellOf(
+    { engine: 'simulation', elections: 6, ...options },
+    elections,
+    isReal ? [runOf()] : [],
+  );
+  return isReal ? measured : { ...measured, stability: { durationMs: 3_600_000, falseElections } };
+}
+
+const adaptive = { electionTimeoutMs: 'adaptive' } as const;
+
+for (const [options, excused] of [
+  [{ contention: 'stop:100/~2000@all' }, 'both'],
+  [{ contention: 'hog:100/~2000@n1:n2', engine: 'threads' }, 'both'],
+  [{ contention: 'stop:90/100@current-leader' }, 'both'],
+  [{ contention: 'hog:100/2000@current-leader', cluster: adaptive }, 'both'],
+  [{ contention: 'burners:1', engine: 'threads', cluster: adaptive }, 'both'],
+  [{ contention: 'stop:80/2000', cluster: { design: 'etcd' } }, 'both'],
+  [{ storeDelay: 40, cluster: { design: 'etcd' } }, 'both'],
+  [{ contention: 'disk:100/2000@current-leader', clients: 1 }, 'false elections'],
+  [{ contention: 'hog:100/2000@current-leader' }, 'nothing'],
+  [{ contention: 'hog:~100/~2000@n1' }, 'nothing'],
+  [{ cluster: { design: 'etcd' } }, 'nothing'],
+] as const)
+  test(`a baseline of 1.2.0 with ${JSON.stringify(options)} excuses ${excused}`, (t) => {
+    const passes = (a: CellResult, b: CellResult): boolean =>
+      hasPassed(compareCases([resultWith(a)], [resultWith({ ...b, pauseMethod: 'corrected' })], 0));
+    const [older, slower] = [caseOf(options, 100, 100), caseOf(options, 400, 100)];
+    t.is(passes(older, slower), excused === 'both');
+    t.false(passes({ ...older, pauseMethod: 'corrected' }, slower));
+    if (older.stability !== undefined) t.is(passes(older, caseOf(options, 100, 400)), excused !== 'nothing');
+  });
