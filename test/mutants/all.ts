@@ -10,6 +10,7 @@ import { machine } from './machine.js';
 import { lease } from './lease.js';
 import type { Mutant, MutantsByFile } from './mutant.js';
 import { network } from './network.js';
+import { pauses } from './pauses.js';
 import { raftElections } from './raft-elections.js';
 import { raftLeases } from './raft-leases.js';
 import { raftMembership } from './raft-membership.js';
@@ -31,6 +32,7 @@ export const mutants: MutantsByFile = merge([
   machine,
   lease,
   network,
+  pauses,
   raftElections,
   raftLeases,
   raftMembership,

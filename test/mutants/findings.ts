@@ -24,7 +24,11 @@ export const findings: MutantsByFile = {
     ['the finding snapshotFailed is missed', 'find: failedUserSnapshots', 'find: () => null'],
     ['the finding mostWritesFailed is missed', 'find: whyMostWritesFailed', 'find: () => null'],
     ['the finding failedWrites is missed', 'whyWritesFailed(measured)', 'null'],
-    ['the finding unstable is missed', 'lostLeadersOf(measured) > 0 ||', 'lostLeadersOf(measured) > 0 &&'],
+    [
+      'the finding unstable is missed',
+      'falseElectionsOf(measured).count > 0',
+      'falseElectionsOf(measured).count > 1',
+    ],
     ['the finding droppedTrials is missed', 'droppedTrials > 0', 'false'],
     [
       'the finding missedFault is missed',
@@ -71,10 +75,14 @@ export const findings: MutantsByFile = {
     ['a system gets a placement', 'system === undefined &&', 'true &&'],
   ],
   'lab/experiments/stress.ts': [
-    ['the control runs on threads beside a load on processes', 'placedFor(contentions,', 'placedFor([],'],
+    [
+      'the control runs on threads beside a load on processes',
+      "'simulation' ? [] : contentions,",
+      'placedFor([],',
+    ],
   ],
   'lab/run/cell.ts': [
-    ['a benchmark under a load counts runs', '!isSimulated && given.elections === undefined', '!isSimulated'],
+    ['a benchmark under a load counts runs', ': given.elections === undefined)', ': true)'],
     ['a case loses its load', 'contention?.text ?? null', 'null'],
   ],
   'lab/run/suspended-turn.ts': [

@@ -154,7 +154,8 @@ export const stressOptionTable: OptionTable = {
 /**
  * Runs a cluster under CPU, memory or disk contention, counts the false elections and diagnoses their causes.
  * The result has one case per load, after the control `none`. A load that this machine cannot apply
- * is skipped, with the reason in `runs[].missing` and in an `ElectorateWarning`.
+ * is skipped, with the reason in `runs[].missing` and in an `ElectorateWarning`. With `engine: 'simulation'`, the
+ * cases run in virtual time, under pauses only.
  *
  * @param options The loads and the options that their cases share. With a list of such options, each
  * load runs once per entry, and `cell.contention` and `cell.varied` identify a case.
