@@ -78,7 +78,7 @@ export const findings: MutantsByFile = {
     [
       'the control runs on threads beside a load on processes',
       "'simulation' ? [] : contentions,",
-      'placedFor([],',
+      "'simulation' ? [] : [],",
     ],
   ],
   'lab/run/cell.ts': [
