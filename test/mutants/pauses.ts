@@ -7,7 +7,7 @@ export const pauses: MutantsByFile = {
     ['a short disk stall ends a longer one', 'if (node.diskStalledUntilNs < endMs * 1e6) ', ''],
     ['an exact period locks onto the heartbeats', '? heartbeatMs : jitterMs', '? jitterMs : jitterMs'],
   ],
-  'lab/faults/load-timing.ts': [
+  'lab/result/load-timing.ts': [
     ['the delay against locking stretches short rests', 'minRestHeartbeats = 10', 'minRestHeartbeats = 0'],
     ['the delay against locking makes turns overlap', ' && everyMs / turns - forMs >= heartbeatMs', ''],
     [

@@ -1,5 +1,7 @@
 /** What a report says about pauses, about the limits of a simulation, and about rates in a comparison. */
 import test from 'ava';
+import { learningMs } from '../../src/lab/result/load-timing.js';
+import { falseElectionsOf } from '../../src/lab/result/false-elections.js';
 import { compareCases } from '../../src/lab/comparison/compare.js';
 import type { CellResult } from '../../src/lab/result/result.js';
 import type { CellOptions } from '../../src/lab/run/cell-options.js';
@@ -7,7 +9,7 @@ import { checkResult } from '../../src/lab/verdict/check-result.js';
 import { comparisonReport } from '../../src/report/compare/compare.js';
 import { renderText } from '../../src/report/render/text.js';
 import { resultWith, simulatedUnder, withLoad } from '../lab/verdict/kinds.js';
-import { cellOf, electionOf } from './fixture.js';
+import { cellOf, electionOf, runOf } from './fixture.js';
 import { textOf } from './sweep-cases.js';
 
 for (const [contention, words] of [
@@ -26,6 +28,7 @@ for (const [contention, words] of [
   });
 
 const [disk, preVote] = [/says nothing about the disk/u, /really suspended can time out/u];
+const phase = /keep step with an exact period/u;
 const vanilla = { design: 'vanilla', electionTimeoutMs: 500 } as const;
 
 for (const [options, sentence] of [
@@ -33,6 +36,10 @@ for (const [options, sentence] of [
   [{ storeDelay: 50 }, disk],
   [{ storeDelay: 50, clients: 1 }, null],
   [{}, null],
+  [{ contention: 'hog:140/1000@current-leader' }, phase],
+  [{ contention: 'hog:140/~1000@current-leader' }, null],
+  [{ contention: 'hog:140/1000@current-leader', clients: 1 }, null],
+  [{ contention: 'hog:100/1000@current-leader' }, null],
   [{ contention: 'stop:900/~3000@follower', cluster: vanilla }, preVote],
   [{ contention: 'stop:~90/~3000@all', cluster: { rules: { preVote: false } } }, preVote],
   [{ contention: 'stop:90/~3000@follower', cluster: vanilla }, null],
@@ -43,11 +50,22 @@ for (const [options, sentence] of [
     const measured = cellOf({ engine: 'simulation', ...options }, [electionOf(140, { outageMs: 150 })]);
     const result = resultWith({ ...measured, stability: { durationMs: 60_000, falseElections: 0 } });
     t.deepEqual(
-      [disk, preVote].filter((each) => each.test(textOf(result))),
+      [disk, preVote, phase].filter((each) => each.test(textOf(result))),
       sentence === null ? [] : [sentence],
     );
     t.like(checkResult(result, 'false-elections=0'), { passed: true, findings: [] });
   });
+
+test('regression: the time in which an adaptive timeout learns its load on threads is not observed', (t) => {
+  const options = {
+    contention: 'burners:1',
+    elections: 1,
+    cluster: { electionTimeoutMs: 'adaptive' },
+  } as const;
+  const older = cellOf(options, [electionOf(140)], [runOf({ durationMs: 60_000 })]);
+  t.is(falseElectionsOf(older).observedMs, 60_000);
+  t.is(falseElectionsOf({ ...older, pauseMethod: 'corrected' }).observedMs, 60_000 - learningMs(older.cell));
+});
 
 function comparisonOf(a: CellResult, b: CellResult): string {
   return renderText(comparisonReport(compareCases([resultWith(a)], [resultWith(b)], 0), 0), {

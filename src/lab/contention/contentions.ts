@@ -151,7 +151,7 @@ export function checkEngine(
     refuseOption(
       'contention',
       text,
-      `to have pauses of a fixed length, as in ${fixed} (only a simulation draws random lengths)`,
+      `to have pauses of a fixed length, as in ${fixed} (only a simulation draws random lengths: see \`engine\`)`,
     );
   }
   for (const load of generators) {
@@ -159,7 +159,7 @@ export function checkEngine(
       refuseOption(
         'contention',
         load.text,
-        'to come with `clients` in a simulation, because a disk stall delays only writes',
+        'to come with `clients` of at least 1 in a simulation, because a disk stall delays only writes',
       );
     if (load.simulated !== undefined && load.simulated.cycle.everyMs < minSimulatedPeriodMs)
       refuseOption(

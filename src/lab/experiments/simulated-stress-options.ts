@@ -24,7 +24,7 @@ export function checkSimulatedStress({ contentions, fault, system, runs, recover
       'system',
       system,
       'to be omitted in a simulation, which runs no process',
-      `stress --system ${system}${loads.length === 0 ? '' : ` ${flag}`}`,
+      `stress --system ${system}${loads.length === 0 ? '' : ` ${withFixedLengths(flag).replaceAll(/\bhog:/gu, 'stop:')}`}`,
     );
   const real = loads.find((text) => readContention(text).generators.some(({ simulated }) => !simulated));
   if (real !== undefined)
@@ -32,7 +32,7 @@ export function checkSimulatedStress({ contentions, fault, system, runs, recover
       'contentions',
       real,
       `in a simulation to be pauses such as ${exampleLoad}, because virtual time has no CPU or disk to compete for`,
-      `stress --contention ${loads.join(',').replaceAll(':~', ':')}`,
+      `stress --contention ${withFixedLengths(loads.join(','))}`,
     );
   if (fault !== undefined && fault !== null)
     refuse(
@@ -53,7 +53,7 @@ export function checkSimulatedStress({ contentions, fault, system, runs, recover
       'recovery',
       recovery,
       'to be omitted in a simulation',
-      `stress --recovery ${flag.replaceAll(':~', ':')}`,
+      `stress --recovery ${withFixedLengths(flag)}`,
     );
   if (runs !== undefined)
     refuseOption(
@@ -61,4 +61,9 @@ export function checkSimulatedStress({ contentions, fault, system, runs, recover
       runs,
       'to be omitted in a simulation, which has one long run (set `durationMs` instead)',
     );
+}
+
+/** Only a simulation draws the lengths of pauses. */
+function withFixedLengths(loads: string): string {
+  return loads.replaceAll(':~', ':');
 }

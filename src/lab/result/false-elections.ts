@@ -1,4 +1,6 @@
 /** Finds and counts the elections that no injected fault caused. Every such count comes from here. No side effects. */
+import { learningMs } from './load-timing.js';
+import { isLoadedBench } from '../model/cell.js';
 import { burstsOf, partsPerRun, type Bursts } from './bursts.js';
 import { isFalseElection, isFaultInduced, type Election } from './election.js';
 import { completedRuns, loadsByRun, partialLoads, stressRunsOf } from './loads.js';
@@ -19,7 +21,10 @@ export interface FalseElections {
   readonly inRecovery: number;
 }
 
-type Counted = Pick<CellResult, 'cell' | 'elections' | 'runs' | 'throughput' | 'stability' | 'lostLeaders'>;
+type Counted = Pick<
+  CellResult,
+  'cell' | 'elections' | 'runs' | 'throughput' | 'stability' | 'lostLeaders' | 'pauseMethod'
+>;
 
 /** Returns the false elections of a case of any kind. Headlines, tables, limits and comparisons all use this. */
 export function falseElectionsOf(measured: Counted): FalseElections {
@@ -83,8 +88,11 @@ function countInterruptions(measured: Counted): Pick<FalseElections, 'count' | '
   };
 }
 
-function observedPeriodsMs({ runs, throughput, elections }: Counted): number[] {
-  if (runs.length > 0) return completedRuns(runs).map(({ durationMs }) => durationMs);
+function observedPeriodsMs({ cell, runs, throughput, elections, pauseMethod }: Counted): number[] {
+  // A turn of a benchmark counts nothing while an adaptive timeout learns its load.
+  const uncountedMs = isLoadedBench(cell) && pauseMethod !== undefined ? learningMs(cell) : 0;
+  if (runs.length > 0)
+    return completedRuns(runs).map(({ durationMs }) => Math.max(0, durationMs - uncountedMs));
   if (throughput.length > 0)
     return throughput
       .flatMap(({ writes, reads }) => [writes, reads])

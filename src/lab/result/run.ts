@@ -265,6 +265,6 @@ export interface PauseCounts {
   readonly all: number;
   /** How many of them hit the node that was leading. */
   readonly onLeader: number;
-  /** The planned length of the longest, in ms. */
+  /** The planned length of the longest that hit a leader, in ms. If none did, it is that of the longest of all. */
   readonly longestMs: number;
 }

@@ -22,7 +22,7 @@ import {
   type SummarizedField,
 } from './election-figures.js';
 import { hasPlainLinks } from '../model/network.js';
-import { recoveryTest, unforcedElections } from './false-elections.js';
+import { falseElectionsOf, recoveryTest, unforcedElections } from './false-elections.js';
 import { idealElection, type IdealInput } from './ideal.js';
 import { campaignOf } from './latency.js';
 import { isStressCase, type Cell } from '../model/cell.js';
@@ -64,7 +64,8 @@ export function summarizeCell({
     marks: countMarks(faultInduced),
     splitVotes: ifSeen(faultInduced.reduce((sum, { splitVotes }) => sum + splitVotes, 0)),
     unelected: faultInduced.length - won.length,
-    falseElections: stability?.falseElections ?? ifSeen(underLoad.length),
+    // The summary of a throughput case leaves its new terms to `throughput`.
+    falseElections: ifSeen(falseElectionsOf({ cell, elections, runs, throughput: [], stability }).count),
     ...(cell.recovery && { recoveryFalseElections: inRecovery.length }),
     byHost: ifSeen(underLoad.filter(({ blame }) => blame?.byHost === true).length),
     saved: cell.engine === 'simulation' && isStressCase(cell) ? Number.NaN : ifSeen(averted.length),

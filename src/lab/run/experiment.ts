@@ -26,7 +26,7 @@ import { inspectDataDir, withPaths } from './data-folders.js';
 import { ineffectiveOptions } from './ineffective-options.js';
 import type { Election } from '../result/election.js';
 import { describeMachine, observeMachine, watchWithheldCpu } from '../result/machine.js';
-import type { Cell } from '../model/cell.js';
+import { isSimulatedControl, type Cell } from '../model/cell.js';
 import type { Result } from '../result/result.js';
 import { simulateElections } from './simulated.js';
 import { SimulationPool } from './simulation-pool.js';
@@ -209,6 +209,9 @@ export async function runCells(
   // Node.js prints a warning in the next tick, and a simulation could otherwise end first.
   await realImmediate();
   const logs = cells.map((cell) => new CellLog(cell, cells.length));
+  // The controls of a simulated stress test take no time to speak of.
+  const lasting = logs.filter(({ cell }) => !isSimulatedControl(cell));
+  const timed = lasting.length > 0 ? lasting : logs;
   const isReal = cells.some(({ engine }) => engine === 'threads');
   const machine = isReal ? await observeMachine(cells.map(located)) : describeMachine();
   const withheldCpu = isReal ? watchWithheldCpu() : () => ({});
@@ -227,7 +230,7 @@ export async function runCells(
     for (const log of [...logs.slice(first), ...logs.slice(0, first)]) {
       if (log.share >= 1) continue;
       const progress = (): ExperimentProgress => {
-        return { cell: log.cell, share: logs.reduce((sum, each) => sum + each.progress, 0) / logs.length };
+        return { cell: log.cell, share: timed.reduce((sum, each) => sum + each.progress, 0) / timed.length };
       };
       const { isPrepared, warning } = await inspectDataDir(located(log.cell));
       log.hasPreparedData ||= isPrepared;

@@ -9,7 +9,7 @@ import { chosenNodes } from '../contention/level.js';
 import type { SimulatedLoad } from '../contention/load-generator.js';
 import type { SimulatedNode } from '../core-simulator/node.js';
 import type { World } from '../core-simulator/world.js';
-import { mayDelayPauses } from '../faults/load-timing.js';
+import { mayDelayPauses } from '../result/load-timing.js';
 import { countPause, noPauses } from '../result/loads.js';
 import type { PauseCounts } from '../result/run.js';
 

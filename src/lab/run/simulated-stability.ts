@@ -7,7 +7,7 @@ import { realImmediate } from '../../base/time/real-timers.js';
 import { longestTimeout } from '../../raft/options.js';
 import { declaredLoads } from '../contention/contentions.js';
 import { loadPeriodOf } from '../faults/fault-moments.js';
-import { pauseLoadsOf } from '../faults/load-timing.js';
+import { pauseLoadsOf } from '../result/load-timing.js';
 import { isSimulatedControl, isStressCase, type Cell } from '../model/cell.js';
 import { hasPlainLinks } from '../model/network.js';
 import { partsPerRun } from '../result/bursts.js';

@@ -19,7 +19,7 @@ import { injectors } from '../faults/injectors.js';
 import { drawPhaseWaitMs } from '../model/timer-phases.js';
 import { hasOutlasted, mayKeepLeader } from '../faults/kept-leader.js';
 import { streamOf } from '../../base/random-streams.js';
-import { learningMs, pauseLoadsOf } from '../faults/load-timing.js';
+import { learningMs, pauseLoadsOf } from '../result/load-timing.js';
 import { SimulatedPauses } from './simulated-pauses.js';
 import type { SimulatedLoad } from '../contention/load-generator.js';
 import { createWorld, delaysOf, exitNoticeDelayMs } from './simulated-world.js';

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { pairCases } from '../../lab/comparison/pair-cases.js';
 import { isFaultInduced } from '../../lab/result/election.js';
 import type { Cell } from '../../lab/model/cell.js';
-import { unforcedElections } from '../../lab/result/false-elections.js';
+import { falseElectionsOf } from '../../lab/result/false-elections.js';
 import { labellerOf } from '../../lab/result/labels.js';
 import { measuredFaults } from '../../lab/result/latency.js';
 import { stressRunsOf } from '../../lab/result/loads.js';
@@ -200,14 +200,15 @@ function incidents(a: CellResult, b: CellResult): SetupDifference[] {
 const incidentCounts: Readonly<Record<string, (measured: CellResult) => number>> = {
   'faults without a leader': ({ elections }) =>
     elections.filter((each) => isFaultInduced(each) && each.electedMs === null).length,
-  // A stress test has a figure for them.
+  // The other kinds of case have a figure or a name of their own for them.
   'false elections': (measured) =>
-    stressRunsOf(measured).length > 0 ? 0 : unforcedElections(measured).underLoad.length,
-  'new terms without a fault': ({ cell, throughput }) =>
-    throughput.reduce(
-      (sum, { newTerms = 0 }) => sum + Math.max(0, newTerms - (cell.fault === null ? 0 : 1)),
-      0,
-    ),
+    measured.cell.engine === 'simulation' ||
+    measured.cell.system !== undefined ||
+    measured.throughput.length + stressRunsOf(measured).length > 0
+      ? 0
+      : falseElectionsOf(measured).count,
+  'new terms without a fault': (measured) =>
+    measured.throughput.length > 0 ? falseElectionsOf(measured).count : 0,
   'runs whose contention had no effect': ({ cell, runs }) =>
     cell.contention === 'none'
       ? 0

@@ -1,6 +1,7 @@
 /**
  * Describes how a result was measured: the options, the machine, and how far it got.
  */
+import { isSimulatedControl } from '../../lab/model/cell.js';
 import { isFaultInduced } from '../../lab/result/election.js';
 import { faults, type FaultName } from '../../lab/model/faults.js';
 import { listed } from '../../base/text/format.js';
@@ -46,6 +47,8 @@ export function endedEarly(result: Result): Block[] {
 
 /** Returns a sentence about the case's run that the interruption cut short, or nothing. */
 function shortenedRun({ cell, runs, throughput, stability }: CellResult): string {
+  // The control of a simulation is brief on purpose.
+  if (isSimulatedControl(cell)) return '';
   const run = [...completedRuns(runs), ...(stability ? [stability] : [])].find(
     ({ durationMs }) => durationMs < (cell.durationMs ?? 0),
   );

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { fixedDelay } from '../../base/options/delay.js';
 import { declaredPauses } from '../../lab/contention/contentions.js';
+import { mayDelayPauses, pauseLoadsOf } from '../../lab/result/load-timing.js';
 import { caseDefaults } from '../../lab/model/case-defaults.js';
 import { layoutOf } from '../../lab/result/layout.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
@@ -21,12 +22,36 @@ export function simulationLimits(result: Result): string[] {
           'Without pre-vote, a process that is really suspended can time out before it reads its heartbeats. Virtual time misses those false elections.',
         ]
       : []),
+    ...(counted.some(dependsOnPhase)
+      ? [
+          'The phase of the heartbeats decides whether such a pause costs a leader, and this count averages over it. An idle cluster on threads can keep step with an exact period, and lose more or none.',
+        ]
+      : []),
   ];
 }
 
 function hasUnusedDisk({ cell: { storeDelay, clients } }: CellResult): boolean {
   const harmless = [0, caseDefaults.simulatedMs.storeDelay].map(fixedDelay);
   return clients === null && !harmless.some((delay) => isDeepStrictEqual(delay, storeDelay));
+}
+
+/** Whether the delay against locking decides about a load's pauses, because they last almost one timeout. */
+function dependsOnPhase({ cell }: CellResult): boolean {
+  const { electionTimeoutMs, heartbeatMs, voters, rules } = cell.cluster;
+  const loads = pauseLoadsOf(cell);
+  return (
+    cell.clients === null &&
+    rules.rankedSuccessors &&
+    mayDelayPauses(loads, voters, heartbeatMs) &&
+    loads.some(
+      ({ cycle: { forMs, random, hasRandomLength }, isShared }) =>
+        !random &&
+        !hasRandomLength &&
+        !isShared &&
+        forMs + heartbeatMs > electionTimeoutMs &&
+        forMs < electionTimeoutMs,
+    )
+  );
 }
 
 /** Whether a follower without pre-vote can be suspended until after its timeout. */

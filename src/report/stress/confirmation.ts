@@ -4,7 +4,7 @@ import { inMs } from '../../base/text/format.js';
 import { shellWord } from '../../base/text/shell-word.js';
 import { declaredPauses } from '../../lab/contention/contentions.js';
 import { loadsByRun } from '../../lab/result/loads.js';
-import type { CellResult } from '../../lab/result/result.js';
+import type { CellResult, Result } from '../../lab/result/result.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { hasLoad } from '../false-election-rate.js';
 import { optionWithoutFlag, stressFlags } from './stress-flags.js';
@@ -17,8 +17,12 @@ const minRandomPeriods = 5;
 /** Between two repeated pauses, the cluster gets at least this many election timeouts to elect a leader. */
 const restTimeouts = 4;
 
-/** Returns nothing unless all cases were simulated, and some under a load. A result of 1.2.0 has no record of its pauses. */
-export function confirmation(cells: readonly CellResult[]): Block[] {
+/**
+ * Returns nothing unless all cases were simulated to their end, and some under a load. A result of 1.2.0 has no record of
+ * its pauses.
+ */
+export function confirmation({ cells, complete }: Pick<Result, 'cells' | 'complete'>): Block[] {
+  if (!complete) return [];
   const loaded = cells.filter((each) => hasLoad(each) && each.stability?.longestGapShare !== undefined);
   if (loaded.length === 0 || cells.some(({ cell }) => cell.engine !== 'simulation')) return [];
   return [...onPage({ type: 'heading', text: 'Confirm on threads' }), ...commandsFor(loaded)];
@@ -28,7 +32,11 @@ function commandsFor(loaded: readonly CellResult[]): Block[] {
   const cells = loaded.map(({ cell }) => cell);
   const option = optionWithoutFlag(cells);
   if (option !== null)
-    return [say(`No command confirms this on threads, because \`stress\` has no flag for \`${option}\`.`)];
+    return [
+      say(
+        `No command confirms this on threads, because the command line of \`stress\` cannot set \`${option}\`.`,
+      ),
+    ];
   const simulated = [...new Set(cells.map(({ contention }) => contention ?? 'none'))];
   const real = simulated.map((text) =>
     onThreads(
@@ -56,29 +64,44 @@ function commandsFor(loaded: readonly CellResult[]): Block[] {
   const text =
     longestMs === 0
       ? 'Virtual time knows nothing of the CPU. Confirm this on threads:'
-      : 'Threads take no random lengths. Confirm this with the longest pause, repeated:';
+      : real.some(({ isHarsher }) => isHarsher)
+        ? 'Threads take no random lengths. A harsher test repeats the longest on a leader:'
+        : "Threads take no random lengths. Confirm this with the leader's longest pause:";
   return [
     { ...say(text), isAttached: true },
     { type: 'paste', text: commands.join('\n'), isAttached: true },
   ];
 }
 
-/** Returns a contention that threads accept, and the length of the longest pause that it repeats, or 0. */
-function onThreads(
-  contention: string,
-  cells: readonly CellResult[],
-): { readonly text: string; readonly repeatedMs: number } {
-  const pauses = declaredPauses(contention);
-  if (!pauses.some(({ cycle }) => cycle.hasRandomLength)) return { text: contention, repeatedMs: 0 };
-  // Two loads of one kind cannot both be on the leader, so the longer one stands for them.
-  const longestMs = new Map<string, number>();
-  for (const { kind, text, cycle } of pauses) {
-    const targeted = kind === 'freeze' ? 'stop' : kind;
-    const seenMs = cells
+/** A contention that threads accept. */
+interface RealContention {
+  readonly text: string;
+  /** The length of the longest pause that it repeats, or 0 if it is the simulated contention. */
+  readonly repeatedMs: number;
+  /** Whether it pauses the leader alone for a length for which the simulation did not. */
+  readonly isHarsher: boolean;
+}
+
+/** Replaces each load with random lengths by its longest pause on the current leader. */
+function onThreads(contention: string, cells: readonly CellResult[]): RealContention {
+  const pauses = declaredPauses(contention).map((pause) => ({
+    ...pause,
+    targetedKind: pause.kind === 'freeze' ? 'stop' : pause.kind,
+    counts: cells
       .flatMap((each) => loadsByRun(each).flat())
-      .flatMap((load) => (load.text === text ? (load.pauseCounts?.longestMs ?? []) : []));
+      .flatMap(({ text, pauseCounts }) => (text === pause.text ? (pauseCounts ?? []) : [])),
+  }));
+  const kinds = new Set(pauses.filter(({ cycle }) => cycle.hasRandomLength).map((each) => each.targetedKind));
+  if (kinds.size === 0) return { text: contention, repeatedMs: 0, isHarsher: false };
+  // A load on the current leader allows no other of its kind, so the longest stands for them all.
+  const replaced = pauses.filter(({ targetedKind }) => kinds.has(targetedKind));
+  const kept = pauses.filter((pause) => !replaced.includes(pause));
+  const longestMs = new Map<string, number>();
+  for (const { targetedKind, counts, cycle } of replaced) {
+    const onLeaders = counts.filter(({ onLeader }) => onLeader > 0);
+    const seenMs = (onLeaders.length > 0 ? onLeaders : counts).map((each) => each.longestMs);
     const ms = Math.ceil(Math.max(0, ...seenMs) || cycle.forMs);
-    longestMs.set(targeted, Math.max(ms, longestMs.get(targeted) ?? 0));
+    longestMs.set(targetedKind, Math.max(ms, longestMs.get(targetedKind) ?? 0));
   }
   const repeatedMs = Math.max(...longestMs.values());
   const restMs = Math.max(
@@ -86,6 +109,13 @@ function onThreads(
     ...cells.map(({ cell }) => restTimeouts * cell.cluster.electionTimeoutMs),
   );
   const periodMs = Math.min(maxBurdenMs, 1000 * Math.ceil((repeatedMs + restMs) / 1000));
-  const loads = [...longestMs].map(([kind, ms]) => `${kind}:${ms}/${periodMs}@current-leader`);
-  return { text: loads.join('+'), repeatedMs };
+  const repeated = [...longestMs].map(([kind, ms]) => `${kind}:${ms}/${periodMs}@current-leader`);
+  return {
+    text: [...repeated, ...kept.map(({ text }) => text)].join('+'),
+    repeatedMs,
+    isHarsher: replaced.some(
+      ({ kind, selector, counts }) =>
+        (selector === null && kind !== 'hog') || counts.every(({ onLeader }) => onLeader === 0),
+    ),
+  };
 }

@@ -127,7 +127,7 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
       ),
       ...others,
       ...conditions(result),
-      ...confirmation(result.cells),
+      ...confirmation(result),
     ],
   };
 }

@@ -50,7 +50,7 @@ export function simulatedVerdict(
   if (thresholds.length > 0 && ladders[0]?.cases.length === cases.length)
     return {
       opening: [...verdictBlocks(cases, null, result), ...rest, subtitle],
-      ending: confirmation(cells),
+      ending: confirmation({ ...result, cells }),
     };
 
   const trades = describeTrade(sweep);
@@ -58,7 +58,7 @@ export function simulatedVerdict(
   const details = [notes.join(' '), thresholds.join('\n')]
     .filter((text) => text !== '')
     .map((text): Block => ({ ...say(text), isAttached: true }));
-  const ending = best !== null || thresholds.length > 0 ? confirmation(cells) : [];
+  const ending = best !== null || thresholds.length > 0 ? confirmation({ ...result, cells }) : [];
   if (trades.length === 0 && best === null) return { opening: [...unchanged, ...details], ending };
   const sentence = best && `Fastest stable setting${best.time}: ${best.name}, with a p50 of ${best.p50}.`;
   const complete =

@@ -141,6 +141,7 @@ for (const [entry, message] of [
     { fault: 'hang' },
     /`electorate bench --engine simulation --fault hang --contention stop:90\/100@current-leader`/u,
   ],
+  [{ system: 'etcd', contentions: ['hog:~80/~1000@all'] }, /--system etcd --contention stop:80\/~1000@all`/u],
   [{ system: 'etcd' }, /`electorate stress --system etcd --contention stop:90/u],
   [{ contentions: [pause, 'burners:4x'] }, /no CPU.*`electorate stress --contention stop:\S+,burners:4x`/u],
   [{ recovery: true }, /`electorate stress --recovery --contention/u],
@@ -204,15 +205,56 @@ test('for pauses of random length, the command repeats the longest on the curren
     cell?.contention ?? '',
     new RegExp(`^stop:${frozen}/\\d+@current-leader\\+hog:${blocked}/\\d+@current-leader$`, 'u'),
   );
-  t.regex(textOf(result), /Confirm this with the longest pause/u);
+  t.regex(textOf(result), /A harsher test repeats the longest/u);
+});
+
+test('regression: the confirming command leaves a fixed pause of a follower there, and repeats a pause that a leader had', async (t) => {
+  const contentions = ['hog:~20/~200@all+stop:1000/5000@follower'];
+  const result = await simulate({
+    contentions,
+    clients: 0,
+    durationMs: 10_000,
+    cluster: { electionTimeoutMs: 1000 },
+  });
+  const [cell] = await confirmedBy(result);
+  const [, pauseMs] =
+    /^hog:(\d+)\/\d+@current-leader\+stop:1000\/5000@follower$/u.exec(cell?.contention ?? '') ?? [];
+  t.true(Number(pauseMs) <= 1000 * Number(result.cells[1]?.stability?.longestGapShare));
+  t.regex(textOf(result), /Confirm this with the leader's longest pause/u);
+});
+
+test('regression: a gap counts against the adaptive timeout that was running, so none exceeds it unnoticed', async (t) => {
+  const { cells } = await runExperiment('bench', [
+    {
+      engine: 'simulation',
+      contention: 'hog:300/1000@current-leader',
+      elections: 1,
+      durationMs: 20_000,
+      cluster: { electionTimeoutMs: 'adaptive', nodes: 3, seed: 1 },
+    },
+  ]);
+  t.is(cells[0]?.stability?.falseElections, 0);
+  t.true(Number(cells[0]?.stability?.longestGapShare) < 1);
+});
+
+test('regression: brief controls count neither as progress nor as runs that an interruption cut short', async (t) => {
+  const stop = new AbortController();
+  const shares: number[] = [];
+  const onProgress = ({ cell, share }: { cell: Cell; share: number }): void => {
+    if (cell.contention === 'none') return;
+    shares.push(share);
+    stop.abort();
+  };
+  const options = { engine: 'simulation', contentions: [pause], durationMs: 600_000 } as const;
+  const text = textOf(await stress(options, { onProgress, signal: stop.signal }));
+  t.true(Number(shares[0]) < 0.1);
+  t.regex(text, /^Ended early/u);
+  t.notRegex(text, /last run \(none|npx electorate/u);
 });
 
 test('the report says so if no command can confirm it', async (t) => {
-  const long = { contentions: ['stop:~50000/60000@n1'], clients: 0, durationMs: 600_000 };
+  const long = { contentions: ['stop:~50000/60000@current-leader'], clients: 0, durationMs: 600_000 };
   const text = textOf(await simulate({ ...long, cluster: { electionTimeoutMs: 20_000 } }));
   t.regex(text, /Threads cannot confirm this: the longest pause lasted \d+ ms/u);
-  t.regex(
-    textOf(await simulate({ cluster: { maxAppendEntries: 7 } })),
-    /has no flag for `maxAppendEntries`\.$/u,
-  );
+  t.regex(textOf(await simulate({ cluster: { maxAppendEntries: 7 } })), /cannot set `maxAppendEntries`\.$/u);
 });

@@ -256,11 +256,21 @@ test.serial('a handover to a preferred node is no false election', async (t) => 
 });
 
 test.serial('a leader that the last pause costs counts without a successor', async (t) => {
-  // Nobody replies to the leader, and its followers take longer to elect another than the run waits.
+  // The leader steps down when it resumes, and the nodes take longer to elect another than the run waits.
   const { stability } = await simulated({
-    contention: 'stop:2000/2100@n2+hog:2000/2100@n3',
+    contention: 'stop:400/2000@current-leader',
     durationMs: 2000,
-    cluster: { design: 'hashicorp', priorities: { n1: 1 }, electionJitterMs: 50_000 },
+    cluster: { design: 'hashicorp', electionJitterMs: 50_000 },
+  });
+  t.like(stability, { falseElections: 1 });
+});
+
+test.serial('an election that is still under way when the last pause ends counts', async (t) => {
+  const { stability } = await simulated({
+    contention: 'hog:260/5000@current-leader',
+    durationMs: 5000,
+    linkDelay: 40,
+    cluster: { electionTimeoutMs: 150 },
   });
   t.like(stability, { falseElections: 1 });
 });
@@ -296,5 +306,7 @@ test.serial(
     t.true(won.filter(({ leader }) => leader !== 'n1').length > 25);
     t.true(won.every(({ timeline }) => timeline?.leaders.every(({ electedMs }) => electedMs >= 0) ?? true));
     t.true(won.every(({ timeline }) => timeline?.rounds.every(({ openedMs }) => openedMs > -100) ?? true));
+    // The last contact is at most one pause and one heartbeat interval old, and so is never that with an earlier leader.
+    t.true(won.every(({ timeline }) => timeline?.heard.every(({ atMs }) => atMs >= -800) ?? true));
   },
 );

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
-import { pauseLoadsOf } from '../../../src/lab/faults/load-timing.js';
+import { pauseLoadsOf } from '../../../src/lab/result/load-timing.js';
 import { SimulatedPauses } from '../../../src/lab/run/simulated-pauses.js';
 import { createWorld } from '../../../src/lab/run/simulated-world.js';
 import type { ClusterOptions } from '../../../src/index.js';

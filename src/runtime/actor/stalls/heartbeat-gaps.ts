@@ -18,6 +18,8 @@ export class HeartbeatGaps {
   #term = 0;
   #contactNowMs = 0;
   #contactRunningMs = 0;
+  /** The timeout that the last contact started. The next contact may bring another adaptive one. */
+  #timeoutMs = 0;
   #fractions: number[] = [];
   #onTimeMs = 0;
   #late: LateHeartbeat[] = [];
@@ -38,6 +40,7 @@ export class HeartbeatGaps {
     this.#term = currentTerm;
     this.#contactNowMs = contact.nowMs;
     this.#contactRunningMs = contact.runningMs;
+    this.#timeoutMs = state.timeoutMs;
   }
 
   /** Returns the gaps since the last call. */
@@ -50,7 +53,8 @@ export class HeartbeatGaps {
     return { heartbeatGaps, heartbeats };
   }
 
-  #record({ currentTerm: term, timeoutMs, options }: RaftState, contact: Time): void {
+  #record({ currentTerm: term, options }: RaftState, contact: Time): void {
+    const timeoutMs = this.#timeoutMs;
     const gapMs = contact.runningMs - this.#contactRunningMs;
     const sharedGapMs = contact.nowMs - this.#contactNowMs;
     if (this.#fractions.length < capacity) this.#fractions.push(gapMs / timeoutMs);
