@@ -36,6 +36,7 @@ const alone = new Set([
   'load-cross-check.js',
   'overload.js',
   'pause-cross-check.js',
+  'paused-followers.js',
   'peers.js',
   'replicas.js',
   'slow-leader.js',

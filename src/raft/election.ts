@@ -8,6 +8,8 @@ import { isSameStore, isSoleVoter, matchesStore, otherVoters } from './configura
 import type { RoundLossReason } from './events.js';
 import { recordHeartbeatGap } from './replication/follower.js';
 import type { Input } from './inputs.js';
+import type { WaitingContact } from './inputs.js';
+import { dateContact, heardAtMs } from './extensions/backdating.js';
 import { dropFollowerLease, extendFollowerLease, followerLeaseLeftMs } from './extensions/follower-lease.js';
 import { configurationInForce, lastPositionOf } from './log.js';
 import type { PreVoteReply, VoteReply } from './messages.js';
@@ -34,7 +36,7 @@ import {
 import type { OpenRound, RaftState } from './state.js';
 import { resumeFromSnapshot } from './replication/snapshots.js';
 import { firstTimeout } from './extensions/slots.js';
-import { laterOf, type Time } from './time.js';
+import { laterOf } from './time.js';
 import {
   armElectionTimer,
   armTimer,
@@ -81,18 +83,18 @@ export function handleStart(turn: Turn): void {
 /**
  * Handles the election timer, which fires when the leader's heartbeats have stopped or a retry backoff has
  * ended.
- * @param waitingContact arrival time of the newest AppendEntries from the current leader that is still in the
- * mailbox
  */
-export function handleElectionTimeout(turn: Turn, waitingContact: Time | null): void {
+export function handleElectionTimeout(turn: Turn, waiting: WaitingContact | null): void {
   const { state, time } = turn;
   // After a stall, timers fire before queued messages are read. A heartbeat waiting in the mailbox cancels the
   // timeout.
-  if (waitingContact !== null && state.leaderId !== null && isNewer(waitingContact, state.contact)) {
-    recordHeartbeatGap(turn, state.leaderId, waitingContact);
-    state.contact = state.contact === null ? waitingContact : laterOf(state.contact, waitingContact);
-    extendFollowerLease(state, state.contact);
-    if (!isTimerRepeating(state)) return resetElectionTimer(turn, state.contact);
+  if (waiting !== null && state.leaderId !== null && isNewer(waiting, state)) {
+    const { arrived, sentMs, stalledSinceMs } = waiting;
+    recordHeartbeatGap(turn, state.leaderId, arrived);
+    state.contact = state.contact === null ? arrived : laterOf(state.contact, arrived);
+    dateContact(state, sentMs, arrived.nowMs, stalledSinceMs);
+    extendFollowerLease(state, heardAtMs(state));
+    if (!isTimerRepeating(state)) return resetElectionTimer(turn, heardAtMs(state));
   }
   if (isTimerRepeating(state) ? repeatWhileHeard(turn) : deferAfterOwnStall(turn)) return;
   // A node must not campaign while its own lease is live. The timer can fire early because some timers use
@@ -386,6 +388,11 @@ function loseVote(
   if (reason === 'timedOut') campaignAgain(turn);
 }
 
-function isNewer(contact: Time, than: Time | null): boolean {
-  return than === null || contact.runningMs > than.runningMs;
+/** The messages that waited during one stall arrive together, so among those the send time decides. */
+function isNewer(
+  { arrived, sentMs, stalledSinceMs }: WaitingContact,
+  { contact, datedContact }: RaftState,
+): boolean {
+  if (contact === null || arrived.runningMs > contact.runningMs) return true;
+  return stalledSinceMs !== undefined && datedContact !== null && sentMs > datedContact.sentMs;
 }

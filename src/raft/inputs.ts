@@ -26,21 +26,32 @@ export interface Service {
   readonly endedTerm: number;
 }
 
+/** When a message reached this node, on its own clocks. */
+export interface Arrival {
+  /** When the node put the message into its mailbox. */
+  readonly arrived: Time;
+  /** Set if the node read the message right after a stall of its own: the start of that stall, on the `now` clock. */
+  readonly stalledSinceMs?: number | undefined;
+}
+
+/** The AppendEntries of the current leader and term that are still in the mailbox, with the arrival of the last. */
+export interface WaitingContact extends Arrival {
+  /** The latest of their send times, on the leader's `now` clock. */
+  readonly sentMs: number;
+}
+
 export type Input =
   /** Starts the node. This must be the first input of each incarnation and is sent exactly once. */
   | { readonly type: 'start'; readonly id: number }
-  /** A message from a peer. `arrived` is its arrival time on this node's clocks. */
-  | { readonly type: 'message'; readonly id: number; readonly message: Message; readonly arrived: Time }
-  /**
-   * A timer fired. For the election timer, `waitingContact` is the arrival time of the newest AppendEntries
-   * from the current leader and term that is still in either queue of the mailbox.
-   */
+  /** A message from a peer. */
+  | ({ readonly type: 'message'; readonly id: number; readonly message: Message } & Arrival)
+  /** A timer fired. Only the election timer has a `waitingContact`. */
   | {
       readonly type: 'timer';
       readonly id: number;
       readonly timer: TimerName;
       readonly generation: number;
-      readonly waitingContact: Time | null;
+      readonly waitingContact: WaitingContact | null;
     }
   /** All queued proposals, which are written and replicated as one batch. */
   | { readonly type: 'propose'; readonly id: number; readonly requests: readonly ProposalRequest[] }

@@ -71,6 +71,12 @@ export interface Rules {
    */
   readonly runningClock: boolean;
   /**
+   * After a stall of its own, a follower counts its election timeout and its lease from when the waiting heartbeats would
+   * have arrived, so that its stall does not delay a failover. It is on only in the design `standard`. A `Replica`, and a
+   * host of 1.2.0 or earlier, run without it whatever its value. Results of those releases omit this rule.
+   */
+  readonly backdateHeartbeats?: boolean;
+  /**
    * Honor follower leases across a restart: a node that starts with a term above 0 grants no vote for one election
    * timeout.
    */
@@ -235,6 +241,7 @@ export const standardRules: Required<Rules> = Object.freeze({
   slowLeaderHandover: false,
   exitNotice: true,
   runningClock: true,
+  backdateHeartbeats: true,
   restartWait: true,
   promptStart: true,
   rankedSuccessors: true,
@@ -258,6 +265,7 @@ export const vanillaRules: Required<Rules> = Object.freeze({
   slowLeaderHandover: false,
   exitNotice: false,
   runningClock: false,
+  backdateHeartbeats: false,
   restartWait: false,
   promptStart: false,
   rankedSuccessors: false,

@@ -2,6 +2,7 @@
  * The state of one node, as plain data. `step` and `stepWhileWriting` change it in place. Between their calls, the
  * driver adds two measurements that the core cannot take, with `recordWriteLatency` and `recordApplyLag`.
  */
+import type { DatedContact } from './extensions/backdating.js';
 import type { Ballot } from './ballot.js';
 import type { LogIndex, NodeId, Term } from './brands.js';
 import type { Configuration, Members } from './configuration.js';
@@ -356,6 +357,8 @@ export interface RaftState {
    * node started.
    */
   contact: Time | null;
+  /** The date of that message under the rule `backdateHeartbeats`, or null without it. */
+  datedContact: DatedContact | null;
   /** The current election timeout: the fixed one, or the adaptive one that the leader last sent. */
   timeoutMs: number;
   /** The heartbeat gaps behind the adaptive election timeout, or null if the timeout is fixed. */
@@ -463,6 +466,7 @@ export function createState(init: StateInit): RaftState {
     roundTripMs: null,
     roundTrips: [],
     contact: null,
+    datedContact: null,
     timeoutMs: init.options.electionTimeoutMs,
     gaps:
       init.options.adaptiveTimeout === null

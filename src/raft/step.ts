@@ -187,8 +187,8 @@ function dispatchWhileWriting(turn: Turn, input: Input, writingMs: number): bool
   if (input.type === 'timer')
     return input.timer === 'heartbeat' && isDue(state, input) && sendHeartbeatsWhileWriting(turn);
   if (input.type !== 'message') return false;
-  const { message, arrived } = input;
-  if (message.type === 'appendEntries') return handleHeartbeatWhileWriting(turn, message, arrived);
+  const { message } = input;
+  if (message.type === 'appendEntries') return handleHeartbeatWhileWriting(turn, message, input);
   // During a long write, consume heartbeat replies now, because they would otherwise overflow the mailbox.
   return (
     message.type === 'appendEntriesReply' &&
@@ -252,7 +252,7 @@ const maxMissedTerms = 2 ** 32;
 
 function dispatchMessage(turn: Turn, input: Extract<Input, { type: 'message' }>): void {
   const { state } = turn;
-  const { message, arrived } = input;
+  const { message } = input;
   if (message.group !== state.group) {
     return observe(turn, { type: 'messageRefused', from: message.from, reason: 'wrongGroup' });
   }
@@ -285,7 +285,7 @@ function dispatchMessage(turn: Turn, input: Extract<Input, { type: 'message' }>)
     case 'probeReply':
       return handleProbe(turn, message);
     case 'appendEntries':
-      return handleAppendEntries(turn, message, arrived);
+      return handleAppendEntries(turn, message, input);
     case 'appendEntriesReply':
       return handleAppendEntriesReply(turn, message);
     case 'snapshotPart':

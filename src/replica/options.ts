@@ -198,7 +198,7 @@ export interface ReplicaOptions
   extends OptionsOf<typeof table>, Omit<ClusterOptions, RefusedByReplica | 'rules'> {
   /**
    * Turns single protocol features on or off. Each defaults to its value in the design `standard`. A replica refuses
-   * the rules that only model other designs.
+   * the rules that only model other designs, and runs without `backdateHeartbeats` whatever its value.
    */
   readonly rules?: ClusterOptions['rules'];
   /** The id of this replica. It must be a key of `members`. */

@@ -13,6 +13,7 @@ import { dynatuneReport } from './experiments/dynatune.js';
 import { figure16Report } from './experiments/figure-16.js';
 import { memberExits } from './findings/member-exits.js';
 import { modelCaveat } from './setup/model-caveat.js';
+import { describeOlderHosts } from './setup/older-hosts.js';
 import { simulationLimits } from './setup/simulation-limits.js';
 import { renderText } from './render/text.js';
 import { stressReport } from './stress/stress.js';
@@ -34,9 +35,12 @@ export function reportOf(given: Result): Report {
   }
   const { title, blocks } = measuredReport(result);
   const setup = blocks.findLastIndex((block) => block.type === 'heading' && block.text === 'Setup');
-  const limits = [...simulationLimits(result), ...modelCaveat(cells), ...describeCoverage(result)].map(
-    (text) => say(text),
-  );
+  const limits = [
+    ...simulationLimits(result),
+    ...modelCaveat(cells),
+    ...describeOlderHosts(cells),
+    ...describeCoverage(result),
+  ].map((text) => say(text));
   const all = withFindingsFirst(result, [
     ...endedEarly(result),
     ...failedCases(result),

@@ -11,6 +11,7 @@ import { lease } from './lease.js';
 import type { Mutant, MutantsByFile } from './mutant.js';
 import { network } from './network.js';
 import { pauses } from './pauses.js';
+import { raftBackdating } from './raft-backdating.js';
 import { raftElections } from './raft-elections.js';
 import { raftLeases } from './raft-leases.js';
 import { raftMembership } from './raft-membership.js';
@@ -33,6 +34,7 @@ export const mutants: MutantsByFile = merge([
   lease,
   network,
   pauses,
+  raftBackdating,
   raftElections,
   raftLeases,
   raftMembership,

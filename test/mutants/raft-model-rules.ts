@@ -39,8 +39,8 @@ export const raftModelRules: MutantsByFile = {
     ['model timer: it ignores an own stall', ' || stallGraceLeftMs(turn, state.timeoutMs) > 0', ''],
     [
       'model timer: a period starts at the heartbeat',
-      'resetElectionTimer(turn, time)',
-      'resetElectionTimer(turn, state.contact ?? time)',
+      'resetElectionTimer(turn, time.nowMs)',
+      'resetElectionTimer(turn, heardAtMs(state))',
     ],
     ['model timer: it repeats without a leader', ' && leaderId !== null', ''],
   ],

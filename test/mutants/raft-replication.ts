@@ -77,8 +77,8 @@ export const raftReplication: MutantsByFile = {
     ],
     [
       'lease: the contact that brings a T is promised the one before',
-      '  if (state.gaps !== null) adoptTimeout(state, message, isNewLeader);\n  extendFollowerLease(state, state.contact);\n',
-      '  extendFollowerLease(state, state.contact);\n  if (state.gaps !== null) adoptTimeout(state, message, isNewLeader);\n',
+      '  if (state.gaps !== null) adoptTimeout(state, message, isNewLeader);\n  extendFollowerLease(state, heardAtMs(state));\n',
+      '  extendFollowerLease(state, heardAtMs(state));\n  if (state.gaps !== null) adoptTimeout(state, message, isNewLeader);\n',
     ],
     [
       'nobody takes the leader’s T',
@@ -141,7 +141,7 @@ export const raftReplication: MutantsByFile = {
     ['contact is when it was handled', 'contact === null ? arrived : laterOf(contact, arrived)', 'turn.time'],
     [
       'contact is a promise to nobody',
-      '  extendFollowerLease(state, state.contact);\n  state.failedRounds',
+      '  extendFollowerLease(state, heardAtMs(state));\n  state.failedRounds',
       '  state.failedRounds',
     ],
     ['a leader that is heard leaves k', '  state.failedRounds = 0;\n', ''],
@@ -152,11 +152,15 @@ export const raftReplication: MutantsByFile = {
     ],
     ['a learner gets a timer', '!state.timers.election.armed && !isVotingMember(state)', 'false'],
     ['a rank is not remembered', '  state.successorWaitMs = message.successorWaitMs;\n', ''],
-    ['pitfall 26: a leader that is heard arms nothing', '  resetElectionTimer(turn, state.contact);\n', ''],
+    [
+      'pitfall 26: a leader that is heard arms nothing',
+      '  resetElectionTimer(turn, heardAtMs(state));\n',
+      '',
+    ],
     [
       'the timeout counts from the handling',
-      'resetElectionTimer(turn, state.contact)',
-      'resetElectionTimer(turn, turn.time)',
+      'resetElectionTimer(turn, heardAtMs(state))',
+      'resetElectionTimer(turn, turn.time.nowMs)',
     ],
     ['near misses from half of T on', 'nearMissShare = 0.8', 'nearMissShare = 0.5'],
     ['near misses only beyond T', 'nearMissShare = 0.8', 'nearMissShare = 1'],

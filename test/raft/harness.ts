@@ -95,8 +95,8 @@ export class TestNode {
     return this.started;
   }
 
-  receive(message: Message, arrived: Time = this.time): Outcome {
-    return this.step({ type: 'message', id: this.#nextInput(), message, arrived });
+  receive(message: Message, arrived: Time = this.time, stalledSinceMs?: number): Outcome {
+    return this.step({ type: 'message', id: this.#nextInput(), message, arrived, stalledSinceMs });
   }
 
   /** Advances time to the armed timer's deadline, if needed, and fires the timer. */
@@ -108,7 +108,8 @@ export class TestNode {
   }
 
   /** Delivers a timer expiry now, whether or not the timer is due. */
-  expire(timer: TimerName, generation: number, waitingContact: Time | null = null): Outcome {
+  expire(timer: TimerName, generation: number, arrived: Time | null = null): Outcome {
+    const waitingContact = arrived && { arrived, sentMs: 0 };
     return this.step({ type: 'timer', id: this.#nextInput(), timer, generation, waitingContact });
   }
 

@@ -193,7 +193,7 @@ function inputOf(
         id,
         timer,
         generation: state.timers[timer].generation,
-        waitingContact: move.waiting ? time : null,
+        waitingContact: move.waiting ? { arrived: time, sentMs: 0 } : null,
       };
     }
     case 'propose':

@@ -30,6 +30,10 @@ const ruleTable: RuleTable = {
     about: "notify the other nodes when a node's thread exits",
   },
   runningClock: { type: 'switch', about: "a node's own stalls do not count as missed heartbeats" },
+  backdateHeartbeats: {
+    type: 'switch',
+    about: "a heartbeat that waited during a node's stall counts as old",
+  },
   restartWait: { type: 'switch', about: 'honor a granted follower lease across a restart' },
   promptStart: { type: 'switch', about: 'a new cluster elects without waiting for the election timeout' },
   rankedSuccessors: {

@@ -84,6 +84,7 @@ export class NodeClock {
   #alertUntilMs = 0;
   #lastMs: number;
   #lostMs = 0;
+  #lastStall = { fromMs: -Infinity, untilMs: -Infinity };
   /** The time that stalls and pauses have excluded from the running clock. */
   #excludedMs = 0;
   /** The reading at which the running clock stops during a pause. */
@@ -115,6 +116,15 @@ export class NodeClock {
     return this.#lostMs;
   }
 
+  /**
+   * The start of the stall that ended at most a tick before the last reading, if there is one. The thread reads within
+   * that tick what has waited in its ports and sockets.
+   */
+  get stalledSinceMs(): number | undefined {
+    const { fromMs, untilMs } = this.#lastStall;
+    return this.#lastMs - untilMs <= this.#tickMs ? fromMs : undefined;
+  }
+
   /** Stops the running clock until `resume`. The pause counts like a stall. */
   pause(): void {
     if (this.#countedMs < Infinity) this.#limitMs = this.read().runningMs + this.#countedMs;
@@ -138,6 +148,7 @@ export class NodeClock {
       this.#alertUntilMs = nowMs + alertMs;
       this.#lostMs += this.#lostIn(nowMs - lastMs);
       this.#excludedMs += this.#excludedIn(nowMs - lastMs);
+      this.#lastStall = { fromMs: lastMs, untilMs: nowMs };
       this.#onStall(lastMs, nowMs);
     }
     this.#excludedMs = Math.max(this.#excludedMs, nowMs - this.#limitMs);

@@ -39,6 +39,8 @@ export type FromHost =
       readonly knowsModels?: true;
       /** Absent up to 1.1.0, whose hosts ignore `pauseWhileWriting` and `heartbeatsIgnoreDisk`. */
       readonly knowsWriteRules?: true;
+      /** Absent up to 1.2.0, whose hosts ignore `backdateHeartbeats`. */
+      readonly knowsBackdating?: true;
     }
   | ({ readonly process: number } & (
       | FromHosted
@@ -56,6 +58,7 @@ const laterRules = [
   'slowLeaderHandover',
   'pauseWhileWriting',
   'heartbeatsIgnoreDisk',
+  'backdateHeartbeats',
 ] as const;
 
 /** The rules that a host of 1.1.0 expects among the options, and that an older one refuses. */

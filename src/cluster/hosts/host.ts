@@ -272,6 +272,7 @@ class ClusterSession {
         peerMs: sharedNowMs(),
         knowsModels: true,
         knowsWriteRules: true,
+        knowsBackdating: true,
       });
     if (frame.type === 'start') return this.#start(frame);
     const child = this.#processes.get(frame.process);

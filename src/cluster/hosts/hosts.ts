@@ -60,6 +60,7 @@ interface HostsInit {
 export class Hosts implements Hosting {
   readonly channels: SocketChannels = new SocketChannels();
   hasOlderHosts = false;
+  readonly hostsWithoutBackdating: Set<string> = new Set();
   readonly #init: HostsInit;
   readonly #connections: HostConnection[] = [];
   /** The nodes in the order of their round-robin assignment to hosts. */
@@ -99,6 +100,8 @@ export class Hosts implements Hosting {
       if (!designs[designOf(this.#init)].rules[rule]) throw connection.lackOf(`rules.${rule}`);
       this.hasOlderHosts = true;
     }
+    if (settings.options.rules.backdateHeartbeats && !connection.knowsBackdating)
+      this.hostsWithoutBackdating.add(connection.address);
     const credentials = this.#credentials.get(settings.id) ?? null;
     // The host overrides `host` with the interface that it listens on.
     return new NodeProcess(settings, listener, connection.fork(settings.options), {
@@ -125,7 +128,7 @@ export class Hosts implements Hosting {
 class HostConnection {
   /** The host's name or IP address, without the port. */
   readonly name: string;
-  readonly #address: string;
+  readonly address: string;
   readonly #socket: WebSocket;
   readonly #clock = new ClockOffset();
   readonly #processes = new Map<number, RemoteProcess>();
@@ -134,10 +137,11 @@ class HostConnection {
   #lost: string;
   #knowsModels = false;
   knowsWriteRules = false;
+  knowsBackdating = false;
 
   private constructor(address: string, socket: WebSocket, wire: Socket) {
     this.name = checkAddress('hosts', address, null).host;
-    this.#address = address;
+    this.address = address;
     this.#socket = socket;
     this.#lost = `the connection to ${address} was lost, along with the nodes and stores on that host (start a new cluster)`;
     receiveFrames(socket, wire, readFromHost, {
@@ -235,7 +239,7 @@ class HostConnection {
   lackOf(option: string): ElectorateError {
     return new ElectorateError(
       'startFailed',
-      `The host ${this.#address} runs a release that lacks \`${option}\`. Upgrade electorate there, or leave out that option and any design that sets it`,
+      `The host ${this.address} runs a release that lacks \`${option}\`. Upgrade electorate there, or leave out that option and any design that sets it`,
     );
   }
 
@@ -243,6 +247,7 @@ class HostConnection {
     if (frame.type === 'pong') {
       this.#knowsModels = frame.knowsModels === true;
       this.knowsWriteRules = frame.knowsWriteRules === true;
+      this.knowsBackdating = frame.knowsBackdating === true;
       this.#clock.learn(frame.atMs, frame.peerMs, sharedNowMs());
       this.#pinged?.();
       return;

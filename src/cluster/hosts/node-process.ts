@@ -58,6 +58,8 @@ export interface Hosting {
   readonly clockErrorMs: number;
   /** Whether a host runs a node without its rule for writes. */
   readonly hasOlderHosts?: boolean;
+  /** The addresses of the hosts that run a node without its rule `backdateHeartbeats`. */
+  readonly hostsWithoutBackdating?: ReadonlySet<string>;
   close(): Promise<void>;
 }
 

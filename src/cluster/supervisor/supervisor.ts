@@ -331,6 +331,9 @@ export class Supervisor {
       supervisorThreadId: this.#threadId,
       clockErrorMs: this.#hosting?.clockErrorMs ?? 0,
       ...(this.#hosting?.hasOlderHosts && { hasOlderHosts: true }),
+      ...(this.#hosting?.hostsWithoutBackdating?.size && {
+        hostsWithoutBackdating: [...this.#hosting.hostsWithoutBackdating],
+      }),
     };
   }
 

@@ -12,6 +12,8 @@ import {
 import { victoryOf, type Campaign, type Clause } from './lost-campaigns.js';
 import type { Costs } from '../result/result.js';
 import { medianOrZero } from '../result/statistics.js';
+import type { NodeId } from '../../raft/brands.js';
+import { pausedMs, standstillIn } from './paused-nodes.js';
 import { inMs } from '../../base/text/format.js';
 import { unfitClauses } from '../../base/text/unfitness.js';
 
@@ -27,6 +29,8 @@ const resolutionMs = 0.001;
 export interface ElectionDelays {
   /** The winner's wait between an exit notice and its campaign. */
   readonly wait: readonly Clause[];
+  /** The wait of the failed rounds for paused nodes. */
+  readonly paused: readonly Clause[];
   /** Delays of the timer that started the winning campaign. */
   readonly timer: readonly Clause[];
   /** Slow writes and messages in the winning campaign. */
@@ -50,10 +54,12 @@ export function electionDelays(election: Election, timeline: Timeline, typical: 
   const timerStallsMs = campaign?.rounds[0]?.timer?.lostMs ?? 0;
   return {
     wait: waitOf(election, timeline),
-    timer: timerOf(campaign),
+    paused: standstill(timeline, 0, campaign?.openedMs ?? electedMs),
+    timer: timerOf(campaign, timeline),
     voting: [
       ...slowWrites(votes, [...typical.candidateWrite, ...typical.voterWrite], 'vote'),
-      ...slowMessage(campaign, voters, medianOrZero(typical.message)),
+      ...standstill(timeline, campaign?.openedMs ?? electedMs, electedMs),
+      ...slowMessage(campaign, voters, medianOrZero(typical.message), timeline),
     ],
     stalls: describeSurvivorStalls(election, timerStallsMs).map((text) => ({ text, lostMs: null })),
   };
@@ -100,19 +106,34 @@ function waitOf({ phases, winner }: Election, { notices, rounds }: Timeline): Cl
   return [{ text: `${winner} waited ${inMs(lostMs)} before campaigning`, lostMs }];
 }
 
-function timerOf(campaign: Campaign | undefined): Clause[] {
+/** Reports how long the rounds between two times waited for paused nodes. */
+function standstill(timeline: Timeline, fromMs: number, untilMs: number): Clause[] {
+  const { nodes, ms } = standstillIn(timeline, fromMs, untilMs);
+  if (ms < minReportedMs) return [];
+  const paused = nodes.length > 3 ? 'a node' : nodes.join(' or ');
+  return [{ text: `the election waited ${inMs(ms)} while ${paused} was paused`, lostMs: ms }];
+}
+
+function timerOf(campaign: Campaign | undefined, timeline: Timeline): Clause[] {
   const timer = campaign?.rounds[0]?.timer ?? null;
   if (campaign === undefined || timer === null) return [];
   const { lateMs, lostMs } = timer;
+  const { node, openedMs } = campaign;
+  const wasPaused = pausedMs(timeline, node, openedMs - lateMs, openedMs) > lateMs / 2;
   return [
     ...(lateMs < minReportedMs
       ? []
-      : [{ text: `${campaign.node}'s timer fired ${inMs(lateMs)} late`, lostMs: lateMs }]),
+      : [
+          {
+            text: `${node}'s timer fired ${inMs(lateMs)} late${wasPaused ? `, because ${node} was paused` : ''}`,
+            lostMs: lateMs,
+          },
+        ]),
     ...(lostMs <= stallMs
       ? []
       : [
           {
-            text: `stalls of ${campaign.node}'s thread delayed its timer by ${inMs(lostMs)}`,
+            text: `stalls of ${node}'s thread delayed its timer by ${inMs(lostMs)}`,
             lostMs,
           },
         ]),
@@ -130,7 +151,12 @@ function slowWrites(writes: Timeline['writes'], typical: readonly number[], what
 }
 
 /** Reports the slowest stage of the requests that the winner needed, if it was unusually slow. */
-function slowMessage(campaign: Campaign | undefined, voters: readonly string[], typicalMs: number): Clause[] {
+function slowMessage(
+  campaign: Campaign | undefined,
+  voters: readonly string[],
+  typicalMs: number,
+  timeline: Timeline,
+): Clause[] {
   const stages = (campaign?.rounds ?? []).flatMap(({ node, phase, endedMs, requests }) =>
     requests
       .filter(({ to, answerHandledMs }) =>
@@ -138,27 +164,29 @@ function slowMessage(campaign: Campaign | undefined, voters: readonly string[], 
           ? voters.includes(to)
           : answerHandledMs !== null && answerHandledMs <= (endedMs ?? 0),
       )
-      .flatMap((request) => stagesOf(request, node)),
+      .flatMap((request) => stagesOf(request, node, timeline)),
   );
   const [slowest] = stages.toSorted((a, b) => b.tookMs - a.tookMs);
   if (slowest === undefined || !isSlow(slowest.tookMs, typicalMs)) return [];
   return [{ text: slowest.text, lostMs: slowest.tookMs - typicalMs }];
 }
 
+/** Returns the stages of a request and its reply, each without the time for which its receiver was paused. */
 function stagesOf(
   request: TimelineRound['requests'][number],
-  candidate: string,
+  candidate: NodeId,
+  timeline: Timeline,
 ): { readonly tookMs: number; readonly text: string }[] {
   const { to, sentMs, arrivedMs, handledMs, decidedMs, answerArrivedMs, answerHandledMs } = request;
   const stages = [
-    [sentMs, arrivedMs, 'a request was', `in transit from ${candidate} to ${to}`],
-    [arrivedMs, handledMs, 'a request waited', `in the mailbox of ${to}`],
-    [decidedMs, answerArrivedMs, 'a reply was', `in transit from ${to} to ${candidate}`],
-    [answerArrivedMs, answerHandledMs, 'a reply waited', `in the mailbox of ${candidate}`],
+    [to, sentMs, arrivedMs, 'a request was', `in transit from ${candidate} to ${to}`],
+    [to, arrivedMs, handledMs, 'a request waited', `in the mailbox of ${to}`],
+    [candidate, decidedMs, answerArrivedMs, 'a reply was', `in transit from ${to} to ${candidate}`],
+    [candidate, answerArrivedMs, answerHandledMs, 'a reply waited', `in the mailbox of ${candidate}`],
   ] as const;
-  return stages.flatMap(([fromMs, untilMs, before, behind]) => {
+  return stages.flatMap(([receiver, fromMs, untilMs, before, behind]) => {
     if (fromMs === null || untilMs === null) return [];
-    const tookMs = untilMs - fromMs;
+    const tookMs = untilMs - fromMs - pausedMs(timeline, receiver, fromMs, untilMs);
     return [{ tookMs, text: `${before} ${inMs(tookMs)} ${behind}` }];
   });
 }

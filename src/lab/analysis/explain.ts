@@ -61,7 +61,7 @@ export function explain(
   const campaigns = hasDetails ? lostCampaigns(election.winner, election.electedMs, timeline) : [];
   const delays = hasDetails
     ? electionDelays(election, timeline, costs)
-    : { wait: [], timer: [], voting: [], stalls: [] };
+    : { wait: [], paused: [], timer: [], voting: [], stalls: [] };
   const lost = hasDetails
     ? lostMessages(election, timeline, costs, cell)
     : { detect: [], lostRounds: [], voting: [] };
@@ -98,6 +98,7 @@ export function explain(
       ...(votersWaited && isWon(election) ? [clause(`${stillFollowed} until their own timers fired`)] : []),
       ...lost.lostRounds,
       ...campaigns,
+      ...delays.paused,
       ...delays.wait,
       ...delays.timer,
       ...delays.voting,

@@ -4,6 +4,7 @@
  */
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { Timeline, TimelineRound } from '../result/election.js';
+import { standstillIn } from './paused-nodes.js';
 import { inMs, listed, named, ordinal, refusalClause } from '../../base/text/format.js';
 
 type Request = TimelineRound['requests'][number];
@@ -100,7 +101,9 @@ export function lostCampaigns(winner: NodeId | null, electedMs: number, timeline
     if (last.phase === 'vote' && !votesMs.has(term)) votesMs.set(term, last.openedMs);
     const isOfVote = last.phase === 'vote' || openedMs >= (votesMs.get(term) ?? Infinity);
     const split = isOfVote ? splits.get(term) : undefined;
-    const lostMs = (earlier[at + 1]?.openedMs ?? campaignStartMs) - openedMs;
+    const nextMs = earlier[at + 1]?.openedMs ?? campaignStartMs;
+    // A wait for a paused node is a finding of its own.
+    const lostMs = nextMs - openedMs - standstillIn(timeline, openedMs, nextMs).ms;
     return { campaign, position, lostMs, ...(split ?? reasonOf(campaign, winner)) };
   });
   return [...grouped(losses, ({ reason }) => reason).values()].map(mergeLosses);

@@ -138,12 +138,18 @@ function mainPart(
       : part(detectionName(election), detect, [...ofDetection, ...trigger]);
   if (isVoting) return part('voting', voting, ofVoting);
   if (election.rounds <= 1 || delays.wait.length > 0)
-    return part('the wait before the winning campaign', lostRounds, largestOf(delays.timer, lostRounds));
+    return part(
+      'the wait before the winning campaign',
+      lostRounds,
+      largestOf([...delays.paused, ...delays.timer], lostRounds),
+    );
   const splits = splitVotesOf(election);
   return part('failed rounds', lostRounds, [
     ...ofRounds,
     ...(onlyWaited ? [...largestOf(delays.timer, lostRounds), stillFollowed] : []),
-    ...largestOf([...campaigns, ...delays.timer], lostRounds),
+    ...largestOf([...delays.paused, ...campaigns, ...delays.timer], lostRounds),
+    // No finding explains most of the time, but a pause that cost more than any other is still the main cause.
+    ...largestOf(delays.paused, 2 * Math.max(0, ...campaigns.map(({ lostMs }) => lostMs ?? 0))),
     ...(splits.length > 0 ? splits : refusalsOf(election, votersWaited)),
   ]);
 }

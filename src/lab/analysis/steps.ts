@@ -4,6 +4,7 @@ import type { Election, Timeline, TimelineRound } from '../result/election.js';
 import { losses } from '../model/losses.js';
 import { inMs, named, refusalClause, describeSilence } from '../../base/text/format.js';
 import { isRefusedUntilTimeout } from './lost-campaigns.js';
+import { pausedMs } from './paused-nodes.js';
 
 /** One event of an election, as a readable line. */
 export interface Step {
@@ -41,7 +42,7 @@ export function stepsOf({ fault, leader, unfitDelays = [] }: Election, timeline:
         'bad',
       ),
     ),
-    ...rounds.flatMap(stepsOfRound),
+    ...rounds.flatMap((round) => stepsOfRound(round, timeline)),
     ...stepsOfWrites(timeline),
     ...leaders.flatMap(({ node, term, votes, electedMs, establishedMs, readyMs }) => [
       step({ node, atMs: electedMs }, `is elected leader of term ${term} by ${named(votes)}`, 'good'),
@@ -56,16 +57,8 @@ function step({ node, atMs }: Pick<Step, 'node' | 'atMs'>, text: string, tone: S
   return { atMs, node, text, tone };
 }
 
-function stepsOfRound({
-  node,
-  phase,
-  term,
-  openedMs,
-  timer,
-  outcome,
-  endedMs,
-  requests,
-}: TimelineRound): Step[] {
+function stepsOfRound(round: TimelineRound, timeline: Timeline): Step[] {
+  const { node, phase, term, openedMs, timer, outcome, endedMs, requests } = round;
   const what = phase === 'preVote' ? 'pre-vote' : 'vote';
   const stall =
     timer !== null && timer.lostMs >= 0.005 ? `; stalls delayed its timer by ${inMs(timer.lostMs)}` : '';
@@ -74,7 +67,7 @@ function stepsOfRound({
   return [
     step({ node, atMs: openedMs }, `starts a ${what} for term ${term}${late}${stall}`),
     ...requests.map((request) => {
-      const text = `asks ${request.to} for its ${what}: ${describeReply(request)}`;
+      const text = `asks ${request.to} for its ${what}: ${describeReply(request, node, timeline)}`;
       const tone = request.answer === 'granted' ? 'good' : isRefusedUntilTimeout(request) ? 'plain' : 'bad';
       return step({ node, atMs: request.sentMs ?? openedMs }, text, tone);
     }),
@@ -84,28 +77,36 @@ function stepsOfRound({
   ];
 }
 
-function describeReply(request: TimelineRound['requests'][number]): string {
-  const { sentMs, arrivedMs, handledMs, decidedMs, answer, leaseMs, answerArrivedMs, answerHandledMs } =
+function describeReply(
+  request: TimelineRound['requests'][number],
+  candidate: NodeId,
+  timeline: Timeline,
+): string {
+  const { to, sentMs, arrivedMs, handledMs, decidedMs, answer, leaseMs, answerArrivedMs, answerHandledMs } =
     request;
   if (answer === null) return 'no reply';
   const lease = leaseMs === null || leaseMs === 0 ? '' : ` (${inMs(leaseMs)} left)`;
   const leftMs = isRefusedUntilTimeout(request) ? null : (leaseMs ?? undefined);
   const decision = answer === 'granted' ? answer : `refused, ${refusalClause(answer, leftMs)}${lease}`;
+  const stageAt = (name: string, node: NodeId, fromMs: number | null, untilMs: number | null): string[] => {
+    if (fromMs === null || untilMs === null) return [];
+    const waitedMs = pausedMs(timeline, node, fromMs, untilMs);
+    return [...stage(name, untilMs - fromMs - waitedMs), ...stage(`while ${node} was paused`, waitedMs)];
+  };
   const stages = [
-    stage('in transit', sentMs, arrivedMs),
-    stage('queued', arrivedMs, handledMs),
-    stage('writing', handledMs, decidedMs),
-    stage('in transit back', decidedMs, answerArrivedMs),
-    stage('queued', answerArrivedMs, answerHandledMs),
+    stageAt('in transit', to, sentMs, arrivedMs),
+    stageAt('queued', to, arrivedMs, handledMs),
+    stageAt('writing', to, handledMs, decidedMs),
+    stageAt('in transit back', candidate, decidedMs, answerArrivedMs),
+    stageAt('queued', candidate, answerArrivedMs, answerHandledMs),
   ].flat();
   const counted = answerHandledMs === null ? '; not counted' : '';
   return `${decision}${stages.length === 0 ? '' : ` (${stages.join(', ')})`}${counted}`;
 }
 
 /** Describes one stage of a request, or returns nothing if the stage was too short to measure. */
-function stage(name: string, fromMs: number | null, untilMs: number | null): string[] {
-  if (fromMs === null || untilMs === null || untilMs - fromMs < 0.005) return [];
-  return [`${inMs(untilMs - fromMs)} ${name}`];
+function stage(name: string, ms: number): string[] {
+  return ms < 0.005 ? [] : [`${inMs(ms)} ${name}`];
 }
 
 /** Lists each write of a term or vote. A node's further log writes under one leader, as for clients, share one step. */

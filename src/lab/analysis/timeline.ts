@@ -81,14 +81,17 @@ function stallsOf(
 ): NonNullable<Timeline['stalls']> {
   return loss.survivors
     .map((node) => {
-      const partsMs = events
-        .filter((event) => event.node === node)
-        .map(({ atMs, durationMs }) => Math.min(atMs, electedAtMs) - Math.max(atMs - durationMs, loss.atMs))
-        .filter((ms) => ms > 0);
+      const withinMs = ({ atMs, durationMs }: EventOf<'stalled'>): number =>
+        Math.min(atMs, electedAtMs) - Math.max(atMs - durationMs, loss.atMs);
+      const own = events.filter((event) => event.node === node && withinMs(event) > 0);
       return {
         node,
-        count: partsMs.length,
-        totalMs: toMicrosecond(partsMs.reduce((sum, ms) => sum + ms, 0)),
+        count: own.length,
+        totalMs: toMicrosecond(own.reduce((sum, event) => sum + withinMs(event), 0)),
+        periods: own.map(({ atMs, durationMs }) => ({
+          fromMs: toMicrosecond(atMs - durationMs - loss.atMs),
+          untilMs: toMicrosecond(atMs - loss.atMs),
+        })),
       };
     })
     .filter(({ count }) => count > 0)

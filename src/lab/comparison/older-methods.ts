@@ -128,7 +128,18 @@ export function noiseOfMethods(sides: Sides, turns: Turns): number {
 /** Returns by how much the methods alone can worsen a figure. Infinity means that no bound is known. */
 export function allowanceOfMethods(sides: Sides, compared: ComparedFigure): number {
   const [method] = olderMethodsIn(sides);
-  return method?.allowance?.(compared, sides, method.older.cell) ?? 0;
+  const ofMethod = method?.allowance?.(compared, sides, method.older.cell) ?? 0;
+  return ofMethod + allowanceOfBackdating(sides, compared);
+}
+
+/** The rule `backdateHeartbeats` shortens the wait of a paused follower, which costs up to this share of false elections. */
+const backdatingShare = 0.08;
+
+/** Up to 1.2.0, the protocol lacked that rule. Its cost comes on top of any method's. */
+function allowanceOfBackdating({ a, b }: Sides, { figure, a: baseline }: ComparedFigure): number {
+  const ruleOf = ({ cell }: CellResult): boolean | undefined => cell.cluster?.rules?.backdateHeartbeats;
+  const isNew = a.every((each) => ruleOf(each) === undefined) && b.some(ruleOf);
+  return isNew && ['needless', 'falseElections'].includes(figure) ? backdatingShare * baseline : 0;
 }
 
 /** Returns a clause that says why neither side of a case can be called better, or undefined. */

@@ -58,9 +58,9 @@ export class Driver {
   }
 
   /** Converts a message or exit notice into the mailbox item that the node reads. */
-  arrivalOf({ node, message, sender, exit, sinceNs }: WorldEvent): Mail {
+  arrivalOf({ node, message, sender, exit, sinceNs }: WorldEvent, stalledSinceMs?: number): Mail {
     const arrived = timeAt(node, this.#timeline.nowNs);
-    if (message !== null) return { type: 'message', message, sentMs: sinceNs / 1e6, arrived };
+    if (message !== null) return { type: 'message', message, sentMs: sinceNs / 1e6, arrived, stalledSinceMs };
     invariant(exit !== null && sender !== null, 'a delivery is either a message or an exit notice');
     // A cluster's router drops the messages of an exited node. Between replicas, an exit notice has a
     // connection of its own and can overtake them.
@@ -78,9 +78,11 @@ export class Driver {
     const { heartbeatMs, rules } = node.state.options;
     const tickNs = tickMsFor(heartbeatMs) * 1e6;
     const gapNs = (this.#timeline.nowNs - node.stalledSinceNs) * node.clockRate;
+    // A thread notices neither a very short stall, nor one in which its clock stopped.
+    const isNoticed = !node.sleeps && gapNs > tickNs + 2e6;
+    const stalledSinceMs = isNoticed ? timeAt(node, node.stalledSinceNs).nowMs : undefined;
     if (node.sleeps) node.sleptNs += gapNs;
-    else if (gapNs > tickNs + 2e6)
-      node.lostNs += Math.max(0, gapNs - countedStallMsFor(node.state.options) * 1e6);
+    if (isNoticed) node.lostNs += Math.max(0, gapNs - countedStallMsFor(node.state.options) * 1e6);
     node.sleeps = false;
     node.stalledUntilNs = 0;
     if (!rules.drainBeforeSuspect) this.#expireFirst(node);
@@ -89,8 +91,9 @@ export class Driver {
     for (const event of seen) {
       if (event.type === 'deliver' || event.type === 'exitNotice') {
         // Heartbeats overtake a write that is still pending, as in the actor.
-        if (node.suspended === null || isWritten) node.mailbox.offer(this.arrivalOf(event));
-        else this.accept(node, this.arrivalOf(event));
+        const mail = this.arrivalOf(event, stalledSinceMs);
+        if (node.suspended === null || isWritten) node.mailbox.offer(mail);
+        else this.accept(node, mail);
       }
       if (event.type === 'timer' && event.timer !== null) node.timers[event.timer].queuedNs = -1;
     }

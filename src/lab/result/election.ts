@@ -377,6 +377,15 @@ export interface Timeline {
         readonly count: number;
         /** The sum of their parts within the election, in ms. */
         readonly totalMs: number;
+        /** Those stalls in full, in time order. Results of 1.2.0 and earlier lack them. */
+        readonly periods?:
+          | readonly {
+              /** When the stall began. */
+              readonly fromMs: number;
+              /** When it ended. */
+              readonly untilMs: number;
+            }[]
+          | undefined;
       }[]
     | undefined;
   /** When each follower first accepted an AppendEntries from each new leader. */

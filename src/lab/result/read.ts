@@ -174,7 +174,16 @@ const timeline: Shape<Timeline> = object({
     }),
   ),
   known: listOf(object({ node, leader: node, term, atMs: number })),
-  stalls: maybe(listOf(object({ node, count: number, totalMs: number }))),
+  stalls: maybe(
+    listOf(
+      object({
+        node,
+        count: number,
+        totalMs: number,
+        periods: maybe(listOf(object({ fromMs: number, untilMs: number }))),
+      }),
+    ),
+  ),
 });
 
 const phasesInAnyOrder: Shape<NonNullable<Election['phases']>> = object(sameFor(phaseNames, number));
@@ -405,6 +414,7 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   suspensionsMs: maybe(listOf(number)),
   hasPreparedData: maybe(boolean),
   hasOlderHosts: maybe(boolean),
+  hostsWithoutBackdating: maybe(listOf(string)),
   stability: maybe(
     object({
       durationMs: number,

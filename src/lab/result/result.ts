@@ -79,6 +79,8 @@ export interface CellResult {
   readonly includesSuspensions?: boolean | undefined;
   /** True if a host of 1.1.0 ran the design without its rule for writes. */
   readonly hasOlderHosts?: boolean | undefined;
+  /** The addresses of the hosts of 1.2.0 or earlier, which ran their nodes without the rule `backdateHeartbeats`. */
+  readonly hostsWithoutBackdating?: readonly string[] | undefined;
   /** True if the clusters started from copies of the data in `dataDir`. Absent if they started empty. */
   readonly hasPreparedData?: boolean | undefined;
   /**

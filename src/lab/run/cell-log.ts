@@ -99,6 +99,7 @@ export class CellLog {
   readonly throughput: Throughput[] = [];
   hasPreparedData = false;
   hasOlderHosts = false;
+  readonly hostsWithoutBackdating: Set<string> = new Set();
   /** Whether further suspensions count as stalls of the machine, and end no turn. */
   includesSuspensions = false;
   reusedThreads: boolean | undefined;
@@ -270,6 +271,9 @@ export class CellLog {
       ...(this.droppedTrials > 0 && { droppedTrials: this.droppedTrials }),
       ...(this.#suspensionsMs.length > 0 && { suspensionsMs: [...this.#suspensionsMs] }),
       ...(this.hasOlderHosts && { hasOlderHosts: true }),
+      ...(this.hostsWithoutBackdating.size > 0 && {
+        hostsWithoutBackdating: [...this.hostsWithoutBackdating],
+      }),
       ...(this.includesSuspensions && { includesSuspensions: true }),
       ...(this.trouble.length > 0 && { trouble: this.trouble }),
       ...(this.#rejectedWrites.count > 0 && { rejectedWrites: this.#rejectedWrites }),

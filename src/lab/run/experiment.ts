@@ -297,6 +297,7 @@ async function recordOlderHosts(cluster: Cluster, log: CellLog): Promise<void> {
   // The turn itself reports a cluster that fails.
   const status = await cluster.status().catch(() => null);
   log.hasOlderHosts ||= status?.hasOlderHosts === true;
+  for (const host of status?.hostsWithoutBackdating ?? []) log.hostsWithoutBackdating.add(host);
 }
 
 /** Whether the other cases are worth measuring after this error. Leftovers and unusable options concern them all. */

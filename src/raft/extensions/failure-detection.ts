@@ -3,16 +3,15 @@
  * not merely because the follower itself was stalled.
  */
 import { detectionTimeout } from './slots.js';
-import { clockGrainMs, type Time } from '../time.js';
+import { heardAtMs } from './backdating.js';
+import { clockGrainMs } from '../time.js';
 import { armTimerAt, type Turn } from '../turn.js';
 import type { RaftState } from '../state.js';
 
-/**
- * Resets the election timer after a heartbeat that arrived at `contact`. The deadline is on the shared clock.
- */
-export function resetElectionTimer(turn: Turn, contact: Time): void {
+/** Resets the election timer, so that it counts from `fromMs` on the shared clock. */
+export function resetElectionTimer(turn: Turn, fromMs: number): void {
   const delayMs = detectionTimeout(turn.state);
-  armTimerAt(turn, 'election', contact.nowMs + delayMs, delayMs, 'now');
+  armTimerAt(turn, 'election', fromMs + delayMs, delayMs, 'now');
 }
 
 /**
@@ -21,9 +20,9 @@ export function resetElectionTimer(turn: Turn, contact: Time): void {
  */
 export function repeatWhileHeard(turn: Turn): boolean {
   const { state, time } = turn;
-  const leftMs = (state.contact?.nowMs ?? -Infinity) + state.timeoutMs - time.nowMs;
+  const leftMs = heardAtMs(state) + state.timeoutMs - time.nowMs;
   const isHeard = leftMs > clockGrainMs || stallGraceLeftMs(turn, state.timeoutMs) > 0;
-  if (isHeard) resetElectionTimer(turn, time);
+  if (isHeard) resetElectionTimer(turn, time.nowMs);
   return isHeard;
 }
 

@@ -24,12 +24,12 @@ export function followerLeaseLeftMs(state: RaftState, time: Time): number {
 }
 
 /**
- * Extends the lease to one election timeout after `contact`, the arrival of a heartbeat. Learners grant
+ * Extends the lease to one election timeout after `heardMs`, the date of a heartbeat. Learners grant
  * leases too, because the leader counts them as soon as it promotes them, before they know. Clearing
  * `leaderId` does not end the lease.
  */
-export function extendFollowerLease(state: RaftState, contact: Time): void {
-  state.followerLeaseUntilMs = Math.max(state.followerLeaseUntilMs, contact.nowMs + state.timeoutMs);
+export function extendFollowerLease(state: RaftState, heardMs: number): void {
+  state.followerLeaseUntilMs = Math.max(state.followerLeaseUntilMs, heardMs + state.timeoutMs);
 }
 
 /**

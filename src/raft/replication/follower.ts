@@ -21,6 +21,8 @@ import {
 } from '../log.js';
 import type { AppendEntries, AppendEntriesReply, ConflictHint } from '../messages.js';
 import { adoptTerm, becomeFollower, closeRound, leaveGroup, reportLoss } from '../roles.js';
+import type { Arrival } from '../inputs.js';
+import { dateContact, heardAtMs } from '../extensions/backdating.js';
 import { resetElectionTimer } from '../extensions/failure-detection.js';
 import { takeSurvey } from '../extensions/survey.js';
 import { laterOf, type Time } from '../time.js';
@@ -42,7 +44,7 @@ import { timeFollower } from '../extensions/slow-leader.js';
  * Receives a heartbeat or a batch of entries from the leader (AppendEntries, §5.2 and §5.3). Any message with
  * a current term resets the election timer, whether or not the log consistency check passes.
  */
-export function handleAppendEntries(turn: Turn, message: AppendEntries, arrived: Time): void {
+export function handleAppendEntries(turn: Turn, message: AppendEntries, arrival: Arrival): void {
   const { state } = turn;
   if (message.term < state.currentTerm) {
     sendAppendEntriesReply(turn, message, false, null);
@@ -57,7 +59,7 @@ export function handleAppendEntries(turn: Turn, message: AppendEntries, arrived:
     if (state.round !== null) reportLoss(turn, state.round, 'leaderHeard', null);
     becomeFollower(turn, 'leaderHeard', 'callerArms');
   }
-  recordLeaderContact(turn, message, arrived);
+  recordLeaderContact(turn, message, arrival);
 
   const hint = checkLog(turn, message);
   const lacksCommitted = message.leaderCommit > lastIndexOf(state.log);
@@ -85,12 +87,12 @@ export function handleAppendEntries(turn: Turn, message: AppendEntries, arrived:
  * Receives a heartbeat from the current leader while a write is pending. Returns false if the message needs
  * more than a reply and must wait for the write.
  */
-export function handleHeartbeatWhileWriting(turn: Turn, message: AppendEntries, arrived: Time): boolean {
+export function handleHeartbeatWhileWriting(turn: Turn, message: AppendEntries, arrival: Arrival): boolean {
   const { state } = turn;
   const isHeartbeat = message.entries.length === 0 && message.term === state.currentTerm;
   if (!isHeartbeat || state.role !== 'follower' || state.leaderId !== message.from) return false;
   if (checkLog(turn, message) !== null) return false;
-  recordLeaderContact(turn, message, arrived);
+  recordLeaderContact(turn, message, arrival);
   sendAppendEntriesReply(turn, message, true, null);
   return true;
 }
@@ -114,7 +116,7 @@ function reportTwoLeaders(turn: Turn, message: AppendEntries): void {
  * Applies the heartbeat part of every AppendEntries: follows the sender, renews the lease and resets the
  * election timer.
  */
-function recordLeaderContact(turn: Turn, message: AppendEntries, arrived: Time): void {
+function recordLeaderContact(turn: Turn, message: AppendEntries, { arrived, stalledSinceMs }: Arrival): void {
   const { state } = turn;
   const isNewLeader = state.termLeader !== message.from;
   state.termLeader = message.from;
@@ -133,9 +135,10 @@ function recordLeaderContact(turn: Turn, message: AppendEntries, arrived: Time):
   }
   state.leaderIncarnation = message.incarnation;
   state.contact = contact === null ? arrived : laterOf(contact, arrived);
+  dateContact(state, message.sent.nowMs, arrived.nowMs, stalledSinceMs);
   // Adopt the timeout before extending the lease, because the reply reports a lease of that length.
   if (state.gaps !== null) adoptTimeout(state, message, isNewLeader);
-  extendFollowerLease(state, state.contact);
+  extendFollowerLease(state, heardAtMs(state));
   state.failedRounds = 0;
   if (state.unfit !== null && message.entries.length === 0) fadeRecord(turn, state.unfit);
   if (state.yieldedTo.length > 0) state.yieldedTo = [];
@@ -148,7 +151,7 @@ function recordLeaderContact(turn: Turn, message: AppendEntries, arrived: Time):
   if (message.entries.length === 0) state.roundTripMs = message.longLinks?.quorumMs ?? 0;
   // Only the first heartbeat starts a repeating timer. It replaces a wait of the election, which may be very long.
   if (wasFollowing && state.options.rules.repeatingTimer) return;
-  resetElectionTimer(turn, state.contact);
+  resetElectionTimer(turn, heardAtMs(state));
 }
 
 /**

@@ -429,10 +429,11 @@ class Actor {
   #receive(messages: readonly Sent[]): void {
     if (!this.#mailboxLoop.hasBegun) return;
     const arrived = this.#clock.read();
+    const { stalledSinceMs } = this.#clock;
     for (const { message, sentMs } of messages) {
       const isStale = message.term < this.#state.currentTerm;
       this.#comparison?.observe(message);
-      this.#offer({ type: 'message', message, sentMs, arrived, isStale });
+      this.#offer({ type: 'message', message, sentMs, arrived, isStale, stalledSinceMs });
       if (message.dropped !== undefined) this.#countDropsBefore(message, arrived.nowMs);
     }
   }

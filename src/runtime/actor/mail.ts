@@ -19,6 +19,8 @@ export type Mail = { readonly arrived: Time } & (
       readonly message: Message;
       readonly sentMs: number;
       readonly isStale?: boolean;
+      /** The start of the stall that ended just before the message was read, if there was one. */
+      readonly stalledSinceMs?: number | undefined;
     }
   | { readonly type: 'timer'; readonly expiry: Expiry }
   | { readonly type: 'propose'; readonly requests: readonly ProposalRequest[] }

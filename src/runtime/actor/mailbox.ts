@@ -14,11 +14,10 @@
  */
 import { maxProposalsAtOnce } from '../../base/limits.js';
 import { isSameStore } from '../../raft/configuration.js';
-import type { Input } from '../../raft/inputs.js';
+import type { Arrival, Input, WaitingContact } from '../../raft/inputs.js';
 import { maxBatchBytes } from '../../raft/log.js';
 import type { Rules } from '../../raft/options.js';
 import type { RaftState } from '../../raft/state.js';
-import type { Time } from '../../raft/time.js';
 import {
   bytesIn,
   countOf,
@@ -164,8 +163,10 @@ export class Mailbox {
     switch (mail.type) {
       case 'start':
         return { type: 'start', id };
-      case 'message':
-        return { type: 'message', id, message: mail.message, arrived: mail.arrived };
+      case 'message': {
+        const { message, arrived, stalledSinceMs } = mail;
+        return { type: 'message', id, message, arrived, stalledSinceMs };
+      }
       case 'timer': {
         const { timer, generation } = mail.expiry;
         const waitingContact = timer === 'election' ? this.#newestContact(followed) : null;
@@ -286,21 +287,23 @@ export class Mailbox {
     }
   }
 
-  /**
-   * Returns the arrival time of the newest queued AppendEntries from the current leader, in either lane, or
-   * null if there is none.
-   */
-  #newestContact({ leaderId, currentTerm }: Pick<RaftState, 'leaderId' | 'currentTerm'>): Time | null {
+  /** Returns the queued AppendEntries from the current leader, in either lane, or null if there is none. */
+  #newestContact({
+    leaderId,
+    currentTerm,
+  }: Pick<RaftState, 'leaderId' | 'currentTerm'>): WaitingContact | null {
     if (!this.#rules.drainBeforeSuspect || leaderId === null || this.isEmpty) return null;
-    let newest: Time | null = null;
+    let newest: Arrival | null = null;
+    let sentMs = Number.NEGATIVE_INFINITY;
     for (const { queue } of Object.values(this.#open())) {
       for (const mail of queue.waiting()) {
         if (mail.type !== 'message' || mail.message.type !== 'appendEntries') continue;
         if (mail.message.from !== leaderId || mail.message.term !== currentTerm) continue;
-        if (newest === null || mail.arrived.nowMs > newest.nowMs) newest = mail.arrived;
+        if (newest === null || mail.arrived.nowMs > newest.arrived.nowMs) newest = mail;
+        sentMs = Math.max(sentMs, mail.message.sent.nowMs);
       }
     }
-    return newest;
+    return newest && { arrived: newest.arrived, stalledSinceMs: newest.stalledSinceMs, sentMs };
   }
 
   /**

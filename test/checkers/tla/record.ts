@@ -17,6 +17,7 @@ import type { Message, Probe, SnapshotPart } from '../../../src/raft/messages.js
 import { clockGrainMs, type Time } from '../../../src/raft/time.js';
 import { planHistory, type HistoryPlan } from '../../../src/lab/core-simulator/checks/history-plan.js';
 import { runHistory, type HistoryResult } from '../../../src/lab/core-simulator/checks/history.js';
+import { LeaseStarts } from '../../../src/lab/core-simulator/checks/lease-starts.js';
 import type { SimulatedNode } from '../../../src/lab/core-simulator/node.js';
 import type { WorldObserver } from '../../../src/lab/core-simulator/observer.js';
 import { Abstraction, configOf, diskOf, stateOf } from './abstraction.js';
@@ -90,6 +91,7 @@ class Recorder implements WorldObserver {
   /** Each node with the configuration that it has before its first entry. */
   readonly servers = new Map<SimulatedNode, Fields>();
   readonly #abstraction = new Abstraction();
+  readonly #leaseStarts = new LeaseStarts();
   readonly #lives = new Map<SimulatedNode, Life>();
   readonly #proposals = new Map<number, Proposal>();
   readonly #requests = new Set<string>();
@@ -180,14 +182,15 @@ class Recorder implements WorldObserver {
     const lease = followerLeaseUntilMs > time.nowMs;
     const disk = encode(diskOf(node.disk));
     this.#lives.set(node, { disk, inForce: null, followerLeaseUntilMs, mayBeBound: lease, leads: false });
-    const until = leaseEnd(time, options.electionTimeoutMs);
+    const until = leaseEnd(time.nowMs, options.electionTimeoutMs);
     this.#add(node, 'Start', { snapshot: snapshot?.position.index ?? 0, lease, until });
   }
 
   #takeInput(node: SimulatedNode, life: Life, input: Input, time: Time, effects: readonly Effect[]): void {
     const { currentTerm, followerLeaseUntilMs, storeName, timeoutMs } = node.state;
+    this.#leaseStarts.see(node);
     if (input.type === 'message' && isSpecified(input.message)) {
-      const { message, arrived } = input;
+      const { message } = input;
       const line = this.#add(node, node.suspended === null ? 'Receive' : 'ReceiveWhileWriting', {
         message: this.#abstraction.message(message),
         active: effects.some(
@@ -204,14 +207,24 @@ class Recorder implements WorldObserver {
       // A message for another store renews no lease.
       if (!isSameStore(message.toStore, storeName)) return;
       life.mayBeBound = true;
-      line['until'] = leaseEnd(arrived, timeoutMs);
+      line['until'] = leaseEnd(
+        this.#leaseStarts.startMs(node, message.from, message.sent.nowMs, input),
+        timeoutMs,
+      );
     } else if (
       input.type === 'timer' &&
       input.waitingContact !== null &&
       followerLeaseUntilMs > life.followerLeaseUntilMs
     ) {
       life.mayBeBound = true;
-      this.#add(node, 'RenewLease', { until: leaseEnd(input.waitingContact, timeoutMs) });
+      const { waitingContact } = input;
+      const startMs = this.#leaseStarts.startMs(
+        node,
+        node.state.termLeader,
+        waitingContact.sentMs,
+        waitingContact,
+      );
+      this.#add(node, 'RenewLease', { until: leaseEnd(startMs, timeoutMs) });
     } else if (input.type === 'read' && life.leads) {
       const stamp = this.#abstraction.stamp(node.id, time);
       for (const id of input.requestIds) this.#add(node, 'Read', { id, stamp });
@@ -332,8 +345,8 @@ function isSpecified(message: Message): message is Exclude<Message, SnapshotPart
 }
 
 /** In microseconds, rounded in favour of the implementation. */
-function leaseEnd({ nowMs }: Time, timeoutMs: number): number {
-  return Math.floor((nowMs + timeoutMs) * 1000);
+function leaseEnd(startMs: number, timeoutMs: number): number {
+  return Math.floor((startMs + timeoutMs) * 1000);
 }
 
 const lostAtOnce = 12;

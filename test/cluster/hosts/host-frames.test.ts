@@ -6,7 +6,7 @@ import { nodeOptions, resolveNodeOptions } from '../../../src/base/options/node-
 import { startWith } from './guest.js';
 import { designNames } from '../../../src/base/options/designs.js';
 
-for (const rule of ['resendVoteRequests', 'voterSendsEntries', 'slowLeaderHandover']) {
+for (const rule of ['resendVoteRequests', 'voterSendsEntries', 'slowLeaderHandover', 'backdateHeartbeats']) {
   for (const profile of ['standard', 'vanilla'] as const) {
     const rules = { [rule]: profile === 'standard' };
     const { options } = nodeOptions(resolveClusterOptions({ profile, rules }));

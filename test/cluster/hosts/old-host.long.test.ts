@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { ExecutionContext } from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
-import { runExperiment } from '../../../src/lab/run/experiment.js';
+import { checkResult, runExperiment, writeReport } from '../../../src/lab.js';
 import { freePorts } from '../../runtime/network/support.js';
 import { buildReleases, fileOf } from '../../released/builds.js';
 import { releasesSince, type Release } from '../../released/releases.js';
@@ -58,3 +58,25 @@ for (const design of ['sofajraft', 'etcd', 'hashicorp'] as const)
       t.like(cells[0], { hasOlderHosts: true, summary: { electedMs: { count: 1 } } });
     },
   );
+
+testRequiring('posix', history).serial(
+  'a host of 1.2.0 runs without backdateHeartbeats, and only the report says so',
+  async (t) => {
+    const hosts = [await startHost(t, '1.2.0')];
+    const cases = [true, false].map((backdateHeartbeats) => ({
+      elections: 1,
+      cluster: { nodes: 3, hosts, rules: { backdateHeartbeats } },
+    }));
+    const result = await runExperiment('bench', cases);
+    t.deepEqual(
+      result.cells.map((each) => each.hostsWithoutBackdating),
+      [hosts, undefined],
+    );
+    t.true(
+      (await writeReport(result))
+        .replaceAll(/\s+/gu, ' ')
+        .includes(`The nodes on ${hosts[0]} ran without the rule`),
+    );
+    t.true(checkResult(result).passed);
+  },
+);

@@ -42,3 +42,19 @@ for (const [options, excused] of [
     t.false(passes({ ...older, pauseMethod: 'corrected' }, slower));
     if (older.stability !== undefined) t.is(passes(older, caseOf(options, 100, 400)), excused !== 'nothing');
   });
+
+for (const [rule, count, passes] of [
+  [undefined, 10_750, true],
+  [undefined, 12_000, false],
+  [false, 10_750, false],
+  [true, 10_750, false],
+] as const)
+  test(`against a baseline with backdateHeartbeats ${rule}, ${count} instead of 10000 false elections ${passes ? 'pass' : 'regress'}`, (t) => {
+    const options = { contention: 'hog:~100/~2000@current-leader' };
+    const baseline = structuredClone(caseOf(options, 100, 10_000));
+    Reflect.set(baseline.cell.cluster.rules, 'backdateHeartbeats', rule);
+    t.is(
+      hasPassed(compareCases([resultWith(baseline)], [resultWith(caseOf(options, 100, count))], 0)),
+      passes,
+    );
+  });

@@ -216,7 +216,12 @@ function lacking(rules: readonly (keyof Rules)[], result: Result): Result {
   return copy;
 }
 
-const newRules = ['resendVoteRequests', 'voterSendsEntries', 'slowLeaderHandover'] as const;
+const newRules = [
+  'resendVoteRequests',
+  'voterSendsEntries',
+  'slowLeaderHandover',
+  'backdateHeartbeats',
+] as const;
 const oldAblation = lacking(newRules, ruleSweep({}, { preVote: false }));
 
 for (const rule of newRules)

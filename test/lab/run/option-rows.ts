@@ -58,6 +58,7 @@ const ruleRows: Readonly<Record<string, Omit<Row, 'set'>>> = {
   drainBeforeSuspect: world,
   controlLane: world,
   voterSendsEntries: world,
+  backdateHeartbeats: world,
   slowLeaderHandover: world,
   preVoteRetry: world,
   plainQuorumCheck: world,

@@ -14,7 +14,7 @@ import { stateOf, T } from '../setup.js';
 test('a node starts without a lease; a granted lease has the rest of T left, and expires at exactly T', (t) => {
   const state = stateOf();
   t.is(followerLeaseLeftMs(state, { nowMs: 5, runningMs: 5 }), 0);
-  extendFollowerLease(state, { nowMs: 1000, runningMs: 0 });
+  extendFollowerLease(state, 1000);
   for (const [nowMs, left] of [
     [1000, T],
     [1000 + T - 0.25, 0.25],
@@ -27,7 +27,7 @@ test('a node starts without a lease; a granted lease has the rest of T left, and
 
 test('a remainder below the clock resolution counts as expired, so that its timer cannot fire in an endless loop', (t) => {
   const state = stateOf();
-  extendFollowerLease(state, { nowMs: 1000, runningMs: 0 });
+  extendFollowerLease(state, 1000);
   t.is(followerLeaseLeftMs(state, { nowMs: 1000 + T - 5e-7, runningMs: 0 }), 0);
   t.true(followerLeaseLeftMs(state, { nowMs: 1000 + T - 2e-6, runningMs: 0 }) > 0);
 });
@@ -35,8 +35,8 @@ test('a remainder below the clock resolution counts as expired, so that its time
 test('a lease is extended by a later contact, never shortened by an earlier one, and dropped at once', (t) => {
   const state = stateOf();
   const time = { nowMs: 1000, runningMs: 0 };
-  extendFollowerLease(state, time);
-  extendFollowerLease(state, { nowMs: 900, runningMs: 0 });
+  extendFollowerLease(state, time.nowMs);
+  extendFollowerLease(state, 900);
   t.is(followerLeaseLeftMs(state, time), T);
   dropFollowerLease(state);
   t.is(followerLeaseLeftMs(state, time), 0);
@@ -45,14 +45,14 @@ test('a lease is extended by a later contact, never shortened by an earlier one,
 test('§4.2.1 a learner gives a lease like a voter, and so does a node without a configuration: either may be a voter already', (t) => {
   for (const setup of [{ voters: ['n2'], learners: ['n1'] }, { voters: null }]) {
     const state = stateOf(setup);
-    extendFollowerLease(state, { nowMs: 1000, runningMs: 0 });
+    extendFollowerLease(state, 1000);
     t.is(followerLeaseLeftMs(state, { nowMs: 1000, runningMs: 0 }), T);
   }
 });
 
 test('rule lease off: a node has no lease, even after leader contact', (t) => {
   const state = stateOf({ rules: { lease: false } });
-  extendFollowerLease(state, { nowMs: 1000, runningMs: 0 });
+  extendFollowerLease(state, 1000);
   t.is(followerLeaseLeftMs(state, { nowMs: 1000, runningMs: 0 }), 0);
 });
 

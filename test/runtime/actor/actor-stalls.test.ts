@@ -234,7 +234,7 @@ for (const [place, drainBeforeSuspect] of [
       await node.until(() => core.inputs.length === 3);
       const [, expiry, message] = core.inputs;
       if (expiry?.type !== 'timer' || message?.type !== 'message') return t.fail();
-      return t.deepEqual(expiry.waitingContact, drainBeforeSuspect ? message.arrived : null);
+      return t.deepEqual(expiry.waitingContact?.arrived, drainBeforeSuspect ? message.arrived : undefined);
     },
   );
 }

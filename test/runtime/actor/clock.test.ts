@@ -17,6 +17,18 @@ function clockOn(loop: FakeLoop): NodeClock {
   return ticking(loop, 7.5, 7.5, () => {});
 }
 
+test('the clock names the start of a stall only for one tick after its end', (t) => {
+  const loop = new FakeLoop();
+  let nowMs = 0;
+  const clock = new NodeClock({ ...loop, nowMs: () => nowMs } as unknown as FakeLoop, 7.5, 7.5, () => {});
+  const sinceAt = (atMs: number): number | undefined => {
+    nowMs = atMs;
+    clock.read();
+    return clock.stalledSinceMs;
+  };
+  t.deepEqual([5, 100, 107, 108].map(sinceAt), [undefined, 5, 5, undefined]);
+});
+
 test('the running clock keeps step while its thread runs, tick by tick and in between', (t) => {
   const loop = new FakeLoop();
   const clock = clockOn(loop);

@@ -63,7 +63,7 @@ function exitOf(incarnation: number): Mail {
 /** The queued AppendEntries contact that is passed along with an election timer's expiry. */
 function waitingContact(mailbox: Mailbox, leaderId: NodeId, term: number): Time | null {
   const input = mailbox.inputOf(expiry, 1, { leaderId, currentTerm: asTerm(term) });
-  return input.type === 'timer' ? input.waitingContact : null;
+  return input.type === 'timer' ? (input.waitingContact?.arrived ?? null) : null;
 }
 
 function takeAll(mailbox: Mailbox): Mail[] {

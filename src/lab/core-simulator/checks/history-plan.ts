@@ -204,6 +204,7 @@ function drawRules(seed: number, random: RandomState, profile: HistorySettings['
     resendVoteRequests: drawInt(streamOf(seed, 'resent vote requests'), 2) === 0,
     voterSendsEntries: drawInt(streamOf(seed, 'entries from voters'), 2) === 0,
     slowLeaderHandover: drawInt(streamOf(seed, 'slow leader handover'), 2) === 0,
+    backdateHeartbeats: drawInt(streamOf(seed, 'backdated heartbeats'), 2) === 0,
     ...withoutModelRules,
   };
 }

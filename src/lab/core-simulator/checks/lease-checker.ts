@@ -13,6 +13,7 @@ import { clockGrainMs, type Time } from '../../../raft/time.js';
 import { isVotingMember } from '../../../raft/turn.js';
 import type { SimulatedNode } from '../node.js';
 import { nodeNamed } from '../stores.js';
+import { LeaseStarts } from './lease-starts.js';
 import { fail } from './violation.js';
 import { hasFullQuorumCheck } from '../../../raft/options.js';
 
@@ -45,6 +46,7 @@ export class LeaseChecker {
    * The latest term for which a transfer token was issued. Leases from that term and earlier ones are released.
    */
   #handedOver = 0;
+  readonly #starts = new LeaseStarts();
 
   afterStep(node: SimulatedNode, input: Input, time: Time, effects: readonly Effect[]): void {
     const { state } = node;
@@ -63,6 +65,7 @@ export class LeaseChecker {
       } else if (effect.type === 'observe' && effect.event.type === 'suspected') record.awaitsTimeout = false;
     }
     record.awaitsTimeout &&= state.currentTerm === record.promisedIn && isVotingMember(state);
+    this.#starts.see(node);
     if (state.role === 'leader') this.#checkRivals(node, time);
     if (state.gaps !== null || state.isReplica) this.#checkAuthority(node);
   }
@@ -106,19 +109,16 @@ export class LeaseChecker {
    * Tracks each node's lease (§4.2.3) independently of the core. With an adaptive timeout, the lease has the
    * length stated in the reply.
    */
-  #recordLease(
-    { id, state }: SimulatedNode,
-    input: Input,
-    effects: readonly Effect[],
-    record: NodeRecord,
-  ): void {
+  #recordLease(node: SimulatedNode, input: Input, effects: readonly Effect[], record: NodeRecord): void {
+    const { id, state } = node;
     if (input.type !== 'message' || input.message.type !== 'appendEntries') return;
     const { message, arrived } = input;
     if (state.leaderId !== message.from || message.term !== state.currentTerm) return;
     if ((message.toStore ?? id) !== id) return;
     const { electionTimeoutMs } = state.options;
     const { promiseMs = electionTimeoutMs, report } = replyIn(effects) ?? {};
-    const untilMs = arrived.nowMs + (report?.electionTimeoutMs ?? electionTimeoutMs);
+    const startMs = this.#starts.startMs(node, message.from, message.sent.nowMs, input);
+    const untilMs = startMs + (report?.electionTimeoutMs ?? electionTimeoutMs);
     record.keptUntilMs = Math.max(record.keptUntilMs, arrived.nowMs + promiseMs);
     // A leadership transfer releases the leases granted to that leader and earlier ones. Leases that its own
     // followers renew afterwards count again.

@@ -4,7 +4,7 @@ import { coreOptions } from '../../../../src/base/options/core-options.js';
 import { asLogIndex, asNodeId, asTerm, type NodeId } from '../../../../src/raft/brands.js';
 import type { Effect } from '../../../../src/raft/effects.js';
 import type { Message } from '../../../../src/raft/messages.js';
-import type { CoreOptions } from '../../../../src/raft/options.js';
+import { standardRules, type CoreOptions } from '../../../../src/raft/options.js';
 import { fixedDelay } from '../../../../src/base/options/delay.js';
 import { timeAt, type SimulatedNode } from '../../../../src/lab/core-simulator/node.js';
 import { SafetyChecker } from '../../../../src/lab/core-simulator/checks/safety.js';
@@ -210,6 +210,52 @@ test('the checker detects a granted vote or a campaign during a lease, and allow
     breaks(t, 'lease', () => tell(bed, voter, [{ type: 'send', message }], leftMs - 2e-6));
   }
 });
+
+for (const [what, followerRate, backdateHeartbeats] of [
+  ['equal clocks', 1, true],
+  ['a faster clock', 1.02, true],
+  ['a slower clock', 0.98, true],
+  ['the rule off', 1, false],
+] as const)
+  test(`the checker counts the lease of a stalled follower from the true send time, with ${what}`, (t) => {
+    const checker = new SafetyChecker();
+    const told = checker.observer();
+    const core = coreOptions({
+      electionTimeoutMs: 1000,
+      rules: { ...standardRules, backdateHeartbeats },
+      priorities: { n1: 1 },
+    });
+    const clockRates = new Map([[asNodeId('n2'), followerRate]]);
+    const world = createWorld({ seed: 6, nodes: 3, core, clockRates, linkDelay: fixedDelay(1) }, told);
+    world.run(20_000);
+    const [leader, voter] = [leaderOf(world), world.node(asNodeId('n2'))];
+    world.stall(voter.id, 600);
+    world.run(300);
+    world.propose(leader.id, 'x');
+    world.stall(leader.id, 5000);
+    world.run(300.5);
+    const [from, to, term] = [voter.id, asNodeId('n3'), asTerm(9)];
+    const round = { incarnation: 1, counter: 1 };
+    const message = {
+      type: 'voteReply',
+      group: 'world',
+      from,
+      to,
+      incarnation: 1,
+      term,
+      requestTerm: term,
+      round,
+      reason: null,
+      granted: true,
+    } as const;
+    const grantAt = (afterMs: number) => () =>
+      told.stepped(voter, { type: 'start', id: 1 }, timeAt(voter, world.nowNs + afterMs * 1e6), [
+        { type: 'send', message },
+      ]);
+    const endMs = 1000 / followerRate - (backdateHeartbeats ? 300.5 : 0.5);
+    t.notThrows(grantAt(endMs + 0.1));
+    breaks(t, 'lease', grantAt(endMs - 0.1));
+  });
 
 test('the checker detects a commit index or a term that decreases', (t) => {
   for (const [rule, go] of [

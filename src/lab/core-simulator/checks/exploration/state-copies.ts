@@ -38,6 +38,8 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
   const age = (at: Time): Time => ageOf(at, time, limitMs);
   const copy = cloneState(state);
   copy.contact = state.contact === null ? null : age(state.contact);
+  // The model has no stalls, so each heartbeat counts from its arrival.
+  copy.datedContact = null;
   copy.followerLeaseUntilMs = Math.max(0, state.followerLeaseUntilMs - time.nowMs);
   copy.failedRounds = 0;
   // The model's state machines never lag.

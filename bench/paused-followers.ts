@@ -1,0 +1,154 @@
+/**
+ * Measures the failover while nodes pause, with and without the rule `backdateHeartbeats`. Arguments select parts:
+ *
+ * - `latency`: the election latency in virtual time, beside that of `etcd` and the limit of any such protocol.
+ * - `trade`: what the rule costs in false elections, and the latency of `standard` and `etcd` at an equal rate of them.
+ * - `threads`: the mean latency on threads.
+ * - `busy`: the false elections on threads beside busy loops.
+ */
+import type { ClusterOptions } from '../src/base/options/cluster-options.js';
+import { declaredPauses } from '../src/lab/contention/contentions.js';
+import { falseElectionsOf } from '../src/lab/result/false-elections.js';
+import type { CellResult } from '../src/lab/result/result.js';
+import { summarize, type Summary } from '../src/lab/result/statistics.js';
+import type { CellOptions } from '../src/lab/run/cell-options.js';
+import { runExperiment } from '../src/lab/run/experiment.js';
+import { checkResult } from '../src/lab/verdict/check-result.js';
+import { renderText } from '../src/report/render/text.js';
+import { printHeader, size } from './support/harness.js';
+import { soonestElectionMs } from './support/pause-limit.js';
+
+const seed = 1;
+const withoutRule: ClusterOptions = { rules: { backdateHeartbeats: false } };
+const hourMs = 3_600_000;
+
+const parts: Readonly<Record<string, () => Promise<void>>> = { latency, trade, threads, busy };
+const words = process.argv.slice(2).filter((word) => word !== '--smoke');
+const unknown = words.find((word) => !Object.hasOwn(parts, word));
+if (unknown !== undefined) {
+  console.error(`Expected a part (${Object.keys(parts).join(', ')}), got ${unknown}`);
+  process.exit(2);
+}
+printHeader('The failover while nodes pause');
+for (const [name, part] of Object.entries(parts))
+  if (words.length === 0 || words.includes(name)) await part();
+
+async function latency(): Promise<void> {
+  const elections = size(10_000, 10);
+  const rows: string[][] = [];
+  for (const [nodes, timeoutMs, contention] of [
+    [3, 1000, 'hog:700/~5000@all'],
+    [3, 150, 'hog:100/~600@all'],
+    [5, 150, 'hog:100/~600@all'],
+    [3, 150, 'stop:50/100@all'],
+  ] as const) {
+    const cells = await measure(
+      { engine: 'simulation', contention, elections, durationMs: size(400 * timeoutMs, 5000) },
+      [withoutRule, {}, { design: 'etcd' } as const].map((each) => ({
+        ...each,
+        nodes,
+        electionTimeoutMs: timeoutMs,
+      })),
+    );
+    const limits = declaredPauses(contention).flatMap(({ cycle }) =>
+      Array.from({ length: elections }, (_, trial) =>
+        soonestElectionMs({ nodes, timeoutMs, heartbeatMs: timeoutMs / 5, cycle }, trial),
+      ),
+    );
+    rows.push([
+      `${nodes} nodes, T = ${timeoutMs}, ${contention}`,
+      ...cells.map(({ summary }) => percentilesOf(summary.electedMs)),
+      percentilesOf(summarize(limits)),
+      cells.map((each) => falseElectionsOf(each).count).join(' / '),
+    ]);
+  }
+  print(['p50 / p90 / p99, ms', 'without the rule', 'standard', 'etcd', 'limit', 'false elections'], rows);
+}
+
+async function trade(): Promise<void> {
+  const options = {
+    engine: 'simulation',
+    contention: 'hog:~80/~1000@all',
+    elections: size(10_000, 10),
+    durationMs: size(18 * hourMs, 60_000),
+  } as const;
+  const [off, on, etcd, longer] = (await measure(options, [
+    withoutRule,
+    {},
+    { design: 'etcd' },
+    { electionTimeoutMs: 180 },
+  ])) as [CellResult, CellResult, CellResult, CellResult];
+  // Pauses of exponential length make the logarithm of the rate nearly linear in the timeout.
+  const share = Math.log(perHour(on) / perHour(etcd)) / Math.log(perHour(on) / perHour(longer));
+  const equalMs = Math.round(150 + 30 * Math.min(2, Math.max(0, share || 0)));
+  const equal = await measure(options, [{ electionTimeoutMs: equalMs }]);
+  const names = ['without the rule', 'standard', 'etcd', 'standard'];
+  print(
+    [options.contention, 'T, ms', 'false elections', 'per hour', 'p50 / p90 / p99, ms'],
+    [off, on, etcd, ...equal].map((each, at) => [
+      names[at] ?? '',
+      String(each.cell.cluster.electionTimeoutMs),
+      String(falseElectionsOf(each).count),
+      perHour(each).toFixed(0),
+      percentilesOf(each.summary.electedMs),
+    ]),
+  );
+}
+
+async function threads(): Promise<void> {
+  const cells = await measure({ contention: 'hog:100/~600@all', elections: size(200, 2) }, [
+    { ...withoutRule, nodes: 3 },
+    { nodes: 3 },
+  ]);
+  print(
+    ['3 nodes on threads, hog:100/~600@all', 'mean, ms', '95 % CI', 'p50 / p90 / p99, ms'],
+    cells.map(({ summary: { electedMs } }, at) => [
+      at === 0 ? 'without the rule' : 'standard',
+      electedMs?.mean.toFixed(0) ?? '',
+      electedMs?.meanCi95?.map((ms) => ms.toFixed(0)).join(' to ') ?? '',
+      percentilesOf(electedMs),
+    ]),
+  );
+}
+
+async function busy(): Promise<void> {
+  const rows: string[][] = [];
+  for (const loops of [size(32, 2), size(64, 4)]) {
+    const options = { contention: `burners:${loops}`, runs: size(4, 1), durationMs: size(10_000, 500) };
+    const cells = await measure(options, [withoutRule, {}]);
+    const counts = cells.map(falseElectionsOf);
+    rows.push([
+      String(loops),
+      ...counts.map(({ count, observedMs }) => `${count} in ${(observedMs / 1000).toFixed(0)} s`),
+    ]);
+  }
+  print(['False elections beside busy loops', 'without the rule', 'standard'], rows);
+}
+
+/** Measures the clusters in one experiment, so that they take turns and get the same pauses. */
+async function measure(
+  options: CellOptions,
+  clusters: readonly ClusterOptions[],
+): Promise<readonly CellResult[]> {
+  const cases = clusters.map((cluster) => ({ ...options, cluster: { ...cluster, seed } }));
+  const result = await runExperiment('bench', cases);
+  const { passed, findings } = checkResult(result);
+  if (!passed) {
+    console.error(findings.map(({ message }) => message).join('\n'));
+    process.exitCode = 1;
+  }
+  return result.cells;
+}
+
+function perHour(measured: CellResult): number {
+  const { count, observedMs } = falseElectionsOf(measured);
+  return (count * hourMs) / observedMs;
+}
+
+function percentilesOf(summary: Summary | null): string {
+  return [summary?.p50, summary?.p90, summary?.p99].map((ms) => ms?.toFixed(0) ?? '-').join(' / ');
+}
+
+function print(head: readonly string[], rows: readonly (readonly string[])[]): void {
+  console.log(`${renderText({ blocks: [{ type: 'table', head, rows }] }, { columns: 160 })}\n`);
+}
