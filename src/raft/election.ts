@@ -7,9 +7,8 @@ import type { NodeId } from './brands.js';
 import { isSameStore, isSoleVoter, matchesStore, otherVoters } from './configuration.js';
 import type { RoundLossReason } from './events.js';
 import { recordHeartbeatGap } from './replication/follower.js';
-import type { Input } from './inputs.js';
-import type { WaitingContact } from './inputs.js';
-import { dateContact, heardAtMs } from './extensions/backdating.js';
+import type { Input, WaitingContact } from './inputs.js';
+import { backdatingOf, dateContact, heardAtMs } from './extensions/backdating.js';
 import { dropFollowerLease, extendFollowerLease, followerLeaseLeftMs } from './extensions/follower-lease.js';
 import { configurationInForce, lastPositionOf } from './log.js';
 import type { PreVoteReply, VoteReply } from './messages.js';
@@ -111,6 +110,7 @@ export function handleElectionTimeout(turn: Turn, waiting: WaitingContact | null
       leaderId: state.leaderId,
       silentMs: time.runningMs - (state.contact?.runningMs ?? time.runningMs),
       sharedSilentMs: time.nowMs - (state.contact?.nowMs ?? time.nowMs),
+      ...backdatingOf(state),
       timeoutMs: isTimerRepeating(state) ? state.timeoutMs : state.timers.election.delayMs,
     });
     state.leaderId = null;

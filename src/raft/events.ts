@@ -116,6 +116,8 @@ export type CoreEvent =
       readonly silentMs: number;
       /** Time since the leader's last heartbeat, in ms, including time in which this node was stalled. */
       readonly sharedSilentMs: number;
+      /** How long that heartbeat had waited in a stall of this node, in ms, if the rule `backdateHeartbeats` counted that time too. */
+      readonly backdatedMs?: number;
       /** The election timeout that expired, in ms, including its random or rank-based part, which a repeating timer lacks. */
       readonly timeoutMs: number;
     }
@@ -207,6 +209,8 @@ export type CoreEvent =
        * arrived since the node started.
        */
       readonly sharedSilentMs: number | null;
+      /** How long that heartbeat had waited in a stall of this node, in ms, if the rule `backdateHeartbeats` counted that time too. */
+      readonly backdatedMs?: number;
     }
   /** The node refused a pre-vote or vote to a candidate. */
   | {
@@ -232,6 +236,8 @@ export type CoreEvent =
       readonly silentMs: number | null;
       /** Time since the last heartbeat, in ms, including this node's stalls. Null if none has arrived yet. */
       readonly sharedSilentMs: number | null;
+      /** How long that heartbeat had waited in a stall of this node, in ms, if the rule `backdateHeartbeats` counted that time too. */
+      readonly backdatedMs?: number;
     }
   /** The node won the election and is now the leader. */
   | {

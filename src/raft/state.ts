@@ -2,7 +2,6 @@
  * The state of one node, as plain data. `step` and `stepWhileWriting` change it in place. Between their calls, the
  * driver adds two measurements that the core cannot take, with `recordWriteLatency` and `recordApplyLag`.
  */
-import type { DatedContact } from './extensions/backdating.js';
 import type { Ballot } from './ballot.js';
 import type { LogIndex, NodeId, Term } from './brands.js';
 import type { Configuration, Members } from './configuration.js';
@@ -274,6 +273,18 @@ interface OpenGap {
   /** The time of the last contact with a quorum, on the running clock, which excludes this node's stalls. */
   readonly sinceMs: number;
   readonly replied: readonly NodeId[];
+}
+
+/**
+ * The newest message that a follower has had from a leader. Its date is never before it was sent, because the leader
+ * counts a lease from then.
+ */
+interface DatedContact {
+  readonly term: Term;
+  /** When it was sent, on the leader's `now` clock. That clock may have another origin, so only differences count. */
+  readonly sentMs: number;
+  /** When it arrived, or would have arrived without a stall, on this node's `now` clock. */
+  readonly atMs: number;
 }
 
 /**

@@ -2,6 +2,7 @@
  * The voter's side of an election: handles pre-vote and vote requests. A request is granted only if it passes
  * every guard, in order. The candidate's side is in `election.ts`.
  */
+import { backdatingOf } from './extensions/backdating.js';
 import type { PreVoteRequest, RefusalReason, VoteRequest } from './messages.js';
 import {
   dropFollowerLease,
@@ -152,6 +153,7 @@ function sendVoteReply(
     candidateId: request.from,
     silentMs: state.contact === null ? null : time.runningMs - state.contact.runningMs,
     sharedSilentMs: state.contact === null ? null : time.nowMs - state.contact.nowMs,
+    ...backdatingOf(state),
   } as const;
   if (reason === null) return observe(turn, event);
   // A lease that waits for the timer has no known end.

@@ -6,7 +6,8 @@ import { burstyCountInterval } from '../lab/result/bursts.js';
 import type { Interval } from '../lab/result/statistics.js';
 import { hasFinding } from '../lab/verdict/findings.js';
 import { formatRange } from './words.js';
-import { asksForStability, burstsIn, falseElectionsOf } from '../lab/result/false-elections.js';
+import { burstsIn } from '../lab/result/case-bursts.js';
+import { asksForStability, falseElectionsOf } from '../lab/result/false-elections.js';
 
 /** A case that has such a run. */
 export type Watched = CellResult & { readonly stability: NonNullable<CellResult['stability']> };

@@ -80,8 +80,8 @@ export const actor: MutantsByFile = {
     ['what others say is forgotten too', 'mail.message.from === node &&', ''],
     [
       'pitfall 1: the oldest contact that waits',
-      'mail.arrived.nowMs > newest.nowMs',
-      'mail.arrived.nowMs < newest.nowMs',
+      'mail.arrived.nowMs > newest.arrived.nowMs',
+      'mail.arrived.nowMs < newest.arrived.nowMs',
     ],
     ['a contact of an earlier term wins', ' || mail.message.term !== currentTerm', ''],
     ['a contact of somebody else wins', 'mail.message.from !== leaderId || ', ''],

@@ -10,6 +10,8 @@ export const pauses: MutantsByFile = {
   'lab/result/load-timing.ts': [
     ['the delay against locking stretches short rests', 'minRestHeartbeats = 10', 'minRestHeartbeats = 0'],
     ['the delay against locking makes turns overlap', ' && everyMs / turns - forMs >= heartbeatMs', ''],
+  ],
+  'lab/model/learning-time.ts': [
     [
       'a fault comes before an adaptive timeout has settled',
       'if (!adaptiveTimeout || (contention',

@@ -58,8 +58,8 @@ export const raftLeases: MutantsByFile = {
     ],
     [
       'an earlier contact shortens the lease',
-      'Math.max(state.followerLeaseUntilMs, contact.nowMs + state.timeoutMs)',
-      'contact.nowMs + state.timeoutMs',
+      'Math.max(state.followerLeaseUntilMs, heardMs + state.timeoutMs)',
+      'heardMs + state.timeoutMs',
     ],
     ['an exit notice leaves the promise', 'state.followerLeaseUntilMs = Number.NEGATIVE_INFINITY;', ''],
     [

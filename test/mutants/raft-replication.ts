@@ -117,8 +117,8 @@ export const raftReplication: MutantsByFile = {
     ],
     [
       'a mismatch is no contact',
-      '  recordLeaderContact(turn, message, arrived);\n\n  const hint = checkLog(turn, message);\n',
-      '  const hint = checkLog(turn, message);\n  if (hint === null) recordLeaderContact(turn, message, arrived);\n',
+      '  recordLeaderContact(turn, message, arrival);\n\n  const hint = checkLog(turn, message);\n',
+      '  const hint = checkLog(turn, message);\n  if (hint === null) recordLeaderContact(turn, message, arrival);\n',
     ],
     [
       'two leaders stay in their term',

@@ -141,7 +141,11 @@ export const raftTimeouts: MutantsByFile = {
       'const delayMs = turn.state.timeoutMs + turn.state.options.electionJitterMs;',
     ],
     ['pitfall 1: a silence is no shorter for a standstill', "delayMs, 'now')", "delayMs, 'running')"],
-    ['the silence counts on the running clock', 'contact.nowMs + delayMs', 'contact.runningMs + delayMs'],
+    [
+      'the silence counts on the running clock',
+      'fromMs + delayMs',
+      '(turn.state.contact?.runningMs ?? fromMs) + delayMs',
+    ],
     [
       'the grace is longer than the timeout',
       'Math.min(timeoutMs, options.stallGraceMs)',

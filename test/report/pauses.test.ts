@@ -1,6 +1,6 @@
 /** What a report says about pauses, about the limits of a simulation, and about rates in a comparison. */
 import test from 'ava';
-import { learningMs } from '../../src/lab/result/load-timing.js';
+import { learningMs } from '../../src/lab/model/learning-time.js';
 import { falseElectionsOf } from '../../src/lab/result/false-elections.js';
 import { compareCases } from '../../src/lab/comparison/compare.js';
 import type { CellResult } from '../../src/lab/result/result.js';

@@ -14,6 +14,8 @@ interface Silence {
   readonly silentMs: number;
   /** Wall-clock time without a heartbeat. */
   readonly sharedSilentMs?: number | undefined;
+  /** How long the last heartbeat had waited in a stall, if the timeout counted that time too. */
+  readonly backdatedMs?: number | undefined;
   readonly timeoutMs: number;
 }
 
@@ -30,8 +32,12 @@ export function describeSilence(silence: Silence): string {
   const wallMs = wallSilenceMs(silence);
   const stalledMs = wallMs - silence.silentMs;
   // Times are rounded to microseconds, so a tiny difference is not a stall.
-  const stalled = stalledMs > 0.01 ? ` (own stalls total ${inMs(stalledMs)})` : '';
-  return `${inMs(wallMs)} without a heartbeat${stalled}`;
+  const { backdatedMs = 0 } = silence;
+  const remarks = [
+    ...(backdatedMs > 0.01 ? [`the last had waited ${inMs(backdatedMs)} in a stall`] : []),
+    ...(stalledMs > 0.01 ? [`own stalls total ${inMs(stalledMs)}`] : []),
+  ];
+  return `${inMs(wallMs)} without a heartbeat${remarks.length > 0 ? ` (${remarks.join('; ')})` : ''}`;
 }
 
 /** Formats a count with its noun, e.g. `1 election`, `3 entries` or `2 crashes`. */

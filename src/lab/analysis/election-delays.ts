@@ -13,8 +13,8 @@ import { victoryOf, type Campaign, type Clause } from './lost-campaigns.js';
 import type { Costs } from '../result/result.js';
 import { medianOrZero } from '../result/statistics.js';
 import type { NodeId } from '../../raft/brands.js';
-import { pausedMs, standstillIn } from './paused-nodes.js';
-import { inMs } from '../../base/text/format.js';
+import type { PausedNodes } from './paused-nodes.js';
+import { inMs, named } from '../../base/text/format.js';
 import { unfitClauses } from '../../base/text/unfitness.js';
 
 /**
@@ -40,7 +40,12 @@ export interface ElectionDelays {
 }
 
 /** Returns the delays until the winner was elected. */
-export function electionDelays(election: Election, timeline: Timeline, typical: Costs): ElectionDelays {
+export function electionDelays(
+  election: Election,
+  timeline: Timeline,
+  typical: Costs,
+  paused: PausedNodes,
+): ElectionDelays {
   const { leader, campaign } = victoryOf(election.winner, timeline);
   const voters = leader?.votes ?? [];
   const electedMs = election.electedMs ?? Number.POSITIVE_INFINITY;
@@ -54,12 +59,12 @@ export function electionDelays(election: Election, timeline: Timeline, typical: 
   const timerStallsMs = campaign?.rounds[0]?.timer?.lostMs ?? 0;
   return {
     wait: waitOf(election, timeline),
-    paused: standstill(timeline, 0, campaign?.openedMs ?? electedMs),
-    timer: timerOf(campaign, timeline),
+    paused: standstill('the candidates', paused, 0, campaign?.openedMs ?? electedMs),
+    timer: timerOf(campaign, paused),
     voting: [
-      ...slowWrites(votes, [...typical.candidateWrite, ...typical.voterWrite], 'vote'),
-      ...standstill(timeline, campaign?.openedMs ?? electedMs, electedMs),
-      ...slowMessage(campaign, voters, medianOrZero(typical.message), timeline),
+      ...slowWrites(votes, [...typical.candidateWrite, ...typical.voterWrite], 'vote', paused),
+      ...standstill('the campaign', paused, campaign?.openedMs ?? electedMs, electedMs),
+      ...slowMessage(campaign, voters, medianOrZero(typical.message), paused),
     ],
     stalls: describeSurvivorStalls(election, timerStallsMs).map((text) => ({ text, lostMs: null })),
   };
@@ -70,6 +75,7 @@ export function slowFirstEntry(
   { winner, electedMs, readyMs }: Election,
   { writes }: Timeline,
   typical: Costs,
+  paused: PausedNodes,
 ): Clause[] {
   const own = writes.filter(
     ({ node, atMs, tookMs, entries }) =>
@@ -78,7 +84,7 @@ export function slowFirstEntry(
       atMs >= (electedMs ?? 0) - resolutionMs &&
       atMs + tookMs <= (readyMs ?? 0) + resolutionMs,
   );
-  return slowWrites(own, typical.logWrite, 'first entry');
+  return slowWrites(own, typical.logWrite, 'first entry', paused);
 }
 
 /** Describes the waits of unfit nodes, with their causes. They need no timeline. */
@@ -106,20 +112,25 @@ function waitOf({ phases, winner }: Election, { notices, rounds }: Timeline): Cl
   return [{ text: `${winner} waited ${inMs(lostMs)} before campaigning`, lostMs }];
 }
 
+/** A node is named if it caused at least this share of a wait. */
+const namedShare = 0.1;
+
 /** Reports how long the rounds between two times waited for paused nodes. */
-function standstill(timeline: Timeline, fromMs: number, untilMs: number): Clause[] {
-  const { nodes, ms } = standstillIn(timeline, fromMs, untilMs);
+function standstill(who: string, paused: PausedNodes, fromMs: number, untilMs: number): Clause[] {
+  const { ms, byNode } = paused.standstill(fromMs, untilMs);
   if (ms < minReportedMs) return [];
-  const paused = nodes.length > 3 ? 'a node' : nodes.join(' or ');
-  return [{ text: `the election waited ${inMs(ms)} while ${paused} was paused`, lostMs: ms }];
+  const main = [...byNode].flatMap(([node, ownMs]) => (ownMs >= namedShare * ms ? node : []));
+  const nodes = main.length > 0 ? main : [...byNode.keys()];
+  const cause = nodes.length === 1 ? `while ${nodes[0]} was paused` : `for pauses of ${named(nodes)}`;
+  return [{ text: `${who} waited ${inMs(ms)} ${cause}`, lostMs: ms }];
 }
 
-function timerOf(campaign: Campaign | undefined, timeline: Timeline): Clause[] {
+function timerOf(campaign: Campaign | undefined, paused: PausedNodes): Clause[] {
   const timer = campaign?.rounds[0]?.timer ?? null;
   if (campaign === undefined || timer === null) return [];
   const { lateMs, lostMs } = timer;
   const { node, openedMs } = campaign;
-  const wasPaused = pausedMs(timeline, node, openedMs - lateMs, openedMs) > lateMs / 2;
+  const wasPaused = paused.pausedMs(node, openedMs - lateMs, openedMs) > lateMs / 2;
   return [
     ...(lateMs < minReportedMs
       ? []
@@ -140,9 +151,15 @@ function timerOf(campaign: Campaign | undefined, timeline: Timeline): Clause[] {
   ];
 }
 
-function slowWrites(writes: Timeline['writes'], typical: readonly number[], what: string): Clause[] {
+function slowWrites(
+  writes: Timeline['writes'],
+  typical: readonly number[],
+  what: string,
+  paused: PausedNodes,
+): Clause[] {
   const typicalMs = medianOrZero(typical);
   return writes
+    .map(({ node, atMs, tookMs }) => ({ node, tookMs: tookMs - paused.pausedMs(node, atMs, atMs + tookMs) }))
     .filter(({ tookMs }) => isSlow(tookMs, typicalMs))
     .map(({ node, tookMs }) => ({
       text: `${node} took ${inMs(tookMs)} to write its ${what}`,
@@ -155,7 +172,7 @@ function slowMessage(
   campaign: Campaign | undefined,
   voters: readonly string[],
   typicalMs: number,
-  timeline: Timeline,
+  paused: PausedNodes,
 ): Clause[] {
   const stages = (campaign?.rounds ?? []).flatMap(({ node, phase, endedMs, requests }) =>
     requests
@@ -164,7 +181,7 @@ function slowMessage(
           ? voters.includes(to)
           : answerHandledMs !== null && answerHandledMs <= (endedMs ?? 0),
       )
-      .flatMap((request) => stagesOf(request, node, timeline)),
+      .flatMap((request) => stagesOf(request, node, paused)),
   );
   const [slowest] = stages.toSorted((a, b) => b.tookMs - a.tookMs);
   if (slowest === undefined || !isSlow(slowest.tookMs, typicalMs)) return [];
@@ -175,7 +192,7 @@ function slowMessage(
 function stagesOf(
   request: TimelineRound['requests'][number],
   candidate: NodeId,
-  timeline: Timeline,
+  paused: PausedNodes,
 ): { readonly tookMs: number; readonly text: string }[] {
   const { to, sentMs, arrivedMs, handledMs, decidedMs, answerArrivedMs, answerHandledMs } = request;
   const stages = [
@@ -186,7 +203,10 @@ function stagesOf(
   ] as const;
   return stages.flatMap(([receiver, fromMs, untilMs, before, behind]) => {
     if (fromMs === null || untilMs === null) return [];
-    const tookMs = untilMs - fromMs - pausedMs(timeline, receiver, fromMs, untilMs);
+    const waitedMs = behind.startsWith('in transit')
+      ? paused.deliveryWaitMs(receiver, fromMs, untilMs)
+      : paused.pausedMs(receiver, fromMs, untilMs);
+    const tookMs = untilMs - fromMs - waitedMs;
     return [{ tookMs, text: `${before} ${inMs(tookMs)} ${behind}` }];
   });
 }

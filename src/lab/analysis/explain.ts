@@ -11,6 +11,7 @@ import {
 import { losses } from '../model/losses.js';
 import { electionDelays, slowFirstEntry, unfitFindings } from './election-delays.js';
 import { isRefusedUntilTimeout, lostCampaigns, victoryOf, type Clause } from './lost-campaigns.js';
+import { PausedNodes } from './paused-nodes.js';
 import { lostMessages } from './lost-messages.js';
 import { expectsIdleMachine, isDisturbed } from '../result/machine-stalls.js';
 import type { CellResult } from '../result/result.js';
@@ -58,9 +59,10 @@ export function explain(
   const { timeline } = election;
   const hasDetails = timeline !== null && isWon(election);
   const trigger = triggerOf(election, timeline);
-  const campaigns = hasDetails ? lostCampaigns(election.winner, election.electedMs, timeline) : [];
+  const paused = new PausedNodes(timeline, costs);
+  const campaigns = hasDetails ? lostCampaigns(election.winner, election.electedMs, timeline, paused) : [];
   const delays = hasDetails
-    ? electionDelays(election, timeline, costs)
+    ? electionDelays(election, timeline, costs, paused)
     : { wait: [], paused: [], timer: [], voting: [], stalls: [] };
   const lost = hasDetails
     ? lostMessages(election, timeline, costs, cell)
@@ -106,10 +108,10 @@ export function explain(
       ...(isQuiet ? [] : delays.stalls),
       ...(hasStalled ? [clause(`a machine stall affected this election${stallSource}`)] : []),
       ...(hasDetails
-        ? [...endOf(election, timeline, outcome), ...slowFirstEntry(election, timeline, costs)]
+        ? [...endOf(election, timeline, outcome), ...slowFirstEntry(election, timeline, costs, paused)]
         : [outcome, ...figuresOf(election, votersWaited)].map(clause)),
     ],
-    steps: timeline === null ? [] : stepsOf(election, timeline),
+    steps: timeline === null ? [] : stepsOf(election, timeline, paused),
   };
 }
 
@@ -173,7 +175,7 @@ function triggerOf({ fault, leader, marks }: Election, timeline: Timeline | null
 function lateCheck({ leader, timeline }: Election): Clause[] {
   const first = timeline?.suspicions.find(({ atMs }) => atMs >= 0);
   if (first === undefined || leader === null) return [];
-  const afterMs = wallSilenceMs(first) - first.timeoutMs;
+  const afterMs = wallSilenceMs(first) + (first.backdatedMs ?? 0) - first.timeoutMs;
   return [clause(`${first.node}'s repeating timer made its next check ${inMs(afterMs)} after the timeout`)];
 }
 

@@ -84,17 +84,22 @@ function faultsByTerm(run: WatchedRun, injected: readonly InjectedLeaderFault[])
 
 /** No message ends these gaps, so only the follower's `suspected` event tells of them. */
 function timedOutGaps(run: WatchedRun): LongGap[] {
-  return eventsOf(run, 'suspected').map(({ atMs, term, silentMs, sharedSilentMs }) => {
+  return eventsOf(run, 'suspected').map((event) => {
+    const { atMs, term, sharedSilentMs } = event;
     const timeoutMs = timeoutAt(run, atMs);
-    const gapMs = timedOutGapMs({ silentMs, sharedSilentMs }, timeoutMs);
+    const gapMs = timedOutGapMs(event, timeoutMs);
     return { atMs, term, gapMs, sharedGapMs: sharedSilentMs, timeoutMs, timedOut: true };
   });
 }
 
 /** If a follower timed out sooner on its running clock, its own stall counted towards the timeout. */
 export function timedOutGapMs(
-  { silentMs, sharedSilentMs }: { readonly silentMs: number; readonly sharedSilentMs: number },
+  {
+    silentMs,
+    sharedSilentMs,
+    backdatedMs = 0,
+  }: { readonly silentMs: number; readonly sharedSilentMs: number; readonly backdatedMs?: number },
   timeoutMs: number,
 ): number {
-  return silentMs >= timeoutMs ? silentMs : sharedSilentMs;
+  return silentMs >= timeoutMs ? silentMs : sharedSilentMs + backdatedMs;
 }

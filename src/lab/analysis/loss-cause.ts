@@ -115,7 +115,10 @@ function faultOfHeartbeats(
 /** Whether a voter had missed a whole election timeout of heartbeats, although its own timer had not fired. */
 function votedAfterSilence({ events, timing }: Succession, id: NodeId): boolean {
   const vote = events.findLast((event) => event.type === 'voteGranted' && event.node === id);
-  return vote?.type === 'voteGranted' && (vote.sharedSilentMs ?? 0) >= timing.electionTimeoutMs;
+  return (
+    vote?.type === 'voteGranted' &&
+    (vote.sharedSilentMs ?? 0) + (vote.backdatedMs ?? 0) >= timing.electionTimeoutMs
+  );
 }
 
 /** Returns the timeout after which a follower never heard from the leader again. */

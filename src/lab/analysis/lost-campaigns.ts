@@ -4,7 +4,7 @@
  */
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { Timeline, TimelineRound } from '../result/election.js';
-import { standstillIn } from './paused-nodes.js';
+import type { PausedNodes } from './paused-nodes.js';
 import { inMs, listed, named, ordinal, refusalClause } from '../../base/text/format.js';
 
 type Request = TimelineRound['requests'][number];
@@ -82,7 +82,12 @@ interface LostCampaign {
 }
 
 /** Returns one finding per reason for which campaigns failed, in the order in which they started. */
-export function lostCampaigns(winner: NodeId | null, electedMs: number, timeline: Timeline): Clause[] {
+export function lostCampaigns(
+  winner: NodeId | null,
+  electedMs: number,
+  timeline: Timeline,
+  paused: PausedNodes,
+): Clause[] {
   const campaigns = campaignsOf(timeline);
   const winning = victoryOf(winner, timeline).campaign;
   const campaignStartMs = winning?.openedMs ?? electedMs;
@@ -103,7 +108,7 @@ export function lostCampaigns(winner: NodeId | null, electedMs: number, timeline
     const split = isOfVote ? splits.get(term) : undefined;
     const nextMs = earlier[at + 1]?.openedMs ?? campaignStartMs;
     // A wait for a paused node is a finding of its own.
-    const lostMs = nextMs - openedMs - standstillIn(timeline, openedMs, nextMs).ms;
+    const lostMs = nextMs - openedMs - paused.standstill(openedMs, nextMs).ms;
     return { campaign, position, lostMs, ...(split ?? reasonOf(campaign, winner)) };
   });
   return [...grouped(losses, ({ reason }) => reason).values()].map(mergeLosses);

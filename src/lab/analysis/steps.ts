@@ -4,7 +4,7 @@ import type { Election, Timeline, TimelineRound } from '../result/election.js';
 import { losses } from '../model/losses.js';
 import { inMs, named, refusalClause, describeSilence } from '../../base/text/format.js';
 import { isRefusedUntilTimeout } from './lost-campaigns.js';
-import { pausedMs } from './paused-nodes.js';
+import type { PausedNodes } from './paused-nodes.js';
 
 /** One event of an election, as a readable line. */
 export interface Step {
@@ -19,7 +19,11 @@ export interface Step {
 }
 
 /** Returns the steps in time order. Simultaneous steps keep the order in which they are listed here. */
-export function stepsOf({ fault, leader, unfitDelays = [] }: Election, timeline: Timeline): Step[] {
+export function stepsOf(
+  { fault, leader, unfitDelays = [] }: Election,
+  timeline: Timeline,
+  paused: PausedNodes,
+): Step[] {
   const { heard, notices, takeovers, suspicions, rounds, leaders, known } = timeline;
   return [
     ...heard
@@ -42,7 +46,7 @@ export function stepsOf({ fault, leader, unfitDelays = [] }: Election, timeline:
         'bad',
       ),
     ),
-    ...rounds.flatMap((round) => stepsOfRound(round, timeline)),
+    ...rounds.flatMap((round) => stepsOfRound(round, paused)),
     ...stepsOfWrites(timeline),
     ...leaders.flatMap(({ node, term, votes, electedMs, establishedMs, readyMs }) => [
       step({ node, atMs: electedMs }, `is elected leader of term ${term} by ${named(votes)}`, 'good'),
@@ -57,7 +61,7 @@ function step({ node, atMs }: Pick<Step, 'node' | 'atMs'>, text: string, tone: S
   return { atMs, node, text, tone };
 }
 
-function stepsOfRound(round: TimelineRound, timeline: Timeline): Step[] {
+function stepsOfRound(round: TimelineRound, paused: PausedNodes): Step[] {
   const { node, phase, term, openedMs, timer, outcome, endedMs, requests } = round;
   const what = phase === 'preVote' ? 'pre-vote' : 'vote';
   const stall =
@@ -67,7 +71,7 @@ function stepsOfRound(round: TimelineRound, timeline: Timeline): Step[] {
   return [
     step({ node, atMs: openedMs }, `starts a ${what} for term ${term}${late}${stall}`),
     ...requests.map((request) => {
-      const text = `asks ${request.to} for its ${what}: ${describeReply(request, node, timeline)}`;
+      const text = `asks ${request.to} for its ${what}: ${describeReply(request, node, paused)}`;
       const tone = request.answer === 'granted' ? 'good' : isRefusedUntilTimeout(request) ? 'plain' : 'bad';
       return step({ node, atMs: request.sentMs ?? openedMs }, text, tone);
     }),
@@ -80,7 +84,7 @@ function stepsOfRound(round: TimelineRound, timeline: Timeline): Step[] {
 function describeReply(
   request: TimelineRound['requests'][number],
   candidate: NodeId,
-  timeline: Timeline,
+  paused: PausedNodes,
 ): string {
   const { to, sentMs, arrivedMs, handledMs, decidedMs, answer, leaseMs, answerArrivedMs, answerHandledMs } =
     request;
@@ -90,7 +94,9 @@ function describeReply(
   const decision = answer === 'granted' ? answer : `refused, ${refusalClause(answer, leftMs)}${lease}`;
   const stageAt = (name: string, node: NodeId, fromMs: number | null, untilMs: number | null): string[] => {
     if (fromMs === null || untilMs === null) return [];
-    const waitedMs = pausedMs(timeline, node, fromMs, untilMs);
+    const waitedMs = name.startsWith('in transit')
+      ? paused.deliveryWaitMs(node, fromMs, untilMs)
+      : paused.pausedMs(node, fromMs, untilMs);
     return [...stage(name, untilMs - fromMs - waitedMs), ...stage(`while ${node} was paused`, waitedMs)];
   };
   const stages = [

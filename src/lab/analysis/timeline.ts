@@ -31,6 +31,10 @@ export function timelineOf(loss: LeaderLoss, events: readonly KeptEvent[]): Time
   const ready = later.find(({ type }) => type === 'ready');
   const won = later.find(({ type, term }) => type === 'elected' && term === ready?.term);
   const stalls = stallsOf(loss, won?.atMs ?? loss.atMs, of('stalled'));
+  const lastReplyMs = of('voteGranted', 'voteRefused', 'answered').at(-1)?.atMs ?? beganMs;
+  const pauses = of('stalled')
+    .filter(({ atMs, durationMs }) => atMs > beganMs && atMs - durationMs < lastReplyMs)
+    .map(({ node, atMs, durationMs }) => ({ node, fromMs: since(atMs - durationMs), untilMs: since(atMs) }));
   return {
     heard: lastContacts(of('suspected', 'voteGranted', 'voteRefused')).map(stamp),
     notices: of('exitNoticed').map(stamp),
@@ -44,6 +48,7 @@ export function timelineOf(loss: LeaderLoss, events: readonly KeptEvent[]): Time
       ...stamp(event),
       silentMs: toMicrosecond(event.silentMs),
       sharedSilentMs: toMicrosecond(event.sharedSilentMs),
+      ...(event.backdatedMs !== undefined && { backdatedMs: toMicrosecond(event.backdatedMs) }),
       timeoutMs: toMicrosecond(event.timeoutMs),
     })),
     rounds: opened.map((event) => roundOf(event, seen, { survivors: loss.survivors, since })),
@@ -70,6 +75,7 @@ export function timelineOf(loss: LeaderLoss, events: readonly KeptEvent[]): Time
       .filter((event) => event.type === 'leaderKnown')
       .map((event) => ({ ...stamp(event), leader: event.leaderId, term: event.term })),
     ...(stalls.length > 0 && { stalls }),
+    ...(pauses.length > 0 && { pauses }),
   };
 }
 
@@ -81,17 +87,14 @@ function stallsOf(
 ): NonNullable<Timeline['stalls']> {
   return loss.survivors
     .map((node) => {
-      const withinMs = ({ atMs, durationMs }: EventOf<'stalled'>): number =>
-        Math.min(atMs, electedAtMs) - Math.max(atMs - durationMs, loss.atMs);
-      const own = events.filter((event) => event.node === node && withinMs(event) > 0);
+      const partsMs = events
+        .filter((event) => event.node === node)
+        .map(({ atMs, durationMs }) => Math.min(atMs, electedAtMs) - Math.max(atMs - durationMs, loss.atMs))
+        .filter((ms) => ms > 0);
       return {
         node,
-        count: own.length,
-        totalMs: toMicrosecond(own.reduce((sum, event) => sum + withinMs(event), 0)),
-        periods: own.map(({ atMs, durationMs }) => ({
-          fromMs: toMicrosecond(atMs - durationMs - loss.atMs),
-          untilMs: toMicrosecond(atMs - loss.atMs),
-        })),
+        count: partsMs.length,
+        totalMs: toMicrosecond(partsMs.reduce((sum, ms) => sum + ms, 0)),
       };
     })
     .filter(({ count }) => count > 0)

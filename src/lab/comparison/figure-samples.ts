@@ -15,10 +15,11 @@ import {
   type ElectionFigure,
 } from '../result/election-figures.js';
 import type { Bursts } from '../result/bursts.js';
-import { asksForStability, burstsIn, falseElectionsOf, recoveryTest } from '../result/false-elections.js';
+import { burstsIn } from '../result/case-bursts.js';
+import { asksForStability, falseElectionsOf, recoveryTest } from '../result/false-elections.js';
 import { minSamples } from '../result/difference.js';
 import { campaignOf } from '../result/latency.js';
-import { stressRunsOf } from '../result/loads.js';
+import { stressRunsOf } from '../result/completed-runs.js';
 import type { CellResult } from '../result/result.js';
 import {
   appliesTo,

@@ -1,6 +1,6 @@
 /** Allows for a stress test of an earlier release, which ignored what a pause caused after the run. No side effects. */
 import { declaredLoads, pauseLengthsMs } from '../contention/contentions.js';
-import { stressRunsOf } from '../result/loads.js';
+import { stressRunsOf } from '../result/completed-runs.js';
 import type { CellResult } from '../result/result.js';
 import type { ComparedFigure } from './compared.js';
 import type { Table } from './sample-table.js';

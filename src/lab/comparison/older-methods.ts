@@ -9,7 +9,7 @@ import { slowerHeartbeatIn, unlikeModelIn } from './older-models.js';
 import { lockedClientsIn, otherPausesIn } from './older-pauses.js';
 import type { Table } from './sample-table.js';
 import { shiftByPauses, shiftInCycle, unspreadIn, untimedIn } from './timing-shift.js';
-import { completedRuns } from '../result/loads.js';
+import { completedRuns } from '../result/completed-runs.js';
 import { cutShortIn, shiftByLastPause } from './last-pause-shift.js';
 
 type Sides = Pick<Table, 'a' | 'b'>;
@@ -137,7 +137,6 @@ const backdatingShare = 0.08;
 
 /** Up to 1.2.0, the protocol lacked that rule. Its cost comes on top of any method's. */
 function allowanceOfBackdating({ a, b }: Sides, { figure, a: baseline }: ComparedFigure): number {
-  const ruleOf = ({ cell }: CellResult): boolean | undefined => cell.cluster?.rules?.backdateHeartbeats;
   const isNew = a.every((each) => ruleOf(each) === undefined) && b.some(ruleOf);
   return isNew && ['needless', 'falseElections'].includes(figure) ? backdatingShare * baseline : 0;
 }
@@ -181,4 +180,8 @@ function timingNote(flaw: string): NonNullable<OlderMethod['note']> {
 
 function clientMethodOf({ runs }: CellResult): string | undefined {
   return completedRuns(runs)[0]?.clients?.method?.name;
+}
+
+function ruleOf({ cell }: CellResult): boolean | undefined {
+  return cell.cluster?.rules?.backdateHeartbeats;
 }

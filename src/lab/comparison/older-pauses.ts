@@ -1,6 +1,7 @@
 /** Finds the results of 1.2.0 and earlier whose figures under pauses have been corrected. No side effects. */
 import { declaredLoads } from '../contention/contentions.js';
-import { learningMs, mayDelayPauses, pauseLoadsOf } from '../result/load-timing.js';
+import { learningMs } from '../model/learning-time.js';
+import { mayDelayPauses, pauseLoadsOf } from '../result/load-timing.js';
 import { isLoadedBench, type Cell } from '../model/cell.js';
 import { dependsOnDisks } from '../result/model-scope.js';
 import type { CellResult } from '../result/result.js';

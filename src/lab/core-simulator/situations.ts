@@ -238,6 +238,22 @@ export const situations: readonly Situation[] = [
       cut(world, a, b, true);
     },
   },
+  {
+    name: 'paused follower',
+    shape: 'the leader of three nodes crashes while a follower pauses, which then reads its last heartbeats',
+    source: 'docs/internals/protocol.md: heartbeats that waited in a stall',
+    nodes: 3,
+    expected: null,
+    ablated: true,
+    prepare: (world, leader, [a]) => {
+      const { heartbeatMs, electionTimeoutMs } = world.options.core;
+      // The pause begins between two heartbeats, and the crash comes just before the second one that it misses.
+      world.run(world.node(leader).state.timers.heartbeat.deadlineMs - world.nowMs + heartbeatMs / 2);
+      if (a !== undefined) world.stall(a, 1.4 * heartbeatMs + electionTimeoutMs / 3);
+      world.run(1.4 * heartbeatMs);
+    },
+    inject: (world, leader) => world.crash(leader),
+  },
 ];
 
 /** Cuts the link between two nodes in both directions, or restores it if `up` is true. */

@@ -88,7 +88,6 @@ const variants: Readonly<Record<Ablated, readonly [name: string, changed: Partia
   plainQuorumCheck: ['with full quorum check', { plainQuorumCheck: false }],
   pauseWhileWriting: ['without pausing while writing', { pauseWhileWriting: false }],
   heartbeatsIgnoreDisk: ['with heartbeats that stop for a hung disk', { heartbeatsIgnoreDisk: false }],
-  // It shows only under a `contention` that pauses the followers.
   backdateHeartbeats: ['without backdating heartbeats', { backdateHeartbeats: false }],
 };
 

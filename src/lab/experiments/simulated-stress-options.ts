@@ -17,8 +17,6 @@ const exampleLoad = 'stop:90/100@current-leader';
 export function checkSimulatedStress({ contentions, fault, system, runs, recovery }: Given): void {
   const loads = readScenarios(contentions ?? []).slice(1);
   const flag = `--contention ${loads.join(',') || exampleLoad}`;
-  const refuse = (option: string, value: unknown, why: string, command: string): never =>
-    refuseOption(option, value, `${why} (use \`electorate ${command}\`)`);
   if (system !== undefined)
     refuse(
       'system',
@@ -66,4 +64,8 @@ export function checkSimulatedStress({ contentions, fault, system, runs, recover
 /** Only a simulation draws the lengths of pauses. */
 function withFixedLengths(loads: string): string {
   return loads.replaceAll(':~', ':');
+}
+
+function refuse(option: string, value: unknown, why: string, command: string): never {
+  return refuseOption(option, value, `${why} (use \`electorate ${command}\`)`);
 }

@@ -332,6 +332,8 @@ export interface Timeline {
     readonly silentMs: number;
     /** The time without a heartbeat in ms, including the node's own stalls. Older files lack it. */
     readonly sharedSilentMs?: number | undefined;
+    /** How long the last heartbeat had waited in a stall, in ms, if the timeout counted that time too. */
+    readonly backdatedMs?: number | undefined;
     /** The node's randomised election timeout, in ms. */
     readonly timeoutMs: number;
   }[];
@@ -377,15 +379,17 @@ export interface Timeline {
         readonly count: number;
         /** The sum of their parts within the election, in ms. */
         readonly totalMs: number;
-        /** Those stalls in full, in time order. Results of 1.2.0 and earlier lack them. */
-        readonly periods?:
-          | readonly {
-              /** When the stall began. */
-              readonly fromMs: number;
-              /** When it ended. */
-              readonly untilMs: number;
-            }[]
-          | undefined;
+      }[]
+    | undefined;
+  /** Each stall of a survivor until the last vote reply. Absent if there was none, and in results of 1.2.0 and earlier. */
+  readonly pauses?:
+    | readonly {
+        /** The node whose thread stalled. */
+        readonly node: NodeId;
+        /** When the stall began. */
+        readonly fromMs: number;
+        /** When it ended. */
+        readonly untilMs: number;
       }[]
     | undefined;
   /** When each follower first accepted an AppendEntries from each new leader. */

@@ -1,9 +1,8 @@
 /** Finds and counts the elections that no injected fault caused. Every such count comes from here. No side effects. */
-import { learningMs } from './load-timing.js';
+import { learningMs } from '../model/learning-time.js';
 import { isLoadedBench } from '../model/cell.js';
-import { burstsOf, partsPerRun, type Bursts } from './bursts.js';
 import { isFalseElection, isFaultInduced, type Election } from './election.js';
-import { completedRuns, loadsByRun, partialLoads, stressRunsOf } from './loads.js';
+import { completedRuns, stressRunsOf } from './completed-runs.js';
 import type { CellResult } from './result.js';
 import { interruptionsOf } from './system-figures.js';
 
@@ -47,28 +46,6 @@ export function falseElectionsOf(measured: Counted): FalseElections {
     longestGapShare: gaps.length === 0 ? null : Math.max(...gaps),
     inRecovery: inRecovery.length,
   };
-}
-
-/** Returns what the run of a simulation, or the stress runs of a cluster, show about the bursts of those elections. */
-export function burstsIn(measured: Counted): Bursts {
-  const partial = loadsByRun(measured).map((loads) => partialLoads(loads, measured.cell));
-  // Of several loads on some nodes, the one that the leaders left least often is known worst.
-  const rarest = partial.flatMap((loads) =>
-    loads.toSorted((a, b) => (a.leaderMoves ?? 0) - (b.leaderMoves ?? 0)).slice(0, 1),
-  );
-  return burstsOf(countsByPart(measured), rarest);
-}
-
-function countsByPart(measured: Counted): readonly number[] {
-  if (measured.stability !== undefined) return measured.stability.falseElectionsByPart ?? [];
-  const { underLoad } = unforcedElections(measured);
-  return completedRuns(stressRunsOf(measured)).flatMap(({ run, durationMs }) => {
-    // The election after the last pause belongs to the last part.
-    const parts = underLoad
-      .filter((election) => election.run === run)
-      .map(({ atMs }) => Math.min(partsPerRun - 1, Math.floor((partsPerRun * atMs) / durationMs)));
-    return Array.from({ length: partsPerRun }, (_, at) => parts.filter((part) => part === at).length);
-  });
 }
 
 /** Counts the terms that neither the fault nor a handover explains, for each throughput run that has any. */

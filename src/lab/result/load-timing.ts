@@ -1,4 +1,4 @@
-/** The times by which a benchmark fits its measurements to a load, on both engines. No side effects. */
+/** The pauses of a simulated case, and whether the simulation may delay them. No side effects. */
 import { readContention } from '../contention/contentions.js';
 import { chosenNodes } from '../contention/level.js';
 import type { SimulatedLoad } from '../contention/load-generator.js';
@@ -31,16 +31,4 @@ export function mayDelayPauses(
       random || (everyMs - forMs >= minRestHeartbeats * heartbeatMs && everyMs / turns - forMs >= heartbeatMs)
     );
   });
-}
-
-/**
- * Returns for how long a load must have run until an adaptive timeout is as it would be after any longer time, or 0
- * for a fixed timeout. By then, the timeout has forgotten any gap from before.
- * @param longestGapMs The longest heartbeat gap that the load is likely to cause, if that is known.
- */
-export function learningMs({ cluster, contention }: Cell, longestGapMs: number = Infinity): number {
-  const { adaptiveTimeout, heartbeatMs } = cluster;
-  if (!adaptiveTimeout || (contention ?? 'none') === 'none') return 0;
-  const { holdMs, halfLifeMs, maxMs } = adaptiveTimeout;
-  return holdMs + halfLifeMs * Math.ceil(Math.log2(Math.min(maxMs, longestGapMs) / heartbeatMs));
 }

@@ -1,7 +1,7 @@
 /** The time in which a case could see false elections. Every count of them is shown with it. No side effects. */
 import { formatDuration } from '../../base/text/format.js';
 import { falseElectionsOf } from './false-elections.js';
-import { completedRuns } from './loads.js';
+import { completedRuns } from './completed-runs.js';
 import type { CellResult } from './result.js';
 
 /** The length of the period that the option `recovery` adds to each run. */
@@ -30,8 +30,12 @@ const maxMinutesPerMinute = 3;
 
 /** Returns the one unit that all reports use for the rates of these cases: the hour for simulations and long runs. */
 export function rateUnitOf(cells: readonly CellResult[]): RateUnit {
-  const isLong = (measured: CellResult): boolean =>
-    measured.cell.engine === 'simulation' ||
-    falseElectionsOf(measured).observedMs > 60_000 * maxMinutesPerMinute;
   return cells.some(isLong) ? { name: 'hour', minutes: 60 } : { name: 'minute', minutes: 1 };
+}
+
+function isLong(measured: CellResult): boolean {
+  return (
+    measured.cell.engine === 'simulation' ||
+    falseElectionsOf(measured).observedMs > 60_000 * maxMinutesPerMinute
+  );
 }

@@ -159,7 +159,14 @@ const timeline: Shape<Timeline> = object({
   notices: seen,
   takeovers: listOf(object({ node, atMs: number, sentAfterMs: maybe(number) })),
   suspicions: listOf(
-    object({ node, atMs: number, silentMs: number, sharedSilentMs: maybe(number), timeoutMs: number }),
+    object({
+      node,
+      atMs: number,
+      silentMs: number,
+      sharedSilentMs: maybe(number),
+      backdatedMs: maybe(number),
+      timeoutMs: number,
+    }),
   ),
   rounds: listOf(round),
   writes: listOf(object({ node, atMs: number, tookMs: number, hardState: boolean, entries: number })),
@@ -174,16 +181,8 @@ const timeline: Shape<Timeline> = object({
     }),
   ),
   known: listOf(object({ node, leader: node, term, atMs: number })),
-  stalls: maybe(
-    listOf(
-      object({
-        node,
-        count: number,
-        totalMs: number,
-        periods: maybe(listOf(object({ fromMs: number, untilMs: number }))),
-      }),
-    ),
-  ),
+  stalls: maybe(listOf(object({ node, count: number, totalMs: number }))),
+  pauses: maybe(listOf(object({ node, fromMs: number, untilMs: number }))),
 });
 
 const phasesInAnyOrder: Shape<NonNullable<Election['phases']>> = object(sameFor(phaseNames, number));

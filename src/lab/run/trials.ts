@@ -21,7 +21,7 @@ import type { WatchedRun } from '../watch/watched-run.js';
 import { Clients } from '../client/clients.js';
 import { divergeLogs } from '../faults/diverge-logs.js';
 import { FaultMoments, waitBeforeTrialsMs } from '../faults/fault-moments.js';
-import { learningMs } from '../result/load-timing.js';
+import { learningMs } from '../model/learning-time.js';
 import { nextHeartbeatPhase, waitForHeartbeatPhase } from '../faults/heartbeat-phase.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
 import { heartbeatsToLearnLinks } from '../model/network.js';

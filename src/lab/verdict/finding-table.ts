@@ -10,14 +10,13 @@ import { isFaultInduced } from '../result/election.js';
 import { falseElectionsOf } from '../result/false-elections.js';
 import { latenciesOf } from '../result/latency.js';
 import { layoutOf } from '../result/layout.js';
+import { completedRuns, stressRunsOf } from '../result/completed-runs.js';
 import {
-  completedRuns,
   isOnFollowers,
   isSkipped,
   loadRecordsOf,
   loadsByRun,
   loadsThatLeftLeader,
-  stressRunsOf,
   testsContention,
   whyNotTested,
 } from '../result/loads.js';

@@ -1,7 +1,7 @@
 /** Computes the figure of a case that a limit applies to. No side effects. */
 import { falseElectionsOf } from '../result/false-elections.js';
 import { campaignsOf, latenciesOf } from '../result/latency.js';
-import { stressRunsOf } from '../result/loads.js';
+import { stressRunsOf } from '../result/completed-runs.js';
 import type { CellResult } from '../result/result.js';
 import { samplesOf, valueInRun } from '../result/run-figures.js';
 import { inOrder, nearestRank, rankOf } from '../result/statistics.js';

@@ -4,7 +4,7 @@ import { isSimulatedControl } from '../model/cell.js';
 import { falseElectionsOf } from '../result/false-elections.js';
 import type { RateUnit } from '../result/observed-time.js';
 import { latenciesOf } from '../result/latency.js';
-import { stressRunsOf } from '../result/loads.js';
+import { stressRunsOf } from '../result/completed-runs.js';
 import type { CellResult } from '../result/result.js';
 import { countBound, shareBound, summarize } from '../result/statistics.js';
 import { limitedTimes } from './limited-values.js';

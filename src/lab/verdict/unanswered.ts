@@ -1,6 +1,6 @@
 /** Finds the failovers after which the new leader acknowledged no write. No side effects. */
 import { isFaultInduced, type Election } from '../result/election.js';
-import { stressRunsOf } from '../result/loads.js';
+import { stressRunsOf } from '../result/completed-runs.js';
 import type { CellResult } from '../result/result.js';
 
 /** A system gets at least this long to acknowledge its first write after a failover. */

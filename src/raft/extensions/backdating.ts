@@ -3,20 +3,7 @@
  * it took them for fresh, it would follow a failed leader for another whole timeout. Its election timer and its lease
  * therefore count from when such a heartbeat would have arrived.
  */
-import type { Term } from '../brands.js';
 import type { RaftState } from '../state.js';
-
-/**
- * The newest message that a follower has had from a leader. Its date is never before it was sent, because the leader
- * counts a lease from then.
- */
-export interface DatedContact {
-  readonly term: Term;
-  /** When it was sent, on the leader's `now` clock. That clock may have another origin, so only differences count. */
-  readonly sentMs: number;
-  /** When it arrived, or would have arrived without a stall, on this node's `now` clock. */
-  readonly atMs: number;
-}
 
 /** How much faster this node's clock may run than its leader's. */
 const maxClockRatio = 1.05;
@@ -49,4 +36,10 @@ export function dateContact(
 /** Returns the time on the `now` clock from which a follower's election timer and lease count. */
 export function heardAtMs({ datedContact, contact }: RaftState): number {
   return datedContact?.atMs ?? contact?.nowMs ?? Number.NEGATIVE_INFINITY;
+}
+
+/** Returns the field by which an event says that the last heartbeat counts from before its arrival, if it does. */
+export function backdatingOf({ datedContact, contact }: RaftState): { readonly backdatedMs: number } | null {
+  const backdatedMs = datedContact === null || contact === null ? 0 : contact.nowMs - datedContact.atMs;
+  return backdatedMs > 0 ? { backdatedMs } : null;
 }

@@ -4,7 +4,7 @@ import type { ComparedFigure } from '../../lab/comparison/compared.js';
 import { specOf } from '../../lab/comparison/figures.js';
 import type { Table } from '../../lab/comparison/sample-table.js';
 import { asksForStability, falseElectionsOf } from '../../lab/result/false-elections.js';
-import { completedRuns } from '../../lab/result/loads.js';
+import { completedRuns } from '../../lab/result/completed-runs.js';
 import { rateUnitOf, type RateUnit } from '../../lab/result/observed-time.js';
 import type { CellResult } from '../../lab/result/result.js';
 

@@ -9,7 +9,7 @@ import type { Cell } from '../../lab/model/cell.js';
 import { falseElectionsOf } from '../../lab/result/false-elections.js';
 import { labellerOf } from '../../lab/result/labels.js';
 import { measuredFaults } from '../../lab/result/latency.js';
-import { stressRunsOf } from '../../lab/result/loads.js';
+import { stressRunsOf } from '../../lab/result/completed-runs.js';
 import { layoutOf } from '../../lab/result/layout.js';
 import { disturbedFaults, maxDisturbedShare } from '../../lab/result/machine-stalls.js';
 import type { CellResult, Result } from '../../lab/result/result.js';

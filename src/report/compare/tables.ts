@@ -40,8 +40,6 @@ export function caseTable(compared: ComparedCells, table: Table, unit: RateUnit)
 export function overviewTable({ cells, tables }: Comparison): Block {
   const unit = unitOf({ tables });
   const groups = new Map<string, string[][]>();
-  const shownOf = ({ figures }: ComparedCells): ComparedFigure[] =>
-    figures.filter((one, at) => at === 0 || needsAttention(one));
   for (const [at, each] of cells.entries())
     for (const figure of shownOf(each)) {
       const label = labelOf(figure, each, unit);
@@ -144,4 +142,8 @@ function valuesOf(compared: ComparedFigure, table: Table, unit: RateUnit): strin
     formatDifference(figure),
     verdict && !figure.decides ? `(${verdict})` : verdict || (isExcused ? 'not judged' : ''),
   ];
+}
+
+function shownOf({ figures }: ComparedCells): ComparedFigure[] {
+  return figures.filter((one, at) => at === 0 || needsAttention(one));
 }

@@ -7,7 +7,7 @@ import { faults, type FaultName } from '../../lab/model/faults.js';
 import { listed } from '../../base/text/format.js';
 import type { Machine } from '../../lab/result/machine.js';
 import { countLeaderless } from '../../lab/result/kept-leader.js';
-import { completedRuns, stressRunsOf } from '../../lab/result/loads.js';
+import { completedRuns, stressRunsOf } from '../../lab/result/completed-runs.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { describeCommands } from '../../lab/result/client-commands.js';
 import { caseAlert, resultAlerts } from '../findings/alerts.js';

@@ -67,9 +67,11 @@ function describeHits({ text, kind }: DeclaredPause, cells: readonly CellResult[
   const noun = kind === 'disk' ? 'stall' : 'pause';
   const most = Math.max(...all);
   if (most === 0) return `; no ${noun} began in the run`;
-  const format = (counts: readonly number[]): string =>
-    formatRange(counts, (count) => count.toLocaleString('en'));
-  const total = Math.min(...all) === most ? counted(most, noun) : `${format(all)} ${noun}s`;
-  const share = hits.every((count, at) => count === all[at]) ? total : `${format(hits)} of ${total}`;
+  const total = Math.min(...all) === most ? counted(most, noun) : `${formatCounts(all)} ${noun}s`;
+  const share = hits.every((count, at) => count === all[at]) ? total : `${formatCounts(hits)} of ${total}`;
   return `; ${share}${cases.length > 1 && share !== counted(most, noun) ? ' per case' : ''} hit a leader`;
+}
+
+function formatCounts(counts: readonly number[]): string {
+  return formatRange(counts, (count) => count.toLocaleString('en'));
 }

@@ -1,7 +1,7 @@
 /** Describes a measurement below the title of an exported chart, which is read without its report. */
 import { intensityScales } from '../../lab/contention/intensity.js';
 import { measuredFaults } from '../../lab/result/latency.js';
-import { completedRuns } from '../../lab/result/loads.js';
+import { completedRuns } from '../../lab/result/completed-runs.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { caseFindings, resultFindings } from '../../lab/verdict/findings.js';
 import { caseNoun } from '../../lab/verdict/words.js';

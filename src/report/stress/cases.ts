@@ -2,7 +2,8 @@
 import { whySeveralLeaders, whyStoppedServing } from '../../lab/result/system-figures.js';
 import type { Election } from '../../lab/result/election.js';
 import { falseElectionsOf, recoveryTest, type FalseElections } from '../../lab/result/false-elections.js';
-import { completedRuns, loadsByRun } from '../../lab/result/loads.js';
+import { completedRuns } from '../../lab/result/completed-runs.js';
+import { loadsByRun } from '../../lab/result/loads.js';
 import type { CellResult } from '../../lab/result/result.js';
 import type { Run, RunLoad } from '../../lab/result/run.js';
 import { whyClusterStoppedServing } from '../../lab/verdict/client-findings.js';

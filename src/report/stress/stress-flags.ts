@@ -76,12 +76,6 @@ function wordsOf({ prefix, value }: Flag): string {
 function flagsOf(cell: Cell): Flag[] {
   const { cluster, clients } = cell;
   const { voters, adaptiveTimeout, electionTimeoutMs } = cluster;
-  const flag = (option: string, name: string | null, value: unknown, byDefault: unknown): Flag => ({
-    option,
-    prefix: name === null || name.endsWith('=') ? name : `${name} `,
-    value: value === undefined || value === null ? null : textOf(value),
-    isDefault: value === undefined || isDeepStrictEqual(value, byDefault),
-  });
   const ofDesign = designDefaults(cluster);
   // A benchmark turns the exit notice off unless it is asked for.
   const defaults = {
@@ -97,30 +91,30 @@ function flagsOf(cell: Cell): Flag[] {
         option.split('.').reduce<unknown>((group, name) => Object(group)[name], options),
       );
       const [group, rule] = option.split('.');
-      if (group === 'rules') return flag(option, `--rule ${rule}=`, value, byDefault);
-      const own = flag(option, spec.flag?.split(' ')[0] ?? null, value, byDefault);
+      if (group === 'rules') return flagOf(option, `--rule ${rule}=`, value, byDefault);
+      const own = flagOf(option, spec.flag?.split(' ')[0] ?? null, value, byDefault);
       return spec.flag?.includes('<') === false ? { ...own, value: value ? '' : null } : own;
     });
   const { stressClients, simulatedMs } = caseDefaults;
   const numbered = voters.map((_, at) => `n${at + 1}`);
   return [
-    flag('design', '--design', designOf(cluster), 'standard'),
-    flag(
+    flagOf('design', '--design', designOf(cluster), 'standard'),
+    flagOf(
       'electionTimeoutMs',
       '--election-timeout',
       adaptiveTimeout ? 'adaptive' : electionTimeoutMs,
       defaultTimeoutMs,
     ),
-    flag('size', '--nodes', voters.length, plain.voters.length),
-    flag('nodes', null, [...voters], numbered),
+    flagOf('size', '--nodes', voters.length, plain.voters.length),
+    flagOf('nodes', null, [...voters], numbered),
     ...others,
-    flag('clients', '--clients', clients?.count ?? 0, stressClients.count),
-    flag('clientIntervalMs', '--client-interval', clients?.intervalMs, stressClients.intervalMs),
-    flag('linkDelay', null, cell.linkDelay, fixedDelay(simulatedMs.linkDelay)),
-    flag('storeDelay', null, cell.storeDelay, fixedDelay(simulatedMs.storeDelay)),
-    flag('linkLoss', null, cell.linkLoss, 0),
-    flag('regions', null, cell.regions, undefined),
-    flag('seed', '--seed', cluster.seed, undefined),
+    flagOf('clients', '--clients', clients?.count ?? 0, stressClients.count),
+    flagOf('clientIntervalMs', '--client-interval', clients?.intervalMs, stressClients.intervalMs),
+    flagOf('linkDelay', null, cell.linkDelay, fixedDelay(simulatedMs.linkDelay)),
+    flagOf('storeDelay', null, cell.storeDelay, fixedDelay(simulatedMs.storeDelay)),
+    flagOf('linkLoss', null, cell.linkLoss, 0),
+    flagOf('regions', null, cell.regions, undefined),
+    flagOf('seed', '--seed', cluster.seed, undefined),
   ];
 }
 
@@ -130,4 +124,13 @@ function textOf(value: unknown): string {
   return Object.entries(value)
     .map(([name, part]) => `${name}=${String(part)}`)
     .join(',');
+}
+
+function flagOf(option: string, name: string | null, value: unknown, byDefault: unknown): Flag {
+  return {
+    option,
+    prefix: name === null || name.endsWith('=') ? name : `${name} `,
+    value: value === undefined || value === null ? null : textOf(value),
+    isDefault: value === undefined || isDeepStrictEqual(value, byDefault),
+  };
 }

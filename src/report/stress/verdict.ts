@@ -38,8 +38,7 @@ export function verdictBlocks(cases: readonly Contended[], grid: Grid | null, re
   // A headline that only counts false elections promises nothing that needs evidence.
   const isPromise = claimed.length > 0 || totalFalseElections(cases) === 0;
   const method = isPromise ? [] : [...evidence];
-  const isShort = ({ minutes, of }: Contended): boolean => minutes < 180 && of.cell.engine !== 'simulation';
-  if (evidence.length > 0 && isExact(cases) && cases.some(isShort))
+  if (evidence.length > 0 && isExact(cases) && cases.some(isShortRealRun))
     method.push('`--duration 1h --runs 3` can show a rate below 1 per hour.');
   if (sweepsTimeout && claimed.length > 0 && !areSystems(cases))
     method.push('`advise` allows for rarer stalls, so it may recommend a longer timeout.');
@@ -167,4 +166,8 @@ function defectVerdict(cases: readonly Contended[]): Verdict | null {
     if (length > 0) return { wordings: [`${length} of ${counted(cases.length, 'case')} ${what}.`] };
   }
   return null;
+}
+
+function isShortRealRun({ minutes, of }: Contended): boolean {
+  return minutes < 180 && of.cell.engine !== 'simulation';
 }

@@ -72,7 +72,6 @@ function rankedSettings(
         other.cell.contention === cell.contention &&
         stability.durationMs < (cell.durationMs ?? other.stability.durationMs),
     );
-  const p50Of = (each: CellResult): number => (isComparable(each) && latencySummary(each)?.p50) || Infinity;
   return [...new Set(watched.map(keyOf))]
     .flatMap((key) => {
       const own = watched.filter((each) => keyOf(each) === key);
@@ -94,4 +93,8 @@ function rankedSettings(
       };
     })
     .toSorted((a, b) => a.p50 - b.p50);
+}
+
+function p50Of(each: CellResult): number {
+  return (isComparable(each) && latencySummary(each)?.p50) || Infinity;
 }

@@ -154,8 +154,8 @@ export class Mailbox {
   }
 
   /**
-   * Converts an item into an input for the core. An election timeout also carries the arrival time of the
-   * newest queued contact from the leader.
+   * Converts an item into an input for the core. An election timeout also carries the times of the
+   * queued contacts from the leader.
    *
    * @param id Identifies the input, so that its effects can be traced to it.
    */
@@ -287,7 +287,7 @@ export class Mailbox {
     }
   }
 
-  /** Returns the queued AppendEntries from the current leader, in either lane, or null if there is none. */
+  /** Returns the newest times of the current leader's queued AppendEntries, in either lane, or null if there is none. */
   #newestContact({
     leaderId,
     currentTerm,

@@ -28,7 +28,7 @@ for (const nodes of [3, 5])
     async (t) => {
       const all = await explanationsUnder('hog:100/~600@all', nodes);
       t.true(
-        all.some(({ sentence }) => /the election waited [\d.]+ ms while n\d was paused/u.test(sentence)),
+        all.some(({ sentence }) => /the campaign waited [\d.]+ ms while n\d was paused/u.test(sentence)),
       );
       t.true(all.some(({ steps }) => steps.some(({ text }) => /\d ms while n\d was paused/u.test(text))));
       for (const { sentence, findings, steps } of all) {
@@ -36,7 +36,8 @@ for (const nodes of [3, 5])
           t.notRegex(text, /(?<![\d.])[1-9][\d.]* ms in transit/u);
         const costOf = (pattern: RegExp): number =>
           findings.find(({ text }) => pattern.test(text))?.lostMs ?? 0;
-        if (/split/u.test(sentence)) t.true(costOf(/split/u) >= costOf(/election waited/u), sentence);
+        if (/split/u.test(sentence))
+          t.true(costOf(/split/u) >= costOf(/(?:candidates|campaign) waited/u), sentence);
       }
     },
   );
@@ -45,7 +46,7 @@ test.serial('a paused voter that the quorum does not need is not blamed for slow
   for (const { election, findings } of await explanationsUnder('hog:100/300@follower', 5, 10)) {
     const paused = election.timeline?.stalls?.[0]?.node;
     if (election.timeline?.rounds.every(({ node, outcome }) => node !== paused && outcome === 'won'))
-      for (const { text } of findings) t.notRegex(text, /election waited/u);
+      for (const { text } of findings) t.notRegex(text, /(?:candidates|campaign) waited/u);
   }
 });
 
@@ -73,3 +74,33 @@ test.serial('the actors of a cluster report the pause that a vote request waited
     findings.some(({ text, lostMs }) => text.endsWith(`while ${voter} was paused`) && Number(lostMs) > 350),
   );
 });
+
+test.serial(
+  'regression: a pause that ends while a message is still on its link has delayed nothing',
+  async (t) => {
+    const all = await explanationsUnder('hog:5/~50@all', 3, 20);
+    const prompt = all.filter(
+      ({ election: { phases } }) => Number(phases?.preVote) + Number(phases?.vote) < 81,
+    );
+    t.true(prompt.length > 10);
+    for (const { findings } of prompt) for (const { text } of findings) t.notRegex(text, /campaign waited/u);
+  },
+);
+
+test.serial(
+  'regression: a timeout after a short silence names the stall in which the last heartbeat waited',
+  async (t) => {
+    const options = {
+      engine: 'simulation',
+      contention: 'hog:100/~600@all',
+      elections: 60,
+      durationMs: 1000,
+    } as const;
+    const { cells } = await runExperiment('bench', [{ ...options, cluster: { nodes: 3, seed: 1 } }]);
+    const early = cells
+      .flatMap((cell) => cell.elections.flatMap((election) => explain(election, cell).steps))
+      .filter(({ text }) => Number(/times out .* after ([\d.]+) ms/u.exec(text)?.[1]) < 150);
+    t.true(early.length > 0);
+    for (const { text } of early) t.regex(text, /the last had waited [\d.]+ ms in a stall/u);
+  },
+);

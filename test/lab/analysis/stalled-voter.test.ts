@@ -42,9 +42,5 @@ test("regression: an election's stalls leave out the rest of its trial", (t) => 
     { fault: 'crash', leader, term: asTerm(1), atMs: 1000, survivors: [node] },
     events,
   );
-  const periods = [
-    { fromMs: -80, untilMs: 20 },
-    { fromMs: 50, untilMs: 100 },
-  ];
-  t.deepEqual(stalls, [{ node, count: 2, totalMs: 70, periods }]);
+  t.deepEqual(stalls, [{ node, count: 2, totalMs: 70 }]);
 });

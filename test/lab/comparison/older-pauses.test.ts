@@ -35,26 +35,25 @@ for (const [options, excused] of [
   [{ cluster: { design: 'etcd' } }, 'nothing'],
 ] as const)
   test(`a baseline of 1.2.0 with ${JSON.stringify(options)} excuses ${excused}`, (t) => {
-    const passes = (a: CellResult, b: CellResult): boolean =>
-      hasPassed(compareCases([resultWith(a)], [resultWith({ ...b, pauseMethod: 'corrected' })], 0));
     const [older, slower] = [caseOf(options, 100, 100), caseOf(options, 400, 100)];
     t.is(passes(older, slower), excused === 'both');
     t.false(passes({ ...older, pauseMethod: 'corrected' }, slower));
     if (older.stability !== undefined) t.is(passes(older, caseOf(options, 100, 400)), excused !== 'nothing');
   });
 
-for (const [rule, count, passes] of [
+for (const [rule, count, isPass] of [
   [undefined, 10_750, true],
   [undefined, 12_000, false],
   [false, 10_750, false],
   [true, 10_750, false],
 ] as const)
-  test(`against a baseline with backdateHeartbeats ${rule}, ${count} instead of 10000 false elections ${passes ? 'pass' : 'regress'}`, (t) => {
+  test(`against a baseline with backdateHeartbeats ${rule}, ${count} instead of 10000 false elections ${isPass ? 'pass' : 'regress'}`, (t) => {
     const options = { contention: 'hog:~100/~2000@current-leader' };
     const baseline = structuredClone(caseOf(options, 100, 10_000));
     Reflect.set(baseline.cell.cluster.rules, 'backdateHeartbeats', rule);
-    t.is(
-      hasPassed(compareCases([resultWith(baseline)], [resultWith(caseOf(options, 100, count))], 0)),
-      passes,
-    );
+    t.is(passes(baseline, caseOf(options, 100, count)), isPass);
   });
+
+function passes(a: CellResult, b: CellResult): boolean {
+  return hasPassed(compareCases([resultWith(a)], [resultWith({ ...b, pauseMethod: 'corrected' })], 0));
+}

@@ -66,11 +66,6 @@ test('a simulated case of runExperiment stays a benchmark, and its run without a
 });
 
 test('a simulated write counts from when it was due, follows the leader, and fails at its deadline', async (t) => {
-  const clientsUnder = async (load: string, electionTimeoutMs: number, durationMs: number) => {
-    const options = { contentions: [load], durationMs, clients: 1, clientIntervalMs: 100 };
-    return (await simulate({ ...options, cluster: { electionTimeoutMs, heartbeatMs: 50 } })).cells[1]?.runs[0]
-      ?.clients;
-  };
   const kept = await clientsUnder('stop:3000/4000@current-leader', 5000, 4000);
   t.true(Math.abs(Number(kept?.latency?.maxMs) - 2950) < 60, `${kept?.latency?.maxMs}`);
   const replaced = await clientsUnder('stop:3000/4000@current-leader', 500, 4000);
@@ -258,3 +253,9 @@ test('the report says so if no command can confirm it', async (t) => {
   t.regex(text, /Threads cannot confirm this: the longest pause lasted \d+ ms/u);
   t.regex(textOf(await simulate({ cluster: { maxAppendEntries: 7 } })), /cannot set `maxAppendEntries`\.$/u);
 });
+
+async function clientsUnder(load: string, electionTimeoutMs: number, durationMs: number) {
+  const options = { contentions: [load], durationMs, clients: 1, clientIntervalMs: 100 };
+  return (await simulate({ ...options, cluster: { electionTimeoutMs, heartbeatMs: 50 } })).cells[1]?.runs[0]
+    ?.clients;
+}

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { compare } from '../../../src/lab/comparison/compare.js';
 import { burstyCountInterval } from '../../../src/lab/result/bursts.js';
-import { burstsIn } from '../../../src/lab/result/false-elections.js';
+import { burstsIn } from '../../../src/lab/result/case-bursts.js';
 import { loadsThatLeftLeader } from '../../../src/lab/result/loads.js';
 import type { CellResult } from '../../../src/lab/result/result.js';
 import { countInterval } from '../../../src/lab/result/statistics.js';
@@ -80,16 +80,17 @@ test('a single burst of a stress run on threads is no regression, but a lasting 
 });
 
 test('regression: loads that cover all voters together have not left the leader', (t) => {
-  const left = (contention: string, ...targets: string[][]): number => {
-    const measured = simulatedUnder(contention);
-    const loads = measured.stability?.loads?.map((load, at) => ({
-      ...load,
-      nodes: targets[at] ?? [],
-      othersLedMs: targets[at]?.length === 5 ? 0 : 500,
-    }));
-    return loadsThatLeftLeader({ ...measured, stability: { durationMs, falseElections: 0, loads } }).length;
-  };
-  t.is(left('hog:80/1000@n1:n2+stop:80/1000@n3:n4:n5', ['n1', 'n2'], ['n3', 'n4', 'n5']), 0);
-  t.is(left('hog:80/1000@n1:n2+stop:80/1000@n3', ['n1', 'n2'], ['n3']), 2);
-  t.is(left('hog:80/1000@n1+stop:1/1000@all', ['n1'], ['n1', 'n2', 'n3', 'n4', 'n5']), 1);
+  t.is(casesThatLeft('hog:80/1000@n1:n2+stop:80/1000@n3:n4:n5', ['n1', 'n2'], ['n3', 'n4', 'n5']), 0);
+  t.is(casesThatLeft('hog:80/1000@n1:n2+stop:80/1000@n3', ['n1', 'n2'], ['n3']), 2);
+  t.is(casesThatLeft('hog:80/1000@n1+stop:1/1000@all', ['n1'], ['n1', 'n2', 'n3', 'n4', 'n5']), 1);
 });
+
+function casesThatLeft(contention: string, ...targets: string[][]): number {
+  const measured = simulatedUnder(contention);
+  const loads = measured.stability?.loads?.map((load, at) => ({
+    ...load,
+    nodes: targets[at] ?? [],
+    othersLedMs: targets[at]?.length === 5 ? 0 : 500,
+  }));
+  return loadsThatLeftLeader({ ...measured, stability: { durationMs, falseElections: 0, loads } }).length;
+}

@@ -79,7 +79,8 @@ async function lostInScript(
   const schedule = new WriteSchedule(0, intervalMs, seed);
   const writes: Promise<unknown>[] = [];
   let nowMs = 0;
-  for (let next = 0; intervalMs > 0 && schedule.dueMs(next) < durationMs; next += 1) {
+  const writesUntilMs = intervalMs > 0 ? durationMs : 0;
+  for (let next = 0; schedule.dueMs(next) < writesUntilMs; next += 1) {
     await cluster.sleep(schedule.dueMs(next) - nowMs);
     nowMs = schedule.dueMs(next);
     writes.push(cluster.propose(null));

@@ -4,7 +4,7 @@ import test from 'ava';
 import { fixedDelay } from '../../../src/base/options/delay.js';
 import { compareCases, hasPassed } from '../../../src/lab/comparison/compare.js';
 import type { Cell } from '../../../src/lab/model/cell.js';
-import { stressRunsOf } from '../../../src/lab/result/loads.js';
+import { stressRunsOf } from '../../../src/lab/result/completed-runs.js';
 import { expectsIdleMachine } from '../../../src/lab/result/machine-stalls.js';
 import type { CellResult, Result } from '../../../src/lab/result/result.js';
 import type { Run } from '../../../src/lab/result/run.js';

@@ -21,7 +21,10 @@ export function brokenModelRule(
   if (rules.repeatingTimer) {
     const isArmed = effects.some((effect) => effect.type === 'setTimer' && effect.timer === 'election');
     if (isArmed && isHeartbeat(input) && !has('leaderKnown')) return 'a heartbeat restarts a repeating timer';
-    const silentMs = events.find((event) => event.type === 'suspected')?.sharedSilentMs ?? Infinity;
+    // The lease checker verifies by how much a node backdates.
+    const { sharedSilentMs = Infinity, backdatedMs = 0 } =
+      events.find((event) => event.type === 'suspected') ?? {};
+    const silentMs = sharedSilentMs + backdatedMs;
     // The second grain allows for rounding.
     if (silentMs < electionTimeoutMs - 2 * clockGrainMs)
       return 'a repeating timer suspects a leader too early';

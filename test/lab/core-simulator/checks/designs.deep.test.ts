@@ -64,3 +64,7 @@ for (const [name, change, message] of [
     t.throws(isolateLeader, { instanceOf: SafetyViolation, message });
   });
 }
+
+test('regression: a repeating timer may count from a backdated heartbeat', (t) => {
+  t.is(runHistory(planHistory(360, { profile: 'designs', nodes: [3] })).violation, null);
+});
