@@ -91,8 +91,10 @@ export const findings: MutantsByFile = {
   'lab/run/suspension-watch.ts': [
     ['timers overtake the signal of a suspension', 'ticksToDecide = 3', 'ticksToDecide = 1'],
   ],
-  'lab/result/loads.ts': [
+  'lab/result/completed-runs.ts': [
     ['the turns of a benchmark count as stress runs', 'isLoadedBench(cell) ? [] : runs', 'runs'],
+  ],
+  'lab/result/loads.ts': [
     ['a load that died counts', 'part.deaths ?? []', '[]'],
     ['a newer result is excused for an idle load', 'load.keptCpusBusy === undefined && ', ''],
   ],

@@ -240,19 +240,19 @@ export const situations: readonly Situation[] = [
   },
   {
     name: 'paused follower',
-    shape: 'the leader of three nodes crashes while a follower pauses, which then reads its last heartbeats',
+    shape: 'the leader of three nodes is cut off while a follower pauses, which then reads its last heartbeats',
     source: 'docs/internals/protocol.md: heartbeats that waited in a stall',
     nodes: 3,
     expected: null,
     ablated: true,
     prepare: (world, leader, [a]) => {
       const { heartbeatMs, electionTimeoutMs } = world.options.core;
-      // The pause begins between two heartbeats, and the crash comes just before the second one that it misses.
+      // The pause begins between two heartbeats, and the fault comes just before the second one that it misses.
       world.run(world.node(leader).state.timers.heartbeat.deadlineMs - world.nowMs + heartbeatMs / 2);
       if (a !== undefined) world.stall(a, 1.4 * heartbeatMs + electionTimeoutMs / 3);
       world.run(1.4 * heartbeatMs);
     },
-    inject: (world, leader) => world.crash(leader),
+    inject: (world, leader, others) => cutAll(world, [leader], others),
   },
 ];
 

@@ -127,7 +127,8 @@ export class SimulatedPauses {
       const { onResume } = this.#excerpt;
       world.stall(node.id, forMs);
       this.exerted.add(load);
-      if (onResume !== undefined) world.at(endMs, () => onResume(node, forMs));
+      // This precedes by a nanosecond what the node does next, which can end a trial.
+      if (onResume !== undefined) world.at(endMs - 1e-6, () => onResume(node, forMs));
       return;
     }
     // A shorter stall would replace that of the fault `disk-stall`, and so end it.

@@ -26,7 +26,9 @@ for (const name of ['two-proposals-1', 'two-proposals-2']) {
 test('an unfit follower that gives up its leader without opening a round is not recorded as a stutter', (t) => {
   const states = new Map<string, unknown>();
   let heldBack = 0;
-  for (const { action, node, state, step } of record(planOf(3_198_014_055, 'mixed')).lines) {
+  const plan = structuredClone(planOf(3_198_014_055, 'mixed'));
+  Reflect.set(plan.world.core.rules, 'backdateHeartbeats', false);
+  for (const { action, node, state, step } of record(plan).lines) {
     if (state === undefined) continue;
     if (action === 'Stutter') t.deepEqual(state, states.get(node), `step ${step}`);
     if (action === 'Suspect') heldBack += 1;

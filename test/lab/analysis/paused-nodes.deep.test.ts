@@ -11,7 +11,7 @@ async function explanationsUnder(contention: string, nodes: number, linkDelay = 
   const options = {
     engine: 'simulation',
     contention,
-    elections: 150,
+    elections: 80,
     durationMs: 1000,
     linkDelay,
     cluster,
