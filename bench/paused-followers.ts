@@ -3,7 +3,7 @@
  *
  * - `latency`: the election latency in virtual time, beside that of `etcd` and the limit of any such protocol.
  * - `trade`: what the rule costs in false elections, and the latency of `standard` and `etcd` at an equal rate of them.
- * - `threads`: the mean latency on threads.
+ * - `threads`: the mean latency on threads. The leader hangs, because a crash there discards its unread heartbeats.
  * - `busy`: the false elections on threads beside busy loops.
  */
 import type { ClusterOptions } from '../src/base/options/cluster-options.js';
@@ -96,7 +96,7 @@ async function trade(): Promise<void> {
 }
 
 async function threads(): Promise<void> {
-  const cells = await measure({ contention: 'hog:100/~600@all', elections: size(200, 2) }, [
+  const cells = await measure({ contention: 'hog:100/~600@all', fault: 'hang', elections: size(200, 2) }, [
     { ...withoutRule, nodes: 3 },
     { nodes: 3 },
   ]);

@@ -240,7 +240,8 @@ export const situations: readonly Situation[] = [
   },
   {
     name: 'paused follower',
-    shape: 'the leader of three nodes is cut off while a follower pauses, which then reads its last heartbeats',
+    shape:
+      'the leader of three nodes is cut off while a follower pauses, which then reads its last heartbeats',
     source: 'docs/internals/protocol.md: heartbeats that waited in a stall',
     nodes: 3,
     expected: null,

@@ -72,7 +72,7 @@ test('ablation: every standard rule is toggled by some case', (t) => {
 
 test('ablation: each feature shows in the situation in which it matters', (t) => {
   for (const { name, outcome, elections } of cellOf(ranked, 'with all features').summary.situations) {
-    const due = ['one-way in', 'missed heartbeat', 'lost vote'].includes(name) ? 1 : 0;
+    const due = ['one-way in', 'missed heartbeat', 'lost vote', 'paused follower'].includes(name) ? 1 : 0;
     t.deepEqual([outcome, elections], ['recover', due], name);
   }
   t.true(situation('without pre-vote', 'rejoin with a high term').termSteps > 5);
@@ -82,6 +82,8 @@ test('ablation: each feature shows in the situation in which it matters', (t) =>
   t.true(situation('without restart wait', 'restarted followers').elections > 0);
   t.true((situation('with all features', 'lost vote').stableAfterMs ?? Infinity) < 160);
   t.true((situation('without resending vote requests', 'lost vote').stableAfterMs ?? 0) > 250);
+  t.true((situation('with all features', 'paused follower').stableAfterMs ?? Infinity) < 130);
+  t.true((situation('without backdating heartbeats', 'paused follower').stableAfterMs ?? 0) > 195);
 });
 
 test('ablation: each feature shows in the latency where it matters, and nowhere else', (t) => {
