@@ -59,11 +59,11 @@ export function electionDelays(
   const timerStallsMs = campaign?.rounds[0]?.timer?.lostMs ?? 0;
   return {
     wait: waitOf(election, timeline),
-    paused: standstill('the candidates', paused, 0, campaign?.openedMs ?? electedMs),
+    paused: waitForPausedNodes('the candidates', paused, 0, campaign?.openedMs ?? electedMs),
     timer: timerOf(campaign, paused),
     voting: [
       ...slowWrites(votes, [...typical.candidateWrite, ...typical.voterWrite], 'vote', paused),
-      ...standstill('the campaign', paused, campaign?.openedMs ?? electedMs, electedMs),
+      ...waitForPausedNodes('the campaign', paused, campaign?.openedMs ?? electedMs, electedMs),
       ...slowMessage(campaign, voters, medianOrZero(typical.message), paused),
     ],
     stalls: describeSurvivorStalls(election, timerStallsMs).map((text) => ({ text, lostMs: null })),
@@ -116,8 +116,8 @@ function waitOf({ phases, winner }: Election, { notices, rounds }: Timeline): Cl
 const namedShare = 0.1;
 
 /** Reports how long the rounds between two times waited for paused nodes. */
-function standstill(who: string, paused: PausedNodes, fromMs: number, untilMs: number): Clause[] {
-  const { ms, byNode } = paused.standstill(fromMs, untilMs);
+function waitForPausedNodes(who: string, paused: PausedNodes, fromMs: number, untilMs: number): Clause[] {
+  const { ms, byNode } = paused.waitBetween(fromMs, untilMs);
   if (ms < minReportedMs) return [];
   const main = [...byNode].flatMap(([node, ownMs]) => (ownMs >= namedShare * ms ? node : []));
   const nodes = main.length > 0 ? main : [...byNode.keys()];
@@ -194,20 +194,17 @@ function stagesOf(
   candidate: NodeId,
   paused: PausedNodes,
 ): { readonly tookMs: number; readonly text: string }[] {
-  const { to, sentMs, arrivedMs, handledMs, decidedMs, answerArrivedMs, answerHandledMs } = request;
-  const stages = [
-    [to, sentMs, arrivedMs, 'a request was', `in transit from ${candidate} to ${to}`],
-    [to, arrivedMs, handledMs, 'a request waited', `in the mailbox of ${to}`],
-    [candidate, decidedMs, answerArrivedMs, 'a reply was', `in transit from ${to} to ${candidate}`],
-    [candidate, answerArrivedMs, answerHandledMs, 'a reply waited', `in the mailbox of ${candidate}`],
-  ] as const;
-  return stages.flatMap(([receiver, fromMs, untilMs, before, behind]) => {
-    if (fromMs === null || untilMs === null) return [];
-    const waitedMs = behind.startsWith('in transit')
-      ? paused.deliveryWaitMs(receiver, fromMs, untilMs)
-      : paused.pausedMs(receiver, fromMs, untilMs);
-    const tookMs = untilMs - fromMs - waitedMs;
-    return [{ tookMs, text: `${before} ${inMs(tookMs)} ${behind}` }];
+  const { to } = request;
+  return paused.stagesOf(request, candidate).flatMap(({ name, tookMs }) => {
+    // `slowWrites` reports the writes.
+    if (name === 'write') return [];
+    const texts = {
+      request: `a request was ${inMs(tookMs)} in transit from ${candidate} to ${to}`,
+      requestQueued: `a request waited ${inMs(tookMs)} in the mailbox of ${to}`,
+      reply: `a reply was ${inMs(tookMs)} in transit from ${to} to ${candidate}`,
+      replyQueued: `a reply waited ${inMs(tookMs)} in the mailbox of ${candidate}`,
+    };
+    return { tookMs, text: texts[name] };
   });
 }
 

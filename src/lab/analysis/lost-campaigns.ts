@@ -108,7 +108,7 @@ export function lostCampaigns(
     const split = isOfVote ? splits.get(term) : undefined;
     const nextMs = earlier[at + 1]?.openedMs ?? campaignStartMs;
     // A wait for a paused node is a finding of its own.
-    const lostMs = nextMs - openedMs - paused.standstill(openedMs, nextMs).ms;
+    const lostMs = nextMs - openedMs - paused.waitBetween(openedMs, nextMs).ms;
     return { campaign, position, lostMs, ...(split ?? reasonOf(campaign, winner)) };
   });
   return [...grouped(losses, ({ reason }) => reason).values()].map(mergeLosses);

@@ -5,6 +5,17 @@ import type { Costs } from '../result/result.js';
 
 type Request = TimelineRound['requests'][number];
 
+/** One stage of a vote request or its reply. */
+interface Stage {
+  readonly name: 'request' | 'requestQueued' | 'write' | 'reply' | 'replyQueued';
+  /** The node at which the stage ends. */
+  readonly node: NodeId;
+  /** Its length without `pausedMs`. */
+  readonly tookMs: number;
+  /** How long it waited because that node was paused. */
+  readonly pausedMs: number;
+}
+
 /** The pauses of one election. */
 export class PausedNodes {
   readonly #pauses: NonNullable<Timeline['pauses']>;
@@ -29,16 +40,28 @@ export class PausedNodes {
       );
   }
 
-  /** Returns for how long a message waited for its paused receiver. A pause delays none that is still on the link. */
-  deliveryWaitMs(receiver: NodeId, sentMs: number, arrivedMs: number): number {
-    return this.pausedMs(receiver, sentMs + this.#transitMs, arrivedMs);
+  /** Returns the observed stages of a request and its reply, in order. A pause delays no message that is still on the link. */
+  stagesOf(request: Request, candidate: NodeId): Stage[] {
+    const { to, sentMs, arrivedMs, handledMs, decidedMs, answerArrivedMs, answerHandledMs } = request;
+    const stages = [
+      ['request', to, sentMs, arrivedMs, this.#transitMs],
+      ['requestQueued', to, arrivedMs, handledMs, 0],
+      ['write', to, handledMs, decidedMs, 0],
+      ['reply', candidate, decidedMs, answerArrivedMs, this.#transitMs],
+      ['replyQueued', candidate, answerArrivedMs, answerHandledMs, 0],
+    ] as const;
+    return stages.flatMap(([name, node, fromMs, untilMs, onLinkMs]) => {
+      if (fromMs === null || untilMs === null) return [];
+      const pausedMs = this.pausedMs(node, fromMs + onLinkMs, untilMs);
+      return { name, node, tookMs: untilMs - fromMs - pausedMs, pausedMs };
+    });
   }
 
   /**
    * Returns for how long only paused nodes could have advanced the election between two times. That time is listed by
    * node, in the order of the waits, and the nodes that were paused together share it.
    */
-  standstill(
+  waitBetween(
     fromMs: number,
     untilMs: number,
   ): { readonly ms: number; readonly byNode: ReadonlyMap<NodeId, number> } {

@@ -81,31 +81,30 @@ function stepsOfRound(round: TimelineRound, paused: PausedNodes): Step[] {
   ];
 }
 
+const stageWords = {
+  request: 'in transit',
+  requestQueued: 'queued',
+  write: 'writing',
+  reply: 'in transit back',
+  replyQueued: 'queued',
+} as const;
+
 function describeReply(
   request: TimelineRound['requests'][number],
   candidate: NodeId,
   paused: PausedNodes,
 ): string {
-  const { to, sentMs, arrivedMs, handledMs, decidedMs, answer, leaseMs, answerArrivedMs, answerHandledMs } =
-    request;
+  const { answer, leaseMs, answerHandledMs } = request;
   if (answer === null) return 'no reply';
   const lease = leaseMs === null || leaseMs === 0 ? '' : ` (${inMs(leaseMs)} left)`;
   const leftMs = isRefusedUntilTimeout(request) ? null : (leaseMs ?? undefined);
   const decision = answer === 'granted' ? answer : `refused, ${refusalClause(answer, leftMs)}${lease}`;
-  const stageAt = (name: string, node: NodeId, fromMs: number | null, untilMs: number | null): string[] => {
-    if (fromMs === null || untilMs === null) return [];
-    const waitedMs = name.startsWith('in transit')
-      ? paused.deliveryWaitMs(node, fromMs, untilMs)
-      : paused.pausedMs(node, fromMs, untilMs);
-    return [...stage(name, untilMs - fromMs - waitedMs), ...stage(`while ${node} was paused`, waitedMs)];
-  };
-  const stages = [
-    stageAt('in transit', to, sentMs, arrivedMs),
-    stageAt('queued', to, arrivedMs, handledMs),
-    stageAt('writing', to, handledMs, decidedMs),
-    stageAt('in transit back', candidate, decidedMs, answerArrivedMs),
-    stageAt('queued', candidate, answerArrivedMs, answerHandledMs),
-  ].flat();
+  const stages = paused
+    .stagesOf(request, candidate)
+    .flatMap(({ name, node, tookMs, pausedMs }) => [
+      ...stage(stageWords[name], tookMs),
+      ...stage(`while ${node} was paused`, pausedMs),
+    ]);
   const counted = answerHandledMs === null ? '; not counted' : '';
   return `${decision}${stages.length === 0 ? '' : ` (${stages.join(', ')})`}${counted}`;
 }
