@@ -37,7 +37,7 @@ export type { RecordedElection } from './lab/analysis/election-history.js';
 export type { Election } from './lab/result/election.js';
 export type { CellResult, Result } from './lab/result/result.js';
 export type { CellOptions } from './lab/run/cell-options.js';
-export type { ExperimentRun } from './lab/run/experiment.js';
+export type { ExperimentRun } from './lab/run/experiment-run.js';
 export type { Verdict } from './lab/verdict/check-result.js';
 export type { Finding } from './lab/verdict/findings.js';
 

@@ -7,7 +7,7 @@ import { ElectorateError, messageOf } from '../base/errors.js';
 import { tmpdirVariable } from '../base/files/files.js';
 import type { Cell } from '../lab/model/cell.js';
 import type { Result } from '../lab/result/result.js';
-import type { ExperimentRun } from '../lab/run/experiment.js';
+import type { ExperimentRun } from '../lab/run/experiment-run.js';
 import { parseLimits } from '../lab/verdict/limits.js';
 import { showExperiment } from '../report/live/experiment-page.js';
 import { refuseOption } from '../base/options/option-table.js';

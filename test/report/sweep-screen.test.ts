@@ -3,7 +3,7 @@ import test from 'ava';
 import type { Result } from '../../src/lab/result/result.js';
 import { summarize } from '../../src/lab/result/statistics.js';
 import type { CellOptions } from '../../src/lab/run/cell-options.js';
-import { resolveCells } from '../../src/lab/run/experiment.js';
+import { resolveCells } from '../../src/lab/run/cells.js';
 import { isAlert } from '../../src/report/findings/findings.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';

@@ -3,7 +3,8 @@
  * in turn.
  */
 import { situations } from '../core-simulator/situations.js';
-import { partOf, runWithPool, type ExperimentRun } from '../run/experiment.js';
+import { partOf, type ExperimentRun } from '../run/experiment-run.js';
+import { runWithPool } from '../run/experiment.js';
 import { SimulationPool } from '../run/simulation-pool.js';
 import type { Cell } from '../model/cell.js';
 import type { JudgedSituation, Result } from '../result/result.js';

@@ -10,7 +10,7 @@ import type { Rules } from '../../raft/options.js';
 import type { Cell } from '../model/cell.js';
 import { resolveCell } from '../run/cell.js';
 import type { CellOptions } from '../run/cell-options.js';
-import { resolveCells } from '../run/experiment.js';
+import { resolveCells } from '../run/cells.js';
 
 /** The options of `ablate`, which all its cases share. A default that another option rules out does not apply. */
 export interface AblateOptions extends CellOptions {

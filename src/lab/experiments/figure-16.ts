@@ -12,7 +12,8 @@ import {
 import { clusterTable } from '../../base/options/cluster-table.js';
 import { figure16, figure16RetryMs, figure16Write } from '../core-simulator/figure-16.js';
 import type { CellOptions } from '../run/cell-options.js';
-import { runExperiment, type ExperimentRun } from '../run/experiment.js';
+import { runExperiment } from '../run/experiment.js';
+import type { ExperimentRun } from '../run/experiment-run.js';
 import type { Result } from '../result/result.js';
 
 const table = {

@@ -9,7 +9,7 @@ import { tmpdirVariable } from '../../base/files/files.js';
 import { needsCycleWaits } from '../faults/cycle-waits.js';
 import type { CellOptions } from '../run/cell-options.js';
 import { encodingOf } from '../../base/files/text-file.js';
-import { resolveCells } from '../run/experiment.js';
+import { resolveCells } from '../run/cells.js';
 import type { Cell } from '../model/cell.js';
 import { warn } from '../../base/warn.js';
 import { nearestName, refuseOption } from '../../base/options/option-table.js';

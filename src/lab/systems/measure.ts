@@ -2,7 +2,8 @@
 import { absolutePath } from '../../base/options/paths.js';
 import type { Cell } from '../model/cell.js';
 import type { Result } from '../result/result.js';
-import { runCells, type ExperimentRun } from '../run/experiment.js';
+import { runCells } from '../run/turns.js';
+import type { ExperimentRun } from '../run/experiment-run.js';
 import { resolveSystemCases, type SystemOptions } from './cases.js';
 import { askEveryMs } from './group-observer.js';
 import { checkOutside } from './stress/outside-loads.js';

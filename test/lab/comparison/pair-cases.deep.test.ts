@@ -5,7 +5,7 @@ import { pairCases } from '../../../src/lab/comparison/pair-cases.js';
 import type { CellResult, Result } from '../../../src/lab/result/result.js';
 import type { Run } from '../../../src/lab/result/run.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
-import { resolveCells } from '../../../src/lab/run/experiment.js';
+import { resolveCells } from '../../../src/lab/run/cells.js';
 import { standardRules, type Rules } from '../../../src/raft/options.js';
 import { cellOf, electionOf, resultOf, runOf } from '../../report/fixture.js';
 

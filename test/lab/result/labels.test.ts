@@ -3,7 +3,7 @@ import { compare, compareCases } from '../../../src/lab/comparison/compare.js';
 import { withLabels } from '../../../src/lab/result/labels.js';
 import type { Result } from '../../../src/lab/result/result.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
-import { resolveCells } from '../../../src/lab/run/experiment.js';
+import { resolveCells } from '../../../src/lab/run/cells.js';
 import { checkResult } from '../../../src/lab/verdict/check-result.js';
 import { comparisonReport } from '../../../src/report/compare/compare.js';
 import { csvOf } from '../../../src/report/render/csv.js';

@@ -3,12 +3,9 @@ import { situationJob } from '../../../src/lab/experiments/situation-job.js';
 import type { CellResult, JudgedSituation } from '../../../src/lab/result/result.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
-import {
-  resolveCells,
-  runExperiment,
-  runWithPool,
-  type ExperimentRun,
-} from '../../../src/lab/run/experiment.js';
+import { resolveCells } from '../../../src/lab/run/cells.js';
+import { runExperiment, runWithPool } from '../../../src/lab/run/experiment.js';
+import type { ExperimentRun } from '../../../src/lab/run/experiment-run.js';
 import { electionJob } from '../../../src/lab/run/simulated.js';
 import { SimulationPool } from '../../../src/lab/run/simulation-pool.js';
 import { InvariantError } from '../../../src/raft/invariant.js';

@@ -6,7 +6,7 @@ import type { CellResult } from '../../../src/lab/result/result.js';
 import { CellLog, type Task } from '../../../src/lab/run/cell-log.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
-import { runCells } from '../../../src/lab/run/experiment.js';
+import { runCells } from '../../../src/lab/run/turns.js';
 import { electionOf, runOf, throughputOf } from '../../report/fixture.js';
 import { led } from '../../report/stress-cases.js';
 

@@ -1,0 +1,165 @@
+/** Runs the cases of an experiment in alternating turns, so that noise on the machine affects all cases alike. */
+import { absolutePaths } from '../../base/options/paths.js';
+import { warn } from '../../base/warn.js';
+import type { Cluster } from '../../cluster/cluster.js';
+import { deriveSeed } from '../../runtime/supervision/seeds.js';
+import { ElectorateError } from '../../base/errors.js';
+import { realImmediate } from '../../base/time/real-timers.js';
+import { checkNotBundled } from '../../base/installation.js';
+import { manifest } from '../../base/version.js';
+import { whyNoLeader } from '../analysis/no-leader.js';
+import { withTrouble } from '../result/trouble.js';
+import { CellLog, type Task } from './cell-log.js';
+import { inspectDataDir, withPaths } from './data-folders.js';
+import { ineffectiveOptions } from './ineffective-options.js';
+import { describeMachine, observeMachine, watchWithheldCpu } from '../result/machine.js';
+import { isSimulatedControl, isStressCase, type Cell } from '../model/cell.js';
+import type { Result } from '../result/result.js';
+import { runUntilSuspended } from './suspended-turn.js';
+import { nextTurnSize } from './turn-size.js';
+import { abortOnStoreFailure } from '../watch/waiting.js';
+import type { LongRuns } from './long-runs.js';
+import type { ExperimentProgress, StageRun } from './experiment-run.js';
+
+/** Like `runExperiment`, but the caller supplies the function that measures each turn. */
+export async function runCells(
+  experiment: Result['experiment'],
+  cells: readonly Cell[],
+  takeTurn: (cell: Cell, task: Task) => Promise<void>,
+  {
+    onTurn,
+    onElection,
+    onProgress,
+    onCluster,
+    onResult,
+    signal = new AbortController().signal,
+    sharedPaths,
+  }: StageRun,
+  longRuns?: LongRuns,
+): Promise<Result> {
+  checkNotBundled();
+  const paths = new Map(cells.map((cell) => [cell, sharedPaths ?? absolutePaths(cell.cluster)]));
+  const located = (cell: Cell): Cell => withPaths(cell, paths.get(cell));
+  const warned = new Set<string>();
+  const warnOnce = (text: string | null): void => {
+    if (text === null || warned.has(text)) return;
+    warned.add(text);
+    warn(text);
+  };
+  cells.flatMap(ineffectiveOptions).forEach(warnOnce);
+  // In real time, a case waits minutes for a leader before it gives the same reason.
+  for (const why of cells.filter(({ engine }) => engine === 'threads').map(whyNoLeader))
+    warnOnce(why && `A case may get no stable leader. ${why}`);
+  // Node.js prints a warning in the next tick, and a simulation could otherwise end first.
+  await realImmediate();
+  const logs = cells.map((cell) => new CellLog(cell, cells.length));
+  // The controls of a simulated stress test take no time to speak of.
+  const lasting = logs.filter(({ cell }) => !isSimulatedControl(cell));
+  const timed = lasting.length > 0 ? lasting : logs;
+  const isReal = cells.some(({ engine }) => engine === 'threads');
+  const machine = isReal ? await observeMachine(cells.map(located)) : describeMachine();
+  const withheldCpu = isReal ? watchWithheldCpu() : () => ({});
+  const resultSoFar = (complete: boolean): Result => ({
+    schema: 'electorate/1',
+    version: manifest.version,
+    experiment,
+    machine: { ...machine, ...withheldCpu() },
+    complete,
+    cells: logs.map((log) => log.result(complete || signal.aborted)),
+    advice: null,
+  });
+  const longRunShareOf = ({ cell }: CellLog): number | null => longRuns?.shareOf(cell) ?? null;
+  // Another thread may have begun the run of a later case. An abort keeps what that run has counted.
+  const hasUnrecordedRun = (log: CellLog): boolean =>
+    isStressCase(log.cell) && log.share < 1 && (longRunShareOf(log) ?? 0) > 0;
+  for (let turn = 0; logs.some(({ share }) => share < 1); turn += 1) {
+    // Each round starts with a different case, so that no case benefits from always running first.
+    const first = turn % logs.length;
+    for (const log of [...logs.slice(first), ...logs.slice(0, first)]) {
+      if (log.share >= 1) continue;
+      const progress = (): ExperimentProgress => {
+        const done = timed.reduce((sum, each) => sum + each.progress(longRunShareOf(each)), 0);
+        return { cell: log.recordedCell, share: done / timed.length };
+      };
+      const { isPrepared, warning } = await inspectDataDir(located(log.cell));
+      log.hasPreparedData ||= isPrepared;
+      warnOnce(warning);
+      onTurn?.(progress());
+      const { seed } = log.cell.cluster;
+      let failure: unknown = null;
+      const broken = new AbortController();
+      log.begin();
+      try {
+        if (!hasUnrecordedRun(log)) signal.throwIfAborted();
+        const task: Task = {
+          paths: paths.get(log.cell),
+          run: log.nextRun,
+          ...nextTurnSize(log, logs.length),
+          // Later turns get a derived seed. The same seed would repeat the same fault timings.
+          seed: turn === 0 ? seed : deriveSeed(seed, turn, 1),
+          signal: AbortSignal.any([signal, broken.signal]),
+          longestFailoverMs: () => log.longestFailoverMs,
+          began: (cluster) => {
+            abortOnStoreFailure(cluster, broken);
+            if (log.cell.cluster.hosts !== null) void recordOlderHosts(cluster, log);
+            onCluster?.(cluster);
+          },
+          found: (found) => {
+            log.found(found);
+            onElection?.(found.election, progress(), () => resultSoFar(false));
+          },
+          recordThreadReuse: (reusesThreads) => void (log.reusedThreads = reusesThreads),
+          deferStability: (stability) => void (log.stability = stability),
+          advanced: () => onProgress?.(progress()),
+          lostLeaders: (count) => void (log.lostLeaders = (log.lostLeaders ?? 0) + count),
+          dropped: () => void (log.droppedTrials += 1),
+          exited: (exit) => log.exited(exit),
+          recordTrouble: (trouble) => void (log.trouble = withTrouble(log.trouble, trouble)),
+          recordWrites: (writes, unsent) => log.recordWrites(writes, unsent),
+          recordSnapshot: (use) => void (log.snapshots[use] += 1),
+          recordRun: (run) => void log.runs.push(run),
+          wrote: (throughput) => void log.throughput.push(throughput),
+          giveUp: (error) => log.fail(error),
+        };
+        if (log.cell.engine === 'simulation' || log.includesSuspensions) await takeTurn(log.cell, task);
+        else log.suspended(await runUntilSuspended(task, (watched) => takeTurn(log.cell, watched)));
+      } catch (error) {
+        const isLeftBehind = error instanceof ElectorateError && error.code === 'leftBehind';
+        if (signal.aborted && logs.slice(logs.indexOf(log) + 1).some(hasUnrecordedRun)) continue;
+        if (signal.aborted && !isLeftBehind) return resultSoFar(false);
+        if (error instanceof ElectorateError) log.fail(error);
+        if (!failsOnlyItsCase(error) || logs.length === 1 || experiment === 'advise') failure = error;
+      }
+      log.end();
+      await onResult?.(() => resultSoFar(false), progress());
+      if (failure !== null) throw failure;
+    }
+  }
+  const result = resultSoFar(true);
+  if (logs.every((log) => log.failure !== null && log.isEmpty)) throw failureOfAll(logs);
+  return result;
+}
+
+async function recordOlderHosts(cluster: Cluster, log: CellLog): Promise<void> {
+  // The turn itself reports a cluster that fails.
+  const status = await cluster.status().catch(() => null);
+  log.hasOlderHosts ||= status?.hasOlderHosts === true;
+  for (const host of status?.hostsWithoutBackdating ?? []) log.hostsWithoutBackdating.add(host);
+}
+
+/** Whether the other cases are worth measuring after this error. Leftovers and unusable options concern them all. */
+function failsOnlyItsCase(error: unknown): boolean {
+  return error instanceof ElectorateError && error.code !== 'leftBehind' && error.code !== 'invalidOption';
+}
+
+/** Returns the first case's error, with a message that names the case if there are several. */
+function failureOfAll(logs: readonly CellLog[]): ElectorateError {
+  const { cell, failure } = logs[0] as CellLog;
+  if (logs.length === 1) return failure as ElectorateError;
+  const { code, message, details } = failure as ElectorateError;
+  const first = cell.name === '' ? 'The first' : `The first, "${cell.name}"`;
+  return new ElectorateError(code, `All ${logs.length} cases failed. ${first}: ${message}`, {
+    details,
+    cause: failure,
+  });
+}
