@@ -227,36 +227,39 @@ for (const [target, result] of [
     }
   });
 
+const kept = 'const kept = (): void => {};\n';
+
 for (const [what, source] of [
-  ['a decorator', `const kept = (): void => {};\n${counter('').replace('query()', '@kept query()')}`],
+  ['a decorator', kept + counter('').replace('query()', '@kept query()')],
+  ['a decorator inside a line', `${kept}const Other = @kept class {};\n${counter('')}`],
+  ['`accessor`', counter('').replace('#value: number', 'accessor #value: number')],
   ['`using`', `{\n  using unused = null;\n}\n${counter('')}`],
+  ['`using` in a loop', `for await (await using unused of [null]);\n${counter('')}`],
 ] as const)
   for (const compilers of [['typescript'], ['tsx'], ['vitest', 'typescript']] as const)
-    test.serial(
-      `regression: ${compilers.join(' with ')} compiles ${what} for Node.js 20 at any target`,
-      async (t) => {
-        const options = { target: 'esnext' };
-        const packages = await Promise.all(
-          compilers.map(async (name) => [name, await installed(name)] as const),
-        );
-        for (const config of [
-          JSON.stringify({ compilerOptions: options }),
-          JSON.stringify({ files: [], references: [{ path: './tsconfig.app.json' }] }),
-        ]) {
-          const files = {
-            ...manifest('module'),
-            'counter.ts': source.replace('double(add)', '2 * add'),
-            'tsconfig.json': config,
-            'tsconfig.app.json': project('counter.ts', options),
-            'app.mjs': app(esm),
-          };
-          await expectResult(t, writeProgram(t, files, Object.fromEntries(packages)), [
-            await node('20.19.0'),
-            'app.mjs',
-          ]);
-        }
-      },
-    );
+    test.serial(`regression: ${compilers.join(' with ')} compiles ${what} at any target`, async (t) => {
+      const options = { target: 'esnext' };
+      const packages = await Promise.all(
+        compilers.map(async (name) => [name, await installed(name)] as const),
+      );
+      const plain = JSON.stringify({ compilerOptions: options });
+      const referring = JSON.stringify({ files: [], references: [{ path: './tsconfig.app.json' }] });
+      for (const [version, config] of [
+        ['20.19.0', plain],
+        ['20.19.0', referring],
+        [26, plain],
+      ] as const) {
+        const files = {
+          ...manifest('module'),
+          'counter.ts': source.replace('double(add)', '2 * add'),
+          'tsconfig.json': config,
+          'tsconfig.app.json': project('counter.ts', options),
+          'app.mjs': app(esm),
+        };
+        const folder = writeProgram(t, files, Object.fromEntries(packages));
+        await expectResult(t, folder, [await node(version), 'app.mjs']);
+      }
+    });
 
 for (const compiler of ['tsx', 'typescript'] as const)
   test.serial(`without type stripping, the project's ${compiler} compiles it`, async (t) => {

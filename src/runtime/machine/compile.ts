@@ -6,6 +6,10 @@ import { compilerOptionsOf, type ConfigReader } from './tsconfig.js';
 
 interface Rolldown {
   transformSync(path: string, source: string): { code: string; errors: readonly { message: string }[] };
+  parseSync(path: string, source: string): { program: object };
+  Visitor: new (visitors: Record<string, (node: { kind?: string }) => void>) => {
+    visit(program: object): void;
+  };
 }
 
 interface Esbuild {
@@ -23,30 +27,39 @@ interface TypeScript extends ConfigReader {
 
 type Format = 'module' | 'commonjs';
 
-/** Rolldown keeps a standard decorator and a `using` declaration, and needs a further package for a legacy decorator. */
-const uncompiledSyntax =
-  /^\s*(?:(?:export (?:default )?)?@|(?:for \()?(?:await )?using [\w$])|"@oxc-project\/runtime\//mu;
-
 /**
  * Returns the file as JavaScript that the running Node.js understands, or null if there is no compiler. Each one reads
  * `tsconfig.json`.
  * @param isStrict Set after a syntax error that may be a mistake. TypeScript then throws for a mistake instead of
- * guessing what was meant.
+ * guessing what was meant, and Rolldown comes last, because it may keep the syntax that V8 has refused.
  */
 export function compile(url: string, format: Format, isStrict: boolean): string | null {
   const path = fileURLToPath(url);
-  const code = withRolldown(path);
-  if (code !== null && !uncompiledSyntax.test(code)) return code;
-  return withEsbuild(path, format) ?? withTypeScript(path, format, isStrict) ?? code;
+  // Rolldown is the compiler of Vite 8.
+  const rolldown = installed<Rolldown>(path, ['vitest', 'vite'], 'rolldown/utils');
+  const withOthers = (): string | null => withEsbuild(path, format) ?? withTypeScript(path, format, isStrict);
+  if (rolldown === null) return withOthers();
+  if (isStrict) return withOthers() ?? withRolldown(rolldown, path);
+  const code = withRolldown(rolldown, path);
+  return isUnfinished(rolldown, code) ? (withOthers() ?? code) : code;
 }
 
-/** Rolldown is the compiler of Vite 8. It keeps the format in which the file is written. */
-function withRolldown(path: string): string | null {
-  const rolldown = installed<Rolldown>(path, ['vitest', 'vite'], 'rolldown/utils');
-  if (rolldown === null) return null;
+/** Rolldown keeps the format in which the file is written. */
+function withRolldown(rolldown: Rolldown, path: string): string {
   const { code, errors } = rolldown.transformSync(path, readFileSync(path, 'utf8'));
   if (errors[0] !== undefined) throw new SyntaxError(errors[0].message);
   return code;
+}
+
+/** Rolldown keeps standard decorators, `accessor` and `using`, and needs a further package for a legacy decorator. */
+function isUnfinished(rolldown: Rolldown, code: string): boolean {
+  let isFound = code.includes('"@oxc-project/runtime/');
+  new rolldown.Visitor({
+    Decorator: () => void (isFound = true),
+    AccessorProperty: () => void (isFound = true),
+    VariableDeclaration: ({ kind }) => void (isFound ||= kind === 'using' || kind === 'await using'),
+  }).visit(rolldown.parseSync('compiled.js', code).program);
+  return isFound;
 }
 
 /** esbuild is the compiler of tsx and of earlier versions of Vite. */
