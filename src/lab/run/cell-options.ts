@@ -10,10 +10,11 @@ import {
   type ResolvedOptions,
 } from '../../base/options/option-table.js';
 import { clusterOptionTable, type ClusterOptions } from '../../base/options/cluster-options.js';
+import { hourMs, weekMs } from '../../base/options/units.js';
 import { faultNames } from '../model/faults.js';
 
 /** The shortest time for which a case can measure. */
-export const minDurationMs = 500;
+const minDurationMs = 500;
 
 const table = {
   /**
@@ -271,7 +272,7 @@ const table = {
    */
   durationMs: {
     type: 'number',
-    // `resolveCell` checks the maximum, which depends on other options.
+    // `checkDuration` checks the maximum, which depends on other options.
     min: minDurationMs as number,
     defaultText: 'no limit; 2000 with writes; 10000 under contention',
     flag: '--duration <ms>',
@@ -315,7 +316,23 @@ export type GivenOptions = ResolvedOptions<typeof table>;
 /** Validates each option, and throws `invalidOption` for the first that is wrong. */
 export function readCellOptions(options: CellOptions): GivenOptions {
   checkNesting(options);
+  checkDuration(options);
   return resolveOptions(table, options);
+}
+
+/** This comes before the table's own check, whose refusal could not name the maximum that applies. */
+function checkDuration(options: unknown): void {
+  if (!isRecord(options) || typeof options['durationMs'] !== 'number') return;
+  const { durationMs, ...others } = options;
+  const { engine, writes } = resolveOptions(table, others);
+  // A run in real time keeps all its events in memory, and a throughput run also the latency of every write.
+  const [maxMs, words] = writes
+    ? [60_000, 'a minute, with `writes`']
+    : engine === 'simulation'
+      ? [weekMs, 'a week, in a simulation']
+      : [hourMs, 'an hour, in real time'];
+  if (durationMs < minDurationMs || durationMs > maxMs)
+    refuseOption('durationMs', durationMs, `to be from ${minDurationMs} to ${maxMs} (${words})`);
 }
 
 /** Refuses a cluster option outside `cluster`, a case option inside it and `system`, and says where it belongs. */

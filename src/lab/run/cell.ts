@@ -14,9 +14,8 @@ import type { Cell } from '../model/cell.js';
 import { resolveCommands } from '../result/client-commands.js';
 import { checkDataDir } from './data-folders.js';
 import { resolveNetwork, withNodesOfRegions } from './network-options.js';
-import { minDurationMs, readCellOptions, type CellOptions, type GivenOptions } from './cell-options.js';
+import { readCellOptions, type CellOptions, type GivenOptions } from './cell-options.js';
 import { caseDefaults } from '../model/case-defaults.js';
-import { hourMs, weekMs } from '../../base/options/units.js';
 import { checkOnThreads, checkSimulated } from '../contention/engine-limits.js';
 import { PauseFileReader } from '../contention/pause-file/read.js';
 import { checkSimulatedClients } from './run-length.js';
@@ -34,7 +33,6 @@ export function resolveCell(
   kind?: 'stress',
   reader: PauseFileReader = new PauseFileReader(),
 ): Cell {
-  checkDuration(options);
   const given = readCellOptions(options);
   const { name, engine, logs, recovery } = given;
   const isSimulated = engine === 'simulation';
@@ -184,18 +182,6 @@ function checkWrites(
     );
   if (stateMachine !== null)
     refuseOption('stateMachine', stateMachine, 'to be omitted with `writes`, which uses the built-in map');
-}
-
-/** This comes before the checks of single options, whose refusal could not name the maximum that applies. */
-function checkDuration({ durationMs, engine, writes }: CellOptions): void {
-  // A run in real time keeps all its events in memory, and a throughput run also the latency of every write.
-  const [maxMs, words] = writes
-    ? [60_000, 'a minute, with `writes`']
-    : engine === 'simulation'
-      ? [weekMs, 'a week, in a simulation']
-      : [hourMs, 'an hour, in real time'];
-  if (typeof durationMs === 'number' && (durationMs < minDurationMs || durationMs > maxMs))
-    refuseOption('durationMs', durationMs, `to be from ${minDurationMs} to ${maxMs} (${words})`);
 }
 
 /** Refuses the first option that is set but would have no effect in this cell. */

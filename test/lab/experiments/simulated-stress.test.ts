@@ -260,3 +260,15 @@ async function clientsUnder(load: string, electionTimeoutMs: number, durationMs:
   return (await simulate({ ...options, cluster: { electionTimeoutMs, heartbeatMs: 50 } })).cells[1]?.runs[0]
     ?.clients;
 }
+
+for (const [engine, maxMs] of [
+  ['threads', 3_600_000],
+  ['simulation', 604_800_000],
+] as const)
+  for (const durationMs of [100, 30 * 86_400_000])
+    test(`regression: stress names the limits of ${engine} for a duration of ${durationMs} ms`, async (t) => {
+      await t.throwsAsync(stress({ engine, durationMs, contentions: [pause] }), {
+        code: 'invalidOption',
+        message: new RegExp(`from 500 to ${maxMs} `, 'u'),
+      });
+    });

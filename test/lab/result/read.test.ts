@@ -72,6 +72,10 @@ test('a file that is not a result is rejected with the reason', async (t) => {
     ],
     [text.replace('electorate/1', 'eslint/9'), /its schema is eslint\/9$/],
     [changed({ cell: {} }), /^Expected `cells\[0\]\.cell\.name` in a\.json to be a string$/],
+    [
+      changed({ cell: { ...result.cells[0]?.cell, contention: 4 } }),
+      /`cells\[0\]\.cell\.contention` in a\.json to be a string/,
+    ],
     [changed({ runs: {} }), /`cells\[0\]\.runs` in a\.json to be an array$/],
     [changed({}, { phases: {} }), /`cells\[0\]\.elections\[0\]\.phases\.detect` in a\.json to be a number$/],
     [

@@ -90,6 +90,7 @@ for (const [options, message] of [
   [{ contention: 'hog:~80/~1000@all', engine: 'threads' }, /as in hog:80\/~1000@all/u],
   [{ durationMs: 100 }, /from 500 to 604800000 \(a week, in a simulation\), got 100$/u],
   [{ durationMs: 30 * 86_400_000 }, /from 500 to 604800000 /u],
+  [{ durationMs: 7_200_000, engine: 'simulaton' as 'simulation' }, /`engine`/u],
   [{ durationMs: 100, engine: 'threads' }, /from 500 to 3600000 /u],
   [{ durationMs: 30 * 86_400_000, engine: 'threads', writes: true }, /from 500 to 60000 /u],
   [{ durationMs: 86_400_000, clients: 2 }, /`clientIntervalMs` to be at least 173 .* a million times/u],
