@@ -80,7 +80,8 @@ const explain: CommandSpec = {
       .filter((_, at) => number === undefined || at === number - 1)
       .toSorted((a, b) => timeOf(b.election) - timeOf(a.election))
       .slice(0, slowest);
-    if (selected.length === 0) process.stdout.write('This file contains no elections.\n');
+    if (selected.length === 0)
+      process.stdout.write('This file contains no elections. `electorate report` shows how its run ended.\n');
     for (const warning of flushWarnings(result)) {
       print({ title: '', cells: [], blocks: [warning] });
       process.stdout.write('\n');

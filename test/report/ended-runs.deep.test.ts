@@ -98,7 +98,7 @@ for (const [kind, sound] of Object.entries(kinds))
           const outputs = await outputsOf(written, whole).catch((error: Error) =>
             t.fail(`${context}: ${error.stack}`),
           );
-          t.notRegex(outputs, /NaN|undefined/u, context);
+          t.notRegex(outputs, /NaN|undefined|\b0 times/u, context);
           t.regex(textOf(written), isAborted ? /Ended early|Nothing was measured/u : /planted/u, context);
           if (ending.includes('death') && elections.length > 0)
             t.regex(textOf(written), /broke off/u, context);

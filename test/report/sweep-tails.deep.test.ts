@@ -119,7 +119,7 @@ test('a narrow table keeps a column for the tail, and drops the campaign first u
       withLongNames(60, { count }, { count, detect: 156 }),
       new RegExp(`^case +p50 +${column} +diff`, 'mu'),
     );
-  t.regex(withLongNames(30, {}, { detect: 156 }), /^case +p50 +95 % CI +p90 +max +diff/mu);
+  t.regex(withLongNames(30, {}, { detect: 156 }), /^case +p50 +p50 CI +p90 +max +diff/mu);
   t.regex(withLongNames(30, {}, { detect: 134, vote: 5 }), /^case .* p90 +campaign /mu);
 });
 

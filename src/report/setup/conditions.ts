@@ -101,6 +101,7 @@ export function describeFault(cells: readonly CellResult[]): string {
   const [fault] = kinds;
   if (fault === undefined) return 'No fault was injected.';
   const count = countFaults(cells);
+  if (count === 0) return 'No fault was measured.';
   const { leader, verb } = faults[fault];
   if (kinds.length === 1 && leader === 'none') return `Cold start of ${counted(count, 'new cluster')}.`;
   const done =

@@ -63,7 +63,7 @@ export function latencyTable(sweep: ComparedSweep): Block[] {
   const p50Of = (each?: CellResult): number =>
     each && isComparable(each) ? (latencies.get(each)?.p50 ?? Infinity) : Infinity;
   const columns: Column[] = [
-    ...statistics.toSpliced(1, 0, ['95 % CI', formatMedianInterval]),
+    ...statistics.toSpliced(1, 0, ['p50 CI', formatMedianInterval]),
     ['ratio', (each) => formatRatio(p50Of(each), p50Of(comparison.referenceOf(each)))],
     ['expected', ({ summary }) => digits(summary.ideal?.meanMs)],
     ['wait', ({ summary }) => digits(summary.phases?.detect.p50)],
@@ -77,13 +77,13 @@ export function latencyTable(sweep: ComparedSweep): Block[] {
   const wait = [...new Set(waits)].join(' or ');
   const tail = tailStatisticOf(cells);
   const largest = leadingEffectOf(comparison);
-  const spare = ['max', '95 % CI'].filter((head) => head !== tail);
+  const spare = ['max', 'p50 CI'].filter((head) => head !== tail);
   const expendable = largest && isOfCampaign(largest) ? [...spare, 'campaign'] : ['campaign', ...spare];
   const table = sweepTable(sweep, columns, expendable, {
     caption: 'Election latency, ms',
     minorColumns: spare,
     pageOnlyParts: ['ratio', 'p90', 'mean', 'expected', 'wait'].filter((head) => head !== tail),
-    glossary: `CI: the confidence interval of the p50, from six elections on. Ratio: to the p50 with ${comparison.reference}.${wait && ` Wait: the ${wait} before the campaign (p50).`}`,
+    glossary: `CI: the 95 % confidence interval of the p50, from six elections on. Ratio: to the p50 with ${comparison.reference}.${wait && ` Wait: the ${wait} before the campaign (p50).`}`,
   });
   const hasCampaign = wait !== '' && !table.pageOnlyParts?.includes('campaign');
   const note = [
