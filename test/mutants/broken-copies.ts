@@ -64,8 +64,8 @@ export function createLane(work: string, index: number): string {
     writeFileSync(join(bundles, name), `import '../${name.replace('cached-node', 'raft-node')}';\n`);
   for (const stem of ['cluster/cluster', 'replica/replica'])
     cpSync(join(lane, `dist/src/${stem}.unbundled.js`), join(lane, `dist/src/${stem}.js`));
-  // Tests read their transcripts, their plans and the manual from the source tree.
-  for (const folder of ['test', 'docs', 'examples'])
+  // Tests read their transcripts, their plans, the manual and the published data from the source tree.
+  for (const folder of ['test', 'docs', 'examples', 'data'])
     symlinkSync(join(root, folder), join(lane, folder), 'junction');
   for (const page of readdirSync(root).filter((file) => file.endsWith('.md')))
     cpSync(join(root, page), join(lane, page));

@@ -285,13 +285,14 @@ test.serial('a pause that outlasts the run costs its leader', async (t) => {
 
 test.serial('a periodic disk stall does not end the fault disk-stall', async (t) => {
   const { won } = await simulated({
-    contention: 'disk:20/100',
+    // The fault blocks a write at once, unless the leader is paused.
+    contention: 'disk:20/100+hog:90/100@current-leader',
     fault: 'disk-stall',
     clients: 1,
-    elections: 3,
+    elections: 10,
     durationMs: 500,
   });
-  t.is(won.length, 3);
+  t.is(won.length, 10);
 });
 
 test.serial(
