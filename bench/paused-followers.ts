@@ -7,7 +7,7 @@
  * - `busy`: the false elections on threads beside busy loops.
  */
 import type { ClusterOptions } from '../src/base/options/cluster-options.js';
-import { declaredPauses } from '../src/lab/contention/contentions.js';
+import { pausesOf } from '../src/lab/contention/loads.js';
 import { falseElectionsOf } from '../src/lab/result/false-elections.js';
 import type { CellResult } from '../src/lab/result/result.js';
 import { summarize, type Summary } from '../src/lab/result/statistics.js';
@@ -50,11 +50,13 @@ async function latency(): Promise<void> {
         electionTimeoutMs: timeoutMs,
       })),
     );
-    const limits = declaredPauses({ contention }).flatMap(({ cycle }) =>
-      Array.from({ length: elections }, (_, trial) =>
-        soonestElectionMs({ nodes, timeoutMs, heartbeatMs: timeoutMs / 5, cycle }, trial),
-      ),
-    );
+    const limits = pausesOf({ contention })
+      .flatMap(({ cycle }) => cycle ?? [])
+      .flatMap((cycle) =>
+        Array.from({ length: elections }, (_, trial) =>
+          soonestElectionMs({ nodes, timeoutMs, heartbeatMs: timeoutMs / 5, cycle }, trial),
+        ),
+      );
     rows.push([
       `${nodes} nodes, T = ${timeoutMs}, ${contention}`,
       ...cells.map(({ summary }) => percentilesOf(summary.electedMs)),

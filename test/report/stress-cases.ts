@@ -1,5 +1,5 @@
 /** Builds the cases of a stress test from short sketches, and checks them against limits. */
-import { declaredLoads } from '../../src/lab/contention/contentions.js';
+import { declaredLoads } from '../../src/lab/contention/loads.js';
 import type { Election } from '../../src/lab/result/election.js';
 import type { CellResult } from '../../src/lab/result/result.js';
 import type { Run, RunLoad } from '../../src/lab/result/run.js';

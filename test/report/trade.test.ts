@@ -5,7 +5,7 @@ import { isChart } from '../../src/report/blocks.js';
 import { draw } from '../../src/report/draw/draw.js';
 import { placeLabels } from '../../src/report/draw/point-labels.js';
 import { reportOf } from '../../src/report/report.js';
-import { declaredLoads } from '../../src/lab/contention/contentions.js';
+import { declaredLoads } from '../../src/lab/contention/loads.js';
 import { cellOf, resultOf } from './fixture.js';
 import { electionsWith, textOf } from './sweep-cases.js';
 

@@ -1,6 +1,7 @@
 /** Finds out whether this machine and user can apply a contention, and what comes nearest if not. */
 import { ElectorateError } from '../../base/errors.js';
-import { declaredLoads, readContention } from './contentions.js';
+import { readContention } from './contentions.js';
+import { declaredLoads } from './loads.js';
 import type { LoadGenerator } from './load-generator.js';
 
 export interface Unavailable {

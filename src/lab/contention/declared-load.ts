@@ -2,7 +2,8 @@
  * What a verdict must know about a load. It follows from the load's text and the cluster's nodes, so it can also be
  * derived for a result from another machine, whose amounts may be invalid here.
  */
-import { parseDutyCycle, type Level } from './level.js';
+import type { DutyCycle } from '../../cluster/pause-schedule.js';
+import type { Level } from './level.js';
 
 /** What each kind of load declares. */
 export interface Traits {
@@ -44,16 +45,19 @@ export interface DeclaredLoad {
   readonly perNodeForm: string;
 }
 
+interface ParsedLevel extends Pick<Level, 'word' | 'amount'> {
+  readonly selector: string | null;
+  readonly cycle: DutyCycle | null;
+}
+
 /** Combines the traits of a kind with the target of one load. */
 export function declareLoad(
   kind: string,
   { pauses, halts, isLimit, perNode }: Traits,
-  { word, amount }: Pick<Level, 'word' | 'amount'>,
-  selector: string | null,
+  { word, amount, selector, cycle }: ParsedLevel,
   ids: readonly string[],
 ): DeclaredLoad {
   const followsLeader = selector === 'current-leader';
-  const cycle = isLimit ? null : parseDutyCycle(amount);
   const hitsAll = selector === 'all' || ids.every((id) => selector?.split(':').includes(id));
   // A pause that is longer than a node's turn overlaps another node's, so a follower misses part of the leader's.
   const isShared = halts === true && hitsAll && cycle !== null && cycle.forMs * ids.length > cycle.everyMs;

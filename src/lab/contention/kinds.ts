@@ -33,7 +33,8 @@ import { repeat, type RunningLoad } from './running-load.js';
 import { burners, cpuLoad, failureOf, neighbourLoad } from './cpu-loads.js';
 import { burnInRealTime } from './realtime.js';
 
-interface Kind extends Traits {
+/** One row of the table. */
+export interface Kind extends Traits {
   /** One example of each syntax. */
   readonly forms: readonly string[];
   readonly about: string;
@@ -41,6 +42,8 @@ interface Kind extends Traits {
   readonly unit: string;
   /** Matches a text after `@` that selects no nodes. */
   readonly modifier?: RegExp;
+  /** The forms in which a simulation takes the load. Absent if it needs real time. */
+  readonly simulates?: 'cycles' | 'cyclesAndFiles';
   /** @throws {ElectorateError} `invalidOption` */
   readonly read: (level: Level) => LoadGenerator;
 }
@@ -143,6 +146,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
     pauses: false,
     halts: true,
     isLimit: false,
+    simulates: 'cyclesAndFiles',
     perNode: { kind: 'hog', target: 'current-leader', isDefault: false },
     read: (level) => {
       const [cycle, nodes] = [dutyCycleOf(level), nodesOf(level, null)];
@@ -182,6 +186,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
     halts: true,
     isLimit: false,
     perNode: { kind: 'stop', target: 'current-leader', isDefault: false },
+    simulates: 'cyclesAndFiles',
     read: (level) => suspend('stop', level),
   },
   freeze: {
@@ -191,6 +196,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
     pauses: true,
     isLimit: false,
     perNode: { kind: 'stop', target: 'current-leader', isDefault: false },
+    simulates: 'cycles',
     read: (level) => suspend('freeze', level),
   },
   memory: {
@@ -313,6 +319,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
     about: 'each disk write takes 20 ms longer, or writes stall for 200 ms of every 1000 ms',
     pauses: false,
     isLimit: false,
+    simulates: 'cyclesAndFiles',
     perNode: { kind: 'disk', target: 'current-leader', isDefault: true },
     read: (level) => {
       const nodes = nodesOf(level, 'all');

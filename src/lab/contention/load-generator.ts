@@ -102,15 +102,15 @@ export interface ExternalLoad extends AsyncDisposable, Pick<RunningLoad, 'pauses
   end(): Promise<Evidence>;
 }
 
-/** A load that consists only of pauses. */
-export interface SimulatedLoad {
+/** A load that consists only of pauses. They follow either a duty cycle or a file. */
+export type SimulatedLoad = {
   /** The canonical form, which seeds the load. It names a file by its digest. */
   readonly text: string;
   readonly nodes: NodeChoice;
   readonly pauses: 'node' | 'disk';
-  /** For a file, the mean length and the mean period. */
-  readonly cycle: DutyCycle;
-  readonly file?: PauseFile | undefined;
   /** Whether its nodes pause at the same time, instead of taking turns. */
   readonly isShared: boolean;
-}
+} & (
+  | { readonly cycle: DutyCycle; readonly file?: undefined }
+  | { readonly cycle?: undefined; readonly file: PauseFile }
+);

@@ -1,5 +1,6 @@
 /** The pauses of a simulated case, and whether the simulation may delay them. No side effects. */
-import { comparableText, declaredPauses, readContention } from '../contention/contentions.js';
+import { readContention } from '../contention/contentions.js';
+import { comparableText, pausesOf } from '../contention/loads.js';
 import { chosenNodes } from '../contention/level.js';
 import type { SimulatedLoad } from '../contention/load-generator.js';
 import type { NodeId } from '../../raft/brands.js';
@@ -7,10 +8,14 @@ import type { Cell } from '../model/cell.js';
 
 /** Returns the loads of a simulated case, in the order of its contention. */
 export function pauseLoadsOf(cell: Cell): SimulatedLoad[] {
-  return declaredPauses(cell).flatMap(({ text: written, cycle, file }) =>
-    readContention(written).generators.flatMap(({ simulated, text: contention, nodes }) => {
+  return pausesOf(cell).flatMap(({ text: written, cycle, file }) =>
+    readContention(written).generators.flatMap(({ simulated, text: contention, nodes }): SimulatedLoad[] => {
+      if (simulated === undefined) return [];
+      const { pauses, isShared } = simulated;
       const text = comparableText({ contention, pauseFiles: cell.pauseFiles });
-      return simulated === undefined ? [] : { ...simulated, cycle, file, text, nodes: nodes ?? 'all' };
+      const load = { text, nodes: nodes ?? 'all', pauses, isShared };
+      if (file !== undefined) return [{ ...load, file }];
+      return cycle === null ? [] : [{ ...load, cycle }];
     }),
   );
 }
@@ -28,10 +33,10 @@ export function mayDelayPauses(
   voters: readonly NodeId[],
   heartbeatMs: number,
 ): boolean {
-  return loads.every(({ cycle: { forMs, everyMs, random }, nodes, isShared }) => {
+  return loads.every(({ cycle, nodes, isShared }) => {
+    if (cycle === undefined || cycle.random) return true;
+    const { forMs, everyMs } = cycle;
     const turns = isShared ? 1 : chosenNodes(nodes, voters[0] as NodeId, voters).length;
-    return (
-      random || (everyMs - forMs >= minRestHeartbeats * heartbeatMs && everyMs / turns - forMs >= heartbeatMs)
-    );
+    return everyMs - forMs >= minRestHeartbeats * heartbeatMs && everyMs / turns - forMs >= heartbeatMs;
   });
 }

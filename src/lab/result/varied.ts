@@ -5,7 +5,7 @@ import { givenEntries } from '../../base/options/option-table.js';
 import type { Cell } from '../model/cell.js';
 import { describeCommands } from './client-commands.js';
 import { withDesign } from './case-design.js';
-import { comparableText } from '../contention/contentions.js';
+import { comparableText } from '../contention/loads.js';
 
 type Varied = NonNullable<Cell['varied']>;
 

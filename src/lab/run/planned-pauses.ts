@@ -43,7 +43,7 @@ const maxDrawnPeriods = 256;
 
 /** @param delayOf Returns the delay of a pause with an exact period that ends at this time. */
 export function* planCycle(
-  { cycle, text }: SimulatedLoad,
+  { cycle, text }: Extract<SimulatedLoad, { cycle: object }>,
   { seed, turn, turns, fromMs }: Turn,
   delayOf: (endMs: number) => number,
 ): Generator<PlannedPause, never> {
@@ -72,12 +72,12 @@ export function* planCycle(
  * @param electionLimitMs How long a pause waits for a leader. Unlike a periodic one, it is not left out for the next.
  */
 export function* planFile(
-  { file, text }: SimulatedLoad,
+  { file, text }: Extract<SimulatedLoad, { file: object }>,
   { seed, turn, turns, fromMs }: Turn,
   heartbeatMs: number,
   electionLimitMs: number,
 ): Generator<PlannedPause, never> {
-  invariant(file !== undefined && 'startsMs' in file, 'a resolved case has the pauses of its files');
+  invariant('startsMs' in file, 'a resolved case has the pauses of its files');
   const { startsMs, lengthsMs, count, durationMs } = file as ReadPauseFile;
   const random = streamOf(seed, `replay of ${text} for target ${turn}`);
   const offsetMs = turns === 1 ? 0 : drawBetween(random, 0, durationMs);

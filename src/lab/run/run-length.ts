@@ -3,7 +3,7 @@ import { maxBurdenMs } from '../../base/limits.js';
 import { refuseOption } from '../../base/options/option-table.js';
 import { hourMs, weekMs } from '../../base/options/units.js';
 import { formatDuration } from '../../base/text/format.js';
-import { declaredPauses, type DeclaredPause, type LoadedCase } from '../contention/contentions.js';
+import { pausesOf, type Load, type LoadedCase } from '../contention/loads.js';
 import type { Cell } from '../model/cell.js';
 
 const defaultPeriods = 1000;
@@ -14,11 +14,11 @@ const maxLongRunWrites = 1_000_000;
 
 /** Returns the length of a simulated run without a fault under these loads, or 0 if there are none. */
 export function defaultRunMs(loaded: LoadedCase): number {
-  const lengthsMs = declaredPauses(loaded).map(({ file, cycle: { everyMs } }) => {
+  const lengthsMs = pausesOf(loaded).map(({ file, meanPeriodMs }) => {
     if (file !== undefined) return file.durationMs;
-    return everyMs > maxBurdenMs
-      ? Math.min(weekMs, defaultLongPeriods * everyMs)
-      : Math.min(hourMs, defaultPeriods * everyMs);
+    return meanPeriodMs > maxBurdenMs
+      ? Math.min(weekMs, defaultLongPeriods * meanPeriodMs)
+      : Math.min(hourMs, defaultPeriods * meanPeriodMs);
   });
   return Math.max(0, ...lengthsMs);
 }
@@ -31,8 +31,8 @@ export function exceedsHour(
 }
 
 /** Returns the load that acts only if clients write, if there is one. The stalls of a file bring their own writes. */
-export function loadNeedingClients(loaded: LoadedCase): DeclaredPause | undefined {
-  return declaredPauses(loaded).find(({ kind, file }) => kind === 'disk' && file === undefined);
+export function loadNeedingClients(loaded: LoadedCase): Load | undefined {
+  return pausesOf(loaded).find(({ kind, file }) => kind === 'disk' && file === undefined);
 }
 
 /** @throws {ElectorateError} `invalidOption` if a simulated case has too many writes, or none for its disk load. */

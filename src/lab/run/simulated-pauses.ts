@@ -46,7 +46,7 @@ export class SimulatedPauses {
     this.#excerpt = excerpt;
     this.#originMs = world.nowMs - excerpt.fromMs;
     this.#shortestExactPeriodMs = Math.min(
-      ...loads.map(({ cycle }) => (cycle.random ? Infinity : cycle.everyMs)),
+      ...loads.map(({ cycle }) => (cycle === undefined || cycle.random ? Infinity : cycle.everyMs)),
     );
     const { voters } = world.options.configuration;
     const { heartbeatMs } = world.options.core;

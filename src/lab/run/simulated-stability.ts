@@ -5,7 +5,7 @@
 import { sharedNowMs } from '../../base/time/clock.js';
 import { realImmediate } from '../../base/time/real-timers.js';
 import { longestTimeout } from '../../raft/options.js';
-import { declaredLoads } from '../contention/contentions.js';
+import { declaredLoads } from '../contention/loads.js';
 import { loadPeriodOf } from '../faults/fault-moments.js';
 import { pauseLoadsOf } from '../result/load-timing.js';
 import { isSimulatedControl, isStressCase, type Cell } from '../model/cell.js';

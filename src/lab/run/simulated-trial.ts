@@ -167,7 +167,9 @@ function joinSchedule(
   loads: readonly SimulatedLoad[],
   { seed, leader, log }: { readonly seed: number; readonly leader: NodeId; readonly log: WorldLog },
 ): SimulatedPauses {
-  const periodMs = Math.max(...loads.map(({ cycle, file }) => file?.durationMs ?? cycle.everyMs));
+  const periodMs = Math.max(
+    ...loads.map(({ cycle, file }) => (file === undefined ? cycle.everyMs : file.durationMs)),
+  );
   return new SimulatedPauses(world, loads, {
     seed,
     leader,
@@ -187,8 +189,9 @@ const meansPerLongPause = 5;
  */
 const maxReplayedTimeouts = 10;
 
-function longestPauseMs({ file, cycle: { forMs, hasRandomLength } }: SimulatedLoad): number {
-  return file?.longestMs ?? (hasRandomLength ? meansPerLongPause : 1) * forMs;
+function longestPauseMs({ file, cycle }: SimulatedLoad): number {
+  if (file !== undefined) return file.longestMs;
+  return (cycle.hasRandomLength ? meansPerLongPause : 1) * cycle.forMs;
 }
 
 /** Returns how long a trial waits for a leader. Under each load, its candidate and a voter may pause in turn. */

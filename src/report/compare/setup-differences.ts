@@ -23,7 +23,7 @@ import { inGigabytes } from '../setup/machine.js';
 import { optionWords, percent } from '../words.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
 import { designDefaults, withDesign } from '../../lab/result/case-design.js';
-import { comparableText } from '../../lab/contention/contentions.js';
+import { comparableText } from '../../lab/contention/loads.js';
 
 export interface SetupDifference {
   readonly name: string;

@@ -1,6 +1,7 @@
 /** Says in words what each load of pauses does, and how many of its pauses hit a leader. */
 import { counted, listed } from '../../base/text/format.js';
-import { declaredPauses, type DeclaredPause } from '../../lab/contention/contentions.js';
+import type { DutyCycle } from '../../cluster/pause-schedule.js';
+import { pausesOf, type Load } from '../../lab/contention/loads.js';
 import { loadsByRun } from '../../lab/result/loads.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { say, type Block } from '../blocks.js';
@@ -16,7 +17,7 @@ export function pauseDescriptions(cells: readonly CellResult[]): Block[] {
   return all
     .map((contention) => {
       const own = cells.filter(({ cell }) => cell.contention === contention);
-      return { contention, own, loads: declaredPauses((own[0] as CellResult).cell) };
+      return { contention, own, loads: pausesOf((own[0] as CellResult).cell) };
     })
     .filter(({ loads }) => loads.length > 0)
     .map(({ contention, own, loads }, at) => {
@@ -33,12 +34,14 @@ export function pauseDescriptions(cells: readonly CellResult[]): Block[] {
     });
 }
 
-function describe({ kind, selector, cycle, file }: DeclaredPause): string {
-  const { forMs, everyMs, random, hasRandomLength } = cycle;
-  const period = `${random ? 'about ' : ''}${periodWords.get(everyMs) ?? `every ${formatTime(everyMs)}`}`;
-  const times = `${period}, for ${formatTime(forMs)}${hasRandomLength ? ' on average' : ''}`;
-  const clause = `${whoPauses(kind, selector)} ${file === undefined ? times : 'as in the file'}`;
+function describe({ kind, selector, cycle }: Load): string {
+  const clause = `${whoPauses(kind, selector)} ${cycle === null ? 'as in the file' : describeCycle(cycle)}`;
   return clause.replace(/^(?:the|each|one|all)\b/u, (word) => word.charAt(0).toUpperCase() + word.slice(1));
+}
+
+function describeCycle({ forMs, everyMs, random, hasRandomLength }: DutyCycle): string {
+  const period = `${random ? 'about ' : ''}${periodWords.get(everyMs) ?? `every ${formatTime(everyMs)}`}`;
+  return `${period}, for ${formatTime(forMs)}${hasRandomLength ? ' on average' : ''}`;
 }
 
 const periodWords = new Map([
@@ -69,7 +72,7 @@ function formatTime(ms: number): string {
 }
 
 /** Returns a clause with the counts of each case, or nothing if they were not recorded. */
-function describeHits({ text, kind }: DeclaredPause, cells: readonly CellResult[]): string {
+function describeHits({ text, kind }: Load, cells: readonly CellResult[]): string {
   const cases = cells
     .map((each) =>
       loadsByRun(each).flatMap((loads) => loads.find((load) => load.text === text)?.pauseCounts ?? []),

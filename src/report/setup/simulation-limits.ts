@@ -1,7 +1,7 @@
 /** Says where a simulated count of false elections says less than it seems to. These are no findings. */
 import { isDeepStrictEqual } from 'node:util';
 import { fixedDelay } from '../../base/options/delay.js';
-import { declaredPauses } from '../../lab/contention/contentions.js';
+import { pausesOf } from '../../lab/contention/loads.js';
 import { mayDelayPauses, pauseLoadsOf } from '../../lab/result/load-timing.js';
 import { caseDefaults } from '../../lab/model/case-defaults.js';
 import { layoutOf } from '../../lab/result/layout.js';
@@ -44,12 +44,13 @@ function dependsOnPhase({ cell }: CellResult): boolean {
     rules.rankedSuccessors &&
     mayDelayPauses(loads, voters, heartbeatMs) &&
     loads.some(
-      ({ cycle: { forMs, random, hasRandomLength }, isShared }) =>
-        !random &&
-        !hasRandomLength &&
+      ({ cycle, isShared }) =>
+        cycle !== undefined &&
+        !cycle.random &&
+        !cycle.hasRandomLength &&
         !isShared &&
-        forMs + heartbeatMs > electionTimeoutMs &&
-        forMs < electionTimeoutMs,
+        cycle.forMs + heartbeatMs > electionTimeoutMs &&
+        cycle.forMs < electionTimeoutMs,
     )
   );
 }
@@ -59,11 +60,11 @@ function mayWakeTimedOut({ cell }: CellResult): boolean {
   const { cluster } = cell;
   return (
     cluster.rules?.preVote === false &&
-    declaredPauses(cell).some(
-      ({ kind, selector, cycle }) =>
+    pausesOf(cell).some(
+      ({ kind, selector, longestPauseMs }) =>
         (kind === 'stop' || kind === 'freeze') &&
         selector !== 'current-leader' &&
-        (cycle.hasRandomLength === true || cycle.forMs + cluster.heartbeatMs >= cluster.electionTimeoutMs),
+        longestPauseMs + cluster.heartbeatMs >= cluster.electionTimeoutMs,
     )
   );
 }

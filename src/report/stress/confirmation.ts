@@ -2,7 +2,7 @@
 import { maxBurdenMs } from '../../base/limits.js';
 import { inMs } from '../../base/text/format.js';
 import { shellWord } from '../../base/text/shell-word.js';
-import { declaredPauses, type DeclaredPause } from '../../lab/contention/contentions.js';
+import { pausesOf, type Load } from '../../lab/contention/loads.js';
 import { loadsByRun } from '../../lab/result/loads.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { onPage, say, type Block } from '../blocks.js';
@@ -55,14 +55,14 @@ function commandsFor(loaded: readonly CellResult[]): Block[] {
   const contentions = [...new Set(real.map(({ text }) => text))];
   const neededMs = Math.max(
     ...contentions
-      .flatMap((contention) => declaredPauses({ contention }))
-      .map(({ cycle }) => cycle.everyMs * (cycle.random ? minRandomPeriods : minPeriods)),
+      .flatMap((contention) => pausesOf({ contention }))
+      .map(({ cycle, meanPeriodMs }) => meanPeriodMs * (cycle?.random ? minRandomPeriods : minPeriods)),
   );
   const duration = neededMs > defaultMs ? ` --duration ${Math.ceil(neededMs / 1000)}s` : '';
   const commands = stressFlags(cells).map(
     (flags) => `npx electorate stress --contention ${shellWord(contentions.join(','))} ${flags}${duration}`,
   );
-  const [unsupported] = cells.flatMap(declaredPauses).flatMap((pause) => unsupportedPart(pause) ?? []);
+  const [unsupported] = cells.flatMap(pausesOf).flatMap((pause) => unsupportedPart(pause) ?? []);
   const text =
     unsupported === undefined
       ? 'Virtual time knows nothing of the CPU. Confirm this on threads:'
@@ -76,8 +76,8 @@ function commandsFor(loaded: readonly CellResult[]): Block[] {
 }
 
 /** Names what only a simulation can do of a load, or returns null. */
-function unsupportedPart({ cycle, file }: DeclaredPause): string | null {
-  if (file !== undefined) return 'file of pauses';
+function unsupportedPart({ cycle }: Load): string | null {
+  if (cycle === null) return 'file of pauses';
   if (cycle.hasRandomLength) return 'random lengths';
   return cycle.everyMs > maxBurdenMs ? 'period above a minute' : null;
 }
@@ -93,7 +93,7 @@ interface RealContention {
 
 /** Replaces each load that threads cannot apply by its longest pause on the current leader. */
 function onThreads(contention: string, cells: readonly CellResult[]): RealContention {
-  const pauses = declaredPauses((cells[0] as CellResult).cell).map((pause) => ({
+  const pauses = pausesOf((cells[0] as CellResult).cell).map((pause) => ({
     ...pause,
     targetedKind: pause.kind === 'freeze' ? 'stop' : pause.kind,
     counts: cells
@@ -111,7 +111,7 @@ function onThreads(contention: string, cells: readonly CellResult[]): RealConten
   for (const { targetedKind, counts, cycle, file } of replaced) {
     const onLeaders = counts.filter(({ onLeader }) => onLeader > 0);
     const seenMs = (onLeaders.length > 0 ? onLeaders : counts).map((each) => each.longestMs);
-    const ms = Math.ceil(file?.longestMs ?? (Math.max(0, ...seenMs) || cycle.forMs));
+    const ms = Math.ceil(file?.longestMs ?? (Math.max(0, ...seenMs) || (cycle?.forMs ?? 0)));
     longestMs.set(targetedKind, Math.max(ms, longestMs.get(targetedKind) ?? 0));
   }
   const repeatedMs = Math.max(...longestMs.values());

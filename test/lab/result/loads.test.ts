@@ -1,6 +1,7 @@
 /** Tests what a result says about its loads. */
 import test from 'ava';
-import { declaredLoads, readContention } from '../../../src/lab/contention/contentions.js';
+import { readContention } from '../../../src/lab/contention/contentions.js';
+import { declaredLoads } from '../../../src/lab/contention/loads.js';
 import { contentions } from '../../../src/lab/contention/kinds.js';
 import { couldNotTell, loadFigures, testsContention, whyNotTested } from '../../../src/lab/result/loads.js';
 import { runOf } from '../../report/fixture.js';

@@ -1,5 +1,5 @@
 /** A sound case of each kind of run, and the means to plant a defect in it. */
-import { declaredLoads } from '../../../src/lab/contention/contentions.js';
+import { declaredLoads } from '../../../src/lab/contention/loads.js';
 import type { Election } from '../../../src/lab/result/election.js';
 import type { CellResult, Result } from '../../../src/lab/result/result.js';
 import type { Run, RunLoad, SystemRun } from '../../../src/lab/result/run.js';

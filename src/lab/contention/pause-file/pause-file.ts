@@ -1,6 +1,5 @@
 /** A file of pauses: what a simulation needs to replay it, and its description. No side effects. */
 import { counted, inMs } from '../../../base/text/format.js';
-import type { DutyCycle } from '../../../cluster/pause-schedule.js';
 import type { PauseFile } from '../../model/cell.js';
 
 /** A file with its pauses, which are in order. They lie in shared memory, so a worker thread gets them without a copy. */
@@ -13,11 +12,6 @@ export interface ReadPauseFile extends PauseFile {
 /** Returns the part of a file that a result keeps. */
 export function withoutPauses({ name, digest, count, durationMs, longestMs, meanMs }: PauseFile): PauseFile {
   return { name, digest, count, durationMs, longestMs, meanMs };
-}
-
-/** Returns the random load that has the mean length and the mean period of a file. */
-export function meanCycleOf({ count, durationMs, meanMs }: PauseFile): DutyCycle {
-  return { forMs: meanMs, everyMs: durationMs / count, random: true, hasRandomLength: true };
 }
 
 /** Repeats what was read, so that a wrong unit shows. */

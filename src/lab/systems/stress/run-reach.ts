@@ -1,6 +1,7 @@
 /** Tells the check of `../reach.ts` which members the loads and faults of a run were meant to reach. */
 import type { NodeContainers } from '../../contention/containers/node-containers.js';
-import { declaredLoads, type Contention } from '../../contention/contentions.js';
+import type { Contention } from '../../contention/contentions.js';
+import { declaredLoads } from '../../contention/loads.js';
 import type { NodeId } from '../../../raft/brands.js';
 import { whyMissed } from '../reach.js';
 import type { Started } from '../settling.js';
