@@ -1,5 +1,6 @@
 /** The rate of false elections in the run without a fault that a simulated case has beside its trials. */
 import { counted, formatDuration, formatRate } from '../base/text/format.js';
+import { replaysFile } from '../lab/contention/loads.js';
 import { inObservedTime } from '../lab/result/observed-time.js';
 import type { CellResult } from '../lab/result/result.js';
 import { burstyCountInterval } from '../lab/result/bursts.js';
@@ -35,8 +36,12 @@ export function rateOf(measured: Watched): number {
   return (3_600_000 * count) / observedMs;
 }
 
-/** Returns the 95 % confidence interval of the rate, which allows for bursts. That of a count of 0 is one-sided. */
-export function rateIntervalOf(measured: Watched): Interval {
+/**
+ * Returns the 95 % confidence interval of the rate, which allows for bursts. That of a count of 0 is one-sided. A file
+ * has none: a longer run only repeats it, and real pauses come in bursts that outlast a recording.
+ */
+export function rateIntervalOf(measured: Watched): Interval | null {
+  if (replaysFile(measured.cell)) return null;
   const [low, high] = burstyCountInterval(falseElectionsOf(measured).count, burstsIn(measured));
   return [low / hoursOf(measured), high / hoursOf(measured)];
 }
@@ -45,13 +50,24 @@ export function rateIntervalOf(measured: Watched): Interval {
 export function describeRate(measured: Watched): string {
   const { count } = falseElectionsOf(measured);
   const observed = `${counted(count, 'false election')}${inObservedTime([measured])}`;
-  if (isUntestedZero(measured)) return observed;
-  const [low, high] = rateIntervalOf(measured).map(formatRate);
-  const rate =
-    count === 0
-      ? `a rate below ${high} per hour (95 % confidence)`
-      : `or ${formatRate(rateOf(measured))} per hour (95 % CI ${low}–${high})`;
-  return `${observed}, ${rate}`;
+  const rate = `${observed}, or ${formatRate(rateOf(measured))} per hour`;
+  const interval = isUntestedZero(measured) ? null : rateIntervalOf(measured);
+  if (interval === null) return count === 0 ? observed : rate;
+  const [low, high] = interval.map(formatRate);
+  return count === 0
+    ? `${observed}, a rate below ${high} per hour (95 % confidence)`
+    : `${rate} (95 % CI ${low}–${high})`;
+}
+
+/** Says what a replay of files covers, in place of a bound on the rate. Returns no sentence if no case has a file. */
+export function describeRecordedTime(cells: readonly CellResult[]): string[] {
+  const minutes = cells
+    .flatMap(({ cell }) => cell.pauseFiles ?? [])
+    .map(({ durationMs }) => durationMs / 60_000);
+  if (minutes.length === 0) return [];
+  return [
+    `This covers only the recorded ${formatRange(minutes, formatDuration)}, and longer pauses can follow.`,
+  ];
 }
 
 /** A count of 0 says nothing about the rate under a load that had no effect. */
@@ -76,14 +92,16 @@ export function describeRateRuns(cells: readonly CellResult[]): string[] {
       ' in the brief run without a load',
     ),
   ];
-  const subject = rated.some(isUntestedZero) ? 'Unless its load had no effect, a 0' : 'A 0';
+  const zero = rated.some(({ cell }) => replaysFile(cell)) ? '0 without a file' : '0';
+  const subject = rated.some(isUntestedZero) ? `Unless its load had no effect, a ${zero}` : `A ${zero}`;
   return [
     `False elections were counted for ${formatRunLengths(rated)} per case, without a fault.`,
     ...(bounds.length === 0 ? [] : [`${subject} means a rate ${bounds.join(', or ')} (95 % confidence).`]),
+    ...describeRecordedTime(cells),
   ];
 }
 
 function boundOf(zeros: readonly Watched[], scope: string): string[] {
-  const bounds = zeros.map((each) => rateIntervalOf(each)[1]);
-  return zeros.length === 0 ? [] : [`below ${formatRange(bounds, formatRate)} per hour${scope}`];
+  const bounds = zeros.flatMap((each) => rateIntervalOf(each)?.[1] ?? []);
+  return bounds.length === 0 ? [] : [`below ${formatRange(bounds, formatRate)} per hour${scope}`];
 }

@@ -24,6 +24,7 @@ import { raftStep } from './raft-step.js';
 import { raftTimeouts } from './raft-timeouts.js';
 import { replica } from './replica.js';
 import { storage } from './storage.js';
+import { timeoutAdvice } from './timeout-advice.js';
 
 export const mutants: MutantsByFile = merge([
   actor,
@@ -47,6 +48,7 @@ export const mutants: MutantsByFile = merge([
   raftTimeouts,
   replica,
   storage,
+  timeoutAdvice,
 ]);
 
 /** Keeps the mutants of a source file that several areas list. */

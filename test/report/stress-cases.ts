@@ -1,5 +1,6 @@
 /** Builds the cases of a stress test from short sketches, and checks them against limits. */
 import { declaredLoads } from '../../src/lab/contention/loads.js';
+import { withTimeout } from '../../src/lab/result/case-design.js';
 import type { Election } from '../../src/lab/result/election.js';
 import type { CellResult } from '../../src/lab/result/result.js';
 import type { Run, RunLoad } from '../../src/lab/result/run.js';
@@ -70,8 +71,10 @@ export function caseOf(
   varied: CellResult['cell']['varied'] = {},
 ): CellResult {
   const { runs: each = [{}], elections = [], cell, ...common } = sketch;
+  const timeoutMs = varied['electionTimeoutMs'];
+  const cluster = typeof timeoutMs === 'number' ? withTimeout(base.cluster, timeoutMs) : base.cluster;
   return measuredOf({
-    cell: { ...base, name: contention, contention, varied: { contention, ...varied }, ...cell },
+    cell: { ...base, cluster, name: contention, contention, varied: { contention, ...varied }, ...cell },
     elections,
     runs: each.map((run, at) => runOf({ run: at + 1, ...common, ...run })),
     throughput: [],

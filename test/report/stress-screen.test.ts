@@ -126,12 +126,12 @@ for (const [kind, cells] of Object.entries(kinds))
     t.true((renderText({ blocks }).match(/^─+$/gmu)?.length ?? 0) <= (isLong ? 2 : 1));
   });
 
-test('a full screen keeps the threshold and its evidence, and the page has what the terminal omits', async (t) => {
+test('a full screen keeps the threshold and the timeout to use, and the page has what the terminal omits', async (t) => {
   t.regex(renderText(reportOf(resultOf('stress', ladder))), /^Main cause/mu);
   const report = reportOf(resultOf('stress', withCommands(ladder)));
   const [text, page] = [renderText(report, { columns: 1000 }), await renderPage(report)];
-  t.regex(text, /^The 150 ms timeout held up to stop:100.* failed under stop:400.*\n.*below 9 per minute/mu);
-  for (const words of ['Main cause', 'write max', 'no leader', '1 per hour'])
+  t.regex(text, /^The 150 ms timeout held up to stop:100.* failed under stop:400.* timeout of 750 ms/mu);
+  for (const words of ['Main cause', 'write max', 'no leader', 'below 9 per minute', '1 per hour'])
     t.deepEqual([text.includes(words), page.includes(words)], [false, true], words);
 });
 

@@ -28,6 +28,20 @@ export function designDefaults(cluster: ResolvedClusterOptions): CoreOptions {
   };
 }
 
+/** Returns the options with another fixed timeout. The times that were their design's defaults follow that timeout. */
+export function withTimeout(
+  cluster: ResolvedClusterOptions,
+  electionTimeoutMs: number,
+): ResolvedClusterOptions {
+  const retimed = { ...cluster, electionTimeoutMs, adaptiveTimeout: null };
+  const formerDefaults = designDefaults(cluster);
+  const derived = Object.entries(designDefaults(retimed)).filter(
+    ([name, value]) =>
+      typeof value === 'number' && Reflect.get(cluster, name) === Reflect.get(formerDefaults, name),
+  );
+  return { ...retimed, ...Object.fromEntries(derived) };
+}
+
 /** Returns what the design of a case models, if anything. */
 export function modelledBy(cluster: ResolvedClusterOptions): string | undefined {
   return designs[knownDesignOf(cluster)].models;

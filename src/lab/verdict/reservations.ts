@@ -1,5 +1,6 @@
 /** Says what the samples of a case leave open about a limit. No side effects. */
 import { counted, formatDuration, formatRate, inMs } from '../../base/text/format.js';
+import { replaysFile } from '../contention/loads.js';
 import { isSimulatedControl } from '../model/cell.js';
 import { falseElectionsOf } from '../result/false-elections.js';
 import type { RateUnit } from '../result/observed-time.js';
@@ -52,7 +53,14 @@ export function reservationOf(measured: CellResult, limit: Limit, unit: RateUnit
   }
 }
 
+/** A longer run only repeats a file of pauses, so it bounds no rate. */
+const recordedTimeOnly: Reservation = {
+  doubt: Number.MAX_VALUE,
+  text: 'it covers only the recorded time, and longer pauses can follow',
+};
+
 function waitReservation(measured: CellResult, unit: RateUnit): Reservation {
+  if (replaysFile(measured.cell)) return recordedTimeOnly;
   const minutes = falseElectionsOf(measured).observedMs / 60_000;
   const text = `${formatDuration(minutes)} of measurement shows only that longer waits occur fewer than ${formatRate((unit.minutes * countBound(0)) / minutes)} times per ${unit.name}, with 95 % confidence`;
   return { doubt: 1 / minutes, text };
@@ -111,6 +119,7 @@ function rateReservation(
   { per, max }: Extract<Limit, { figure: 'falseElections' }>,
   unit: RateUnit,
 ): Reservation | null {
+  if (replaysFile(measured.cell)) return recordedTimeOnly;
   const seen = falseElectionsOf(measured);
   const minutes = seen.observedMs / 60_000;
   const count = countBound(seen.count);

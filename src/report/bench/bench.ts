@@ -42,7 +42,9 @@ import {
 import { counted, digits, markWords, percent, phaseName, phaseWords } from '../words.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
 import { faults } from '../../lab/model/faults.js';
-import { describeRate, hasRate } from '../false-election-rate.js';
+import { describeRate, hasRate, describeRecordedTime, type Watched } from '../false-election-rate.js';
+import { replaysFile } from '../../lab/contention/loads.js';
+import { describeAdvice, timeoutAdvice } from '../stress/timeout-advice.js';
 
 const minHistogramSamples = 20;
 /** A smaller delay than this share of an election's latency is not worth a sentence in the terminal. */
@@ -60,9 +62,7 @@ export function benchReport(result: Result, measured: CellResult): Report {
       say(headline(measured), 'answer'),
       say(describeFault([measured]), 'quiet'),
       ...onPage(...latencyParts(measured)),
-      ...(hasRate(measured)
-        ? [say(`Without a fault: ${describeRate(measured)}.${marginNote(measured)}`)]
-        : []),
+      ...(hasRate(measured) ? [say(describeRunWithoutFault(measured))] : []),
       ...pausesOfBenchmark([measured]),
       ...loadWarnings(result),
       ...caseDetails(measured, won, [
@@ -80,11 +80,14 @@ export function benchReport(result: Result, measured: CellResult): Report {
   };
 }
 
-/** Qualifies a count of 0 as `stress` does. */
-function marginNote(measured: CellResult): string {
+/** Gives the rate of false elections, and qualifies it as `stress` does. */
+function describeRunWithoutFault(measured: Watched): string {
   const judged = judge(measured);
+  const sentences = [`Without a fault: ${describeRate(measured)}.`];
   const call = judged.falseElections === 0 ? closestCall([judged]) : null;
-  return call === null ? '' : ` The margin was small: ${call.text}.`;
+  if (call !== null) sentences.push(`The margin was small: ${call.text}.`);
+  if (replaysFile(measured.cell)) sentences.push(...describeAdvice(timeoutAdvice([judged], true), [judged]));
+  return [...sentences, ...describeRecordedTime([measured])].join(' ');
 }
 
 /** Words the pauses of benchmarks. A simulation counts false elections under them, so a terminal always gets its own. */

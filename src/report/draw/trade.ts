@@ -139,6 +139,8 @@ function rateAxisOf(points: Trade['lines'][number]['points']): Axis & { readonly
   const rates = points
     .flatMap(({ y, interval }) => (interval ?? [y]).map((bound) => Math.max(bound, y / 3)))
     .filter((rate) => rate > 0);
+  // Under a file of pauses, a rate of 0 has no bound that could give the axis a scale.
+  if (rates.length === 0) rates.push(1, 10);
   const [min, max] = [Math.min(...rates) / 1.25, Math.max(...rates) * 1.25];
   const gap = (max / min) ** 0.05;
   const floor = min / gap ** 2;

@@ -12,6 +12,7 @@ import { caseFindings, hasFinding, stressOutcomeOf, type MatchedRule } from '../
 import { lossNoun } from '../../lab/verdict/words.js';
 import { counted, outcomeWords } from '../words.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
+import { isNearMiss, worstReplayedGapShare } from '../../lab/result/margin.js';
 import { toleratedShare } from '../../lab/result/tolerance.js';
 
 /** One benchmark case with its completed runs. */
@@ -173,19 +174,21 @@ function rankOf({ outcome, blame }: Election): number {
   return 1e9 * Object.keys(outcomeWords).indexOf(outcome) - (blame?.forMs ?? 0);
 }
 
-/** The share of the tolerated silence from which a heartbeat gap is a near miss, and the timeout has no margin. */
-const nearMissShare = 0.8;
-
 /**
- * Finds the case whose longest heartbeat gap came closest to its election timeout, or to an earlier quorum check.
+ * Finds the case whose longest heartbeat gap came closest to its election timeout, or to an earlier quorum check. Under a
+ * file of pauses, that is the gap at the file's worst moment, unless a measured one was longer.
  * @returns The case and a clause that describes the gap, or null if no gap was a near miss.
  */
 export function closestCall(cases: readonly Contended[]): { of: Contended; text: string } | null {
-  const [closest] = cases
-    .map((of) => ({ of, share: of.gapShare ?? 0, limit: toleratedShare(of.of.cell.cluster) }))
-    .toSorted((a, b) => b.share / b.limit - a.share / a.limit);
-  if (closest === undefined || closest.share / closest.limit < nearMissShare) return null;
-  const { of, share, limit } = closest;
+  const calls = cases.map((judged) => {
+    const { cell } = judged.of;
+    const share = Math.max(judged.gapShare ?? 0, worstReplayedGapShare(cell));
+    return { judged, share, limit: toleratedShare(cell.cluster) };
+  });
+  const [closest] = calls.toSorted((a, b) => b.share / b.limit - a.share / a.limit);
+  if (closest === undefined || !isNearMiss(closest.share, closest.judged.of.cell.cluster)) return null;
+  const { judged, share, limit } = closest;
+  const verb = share === judged.gapShare ? 'reached' : 'can reach';
   const check = limit < 1 ? `, and a leader can step down at ${Math.round(100 * limit)} %` : '';
-  return { of, text: `a heartbeat gap reached ${Math.round(100 * share)} % of the timeout${check}` };
+  return { of: judged, text: `a heartbeat gap ${verb} ${Math.round(100 * share)} % of the timeout${check}` };
 }

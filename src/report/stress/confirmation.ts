@@ -2,12 +2,15 @@
 import { maxBurdenMs } from '../../base/limits.js';
 import { inMs } from '../../base/text/format.js';
 import { shellWord } from '../../base/text/shell-word.js';
-import { pausesOf, type Load } from '../../lab/contention/loads.js';
+import { pausesOf, replaysFile, type Load } from '../../lab/contention/loads.js';
+import { caseDefaults } from '../../lab/model/case-defaults.js';
+import type { Cell } from '../../lab/model/cell.js';
 import { loadsByRun } from '../../lab/result/loads.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { hasLoad } from '../false-election-rate.js';
 import { optionWithoutFlag, stressFlags } from './stress-flags.js';
+import type { TimeoutAdvice } from './timeout-advice.js';
 import { repetitionPeriodMs } from '../../lab/contention/engine-limits.js';
 
 /** The default duration of `stress`, which the command keeps unless a load needs more periods than fit. */
@@ -21,12 +24,37 @@ const restTimeouts = 4;
 /**
  * Returns nothing unless all cases were simulated to their end, and some under a load. A result of 1.2.0 has no record of
  * its pauses.
+ * @param advice A timeout that it names takes the place of those that were tested.
  */
-export function confirmation({ cells, complete }: Pick<Result, 'cells' | 'complete'>): Block[] {
+export function confirmation(
+  { cells, complete }: Pick<Result, 'cells' | 'complete'>,
+  advice: readonly TimeoutAdvice[],
+): Block[] {
   if (!complete) return [];
   const loaded = cells.filter((each) => hasLoad(each) && each.stability?.longestGapShare !== undefined);
   if (loaded.length === 0 || cells.some(({ cell }) => cell.engine !== 'simulation')) return [];
-  return [...onPage({ type: 'heading', text: 'Confirm on threads' }), ...commandsFor(loaded)];
+  const confirming = loaded.map((each) => {
+    const cell = {
+      ...each.cell,
+      cluster: clusterToConfirm(each, advice),
+      clients: clientsToConfirm(each.cell),
+    };
+    return { ...each, cell };
+  });
+  return [...onPage({ type: 'heading', text: 'Confirm on threads' }), ...commandsFor(confirming)];
+}
+
+function clusterToConfirm({ cell }: CellResult, advice: readonly TimeoutAdvice[]): Cell['cluster'] {
+  const own = advice.find(({ cases }) => cases.some(({ of }) => of.cell.cluster === cell.cluster));
+  return own?.recommended?.cluster ?? cell.cluster;
+}
+
+/** Writes would hide the gaps that a file's pauses cause. Its disk stalls delay only writes, and on threads bring none. */
+function clientsToConfirm(cell: Cell): Cell['clients'] {
+  if (!replaysFile(cell)) return cell.clients;
+  if (!pausesOf(cell).some(({ kind }) => kind === 'disk')) return null;
+  const { count, intervalMs } = cell.clients ?? caseDefaults.stressClients;
+  return { count, intervalMs: Math.min(intervalMs, caseDefaults.stressClients.intervalMs) };
 }
 
 function commandsFor(loaded: readonly CellResult[]): Block[] {
@@ -38,13 +66,11 @@ function commandsFor(loaded: readonly CellResult[]): Block[] {
         `No command confirms this on threads, because the command line of \`stress\` cannot set \`${option}\`.`,
       ),
     ];
-  const simulated = [...new Set(cells.map(({ contention }) => contention ?? 'none'))];
-  const real = simulated.map((text) =>
-    onThreads(
-      text,
-      loaded.filter(({ cell }) => cell.contention === text),
-    ),
-  );
+  const real = [...new Set(cells.map(({ contention }) => contention ?? 'none'))].map((contention) => {
+    const own = loaded.filter(({ cell }) => cell.contention === contention);
+    const ownCells = own.map(({ cell }) => cell);
+    return { ...onThreads(contention, own), flags: stressFlags(ownCells) };
+  });
   const longestMs = Math.max(...real.map(({ repeatedMs }) => repeatedMs));
   if (longestMs >= maxBurdenMs)
     return [
@@ -52,16 +78,11 @@ function commandsFor(loaded: readonly CellResult[]): Block[] {
         `Threads cannot confirm this: the longest pause lasts ${inMs(longestMs)}, and theirs must be shorter than ${inMs(maxBurdenMs)}.`,
       ),
     ];
-  const contentions = [...new Set(real.map(({ text }) => text))];
-  const neededMs = Math.max(
-    ...contentions
-      .flatMap((contention) => pausesOf({ contention }))
-      .map(({ cycle, meanPeriodMs }) => meanPeriodMs * (cycle?.random ? minRandomPeriods : minPeriods)),
-  );
-  const duration = neededMs > defaultMs ? ` --duration ${Math.ceil(neededMs / 1000)}s` : '';
-  const commands = stressFlags(cells).map(
-    (flags) => `npx electorate stress --contention ${shellWord(contentions.join(','))} ${flags}${duration}`,
-  );
+  // Loads with the same settings share a command.
+  const commands = [...new Set(real.flatMap(({ flags }) => flags))].map((flags) => {
+    const contentions = real.filter((each) => each.flags.includes(flags)).map(({ text }) => text);
+    return commandOf([...new Set(contentions)], flags);
+  });
   const [unsupported] = cells.flatMap(pausesOf).flatMap((pause) => unsupportedPart(pause) ?? []);
   const text =
     unsupported === undefined
@@ -73,6 +94,16 @@ function commandsFor(loaded: readonly CellResult[]): Block[] {
     { ...say(text), isAttached: true },
     { type: 'paste', text: commands.join('\n'), isAttached: true },
   ];
+}
+
+function commandOf(contentions: readonly string[], flags: string): string {
+  const neededMs = Math.max(
+    ...contentions
+      .flatMap((contention) => pausesOf({ contention }))
+      .map(({ cycle, meanPeriodMs }) => meanPeriodMs * (cycle?.random ? minRandomPeriods : minPeriods)),
+  );
+  const duration = neededMs > defaultMs ? ` --duration ${Math.ceil(neededMs / 1000)}s` : '';
+  return `npx electorate stress --contention ${shellWord(contentions.join(','))} ${flags}${duration}`;
 }
 
 /** Names what only a simulation can do of a load, or returns null. */

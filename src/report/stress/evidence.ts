@@ -1,19 +1,18 @@
 /** Says how long the loads behind a verdict of `stress` ran, and which rate of false elections that rules out. */
 import { formatDuration, formatRate } from '../../base/text/format.js';
+import { replaysFile } from '../../lab/contention/loads.js';
 import { rateUnitOf } from '../../lab/result/observed-time.js';
 import { describeLimitation } from '../../lab/verdict/words.js';
 import { contentionsOf, eventOf, isExact, withoutControls, type Contended } from './cases.js';
 import { hasMissedLeader } from './loads.js';
 
 /**
- * Returns no sentence if no case held.
+ * Returns no sentence if no case held, and none for a file of pauses, which bounds no rate.
  * @param claimed The cases that a threshold or a stable timeout rests on. Without any, all cases that held count.
  */
 export function describeEvidence(all: readonly Contended[], claimed: readonly Contended[]): string[] {
-  const cases =
-    claimed.length > 0
-      ? claimed
-      : withoutControls(all).filter((each) => each.verdict === 'held' && whyNoBound(each) === null);
+  const held = withoutControls(all).filter((each) => each.verdict === 'held' && whyNoBound(each) === null);
+  const cases = (claimed.length > 0 ? claimed : held).filter(({ of }) => !replaysFile(of.cell));
   const unit = rateUnitOf(all.map(({ of }) => of));
   return [...new Set(cases.map(whyNoBound))].map((obstacle) => {
     const own = cases.filter((each) => whyNoBound(each) === obstacle);

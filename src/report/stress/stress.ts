@@ -39,6 +39,7 @@ import {
 } from './loads.js';
 import { runBlocks } from './runs.js';
 import { figureTable } from './table.js';
+import { timeoutAdvice } from './timeout-advice.js';
 import { severalLeadersVerdict, verdictBlocks } from './verdict.js';
 import { sweepGridOf } from '../sweep/grid.js';
 import { latencyCharts } from '../sweep/latency-charts.js';
@@ -71,9 +72,10 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
   const plannedFaults = planned.filter(({ cell }) => cell.fault !== null);
   const sweep = compareSweep(faulted, sweepGridOf(plannedFaults), electionLatency);
   const fault = faulted.length === 0 ? [] : [say(describeFault(faulted), 'quiet')];
+  const advice = timeoutAdvice(undisturbed, result.complete);
   const headline = isAboutLatency
     ? latencyHeadline(sweep)
-    : verdictBlocks(undisturbed.length > 0 ? undisturbed : cells, judgedGrid, result);
+    : verdictBlocks(undisturbed.length > 0 ? undisturbed : cells, judgedGrid, result, advice);
   const latency = [
     ...fault,
     ...latencyTable(sweep),
@@ -129,7 +131,7 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
       ),
       ...others,
       ...conditions(result),
-      ...confirmation(result),
+      ...confirmation(result, advice),
     ],
   };
 }

@@ -15,6 +15,9 @@ import {
   type Contended,
 } from './cases.js';
 import { describeEvidence } from './evidence.js';
+import { fileVerdict } from './file-verdict.js';
+import { describeAdvice, describeLackOfRoom, type TimeoutAdvice } from './timeout-advice.js';
+import { describeRecordedTime } from '../false-election-rate.js';
 import { gridOf, timeoutOption, type Grid } from './grid.js';
 import { laddersOf, type Ladder } from './ladder.js';
 import { systemSetting, type Setting } from './settings.js';
@@ -23,28 +26,38 @@ import { counted } from '../words.js';
 import { countVerdict, stoppedVerdict, type Verdict } from './count-verdict.js';
 import { clientVerdict, pollingCaveat, sweepVerdict, unknownMargin } from './sweep-verdict.js';
 
-/** Returns the headline, notes on the margin and on ties, and the evidence for what held. */
-export function verdictBlocks(cases: readonly Contended[], grid: Grid | null, result: Result): Block[] {
+/** Returns the headline with the timeout to use, notes on the margin and on ties, and the evidence for what held. */
+export function verdictBlocks(
+  cases: readonly Contended[],
+  grid: Grid | null,
+  result: Result,
+  advice: readonly TimeoutAdvice[],
+): Block[] {
   const sweepsTimeout = grid?.option === timeoutOption;
   const systems = [...new Set(cases.flatMap(({ system }) => system ?? []))];
   const verdict =
     systems.length > 1 && cases.some(({ runs }) => runs.length > 0)
       ? systemsVerdict(systems, cases, sweepsTimeout, result)
-      : verdictOf(cases, grid, result);
+      : verdictOf(cases, grid, result, advice);
   const { wordings, held = [], claimed = [], notes = [], parts = [] } = verdict;
   const call = closestCall(held);
   const margin = call === null ? [] : [`The margin was small: ${call.text}.`];
   const evidence = describeEvidence(cases, claimed);
-  // A headline that only counts false elections promises nothing that needs evidence.
-  const isPromise = claimed.length > 0 || totalFalseElections(cases) === 0;
+  // No timeout cures a defect.
+  const given = defectVerdict(cases) === null ? advice : [];
+  // A headline that only counts false elections, or asks for another timeout, promises nothing that needs evidence.
+  const isPromise = given.length === 0 && (claimed.length > 0 || totalFalseElections(cases) === 0);
   const method = isPromise ? [] : [...evidence];
   if (evidence.length > 0 && isExact(cases) && cases.some(isShortRealRun))
     method.push('`--duration 1h --runs 3` can show a rate below 1 per hour.');
   if (sweepsTimeout && claimed.length > 0 && !areSystems(cases))
     method.push('`advise` allows for rarer stalls, so it may recommend a longer timeout.');
+  const remarks = [...describeLackOfRoom(given), ...notes, ...margin];
+  if (isPromise) remarks.push(...evidence);
+  remarks.push(...describeRecordedTime(cases.map(({ of }) => of)));
   return [
-    say(inTwoLines(...wordings), 'answer'),
-    say([...notes, ...margin, ...(isPromise ? evidence : [])].join(' '), 'quiet'),
+    say([inTwoLines(...wordings), ...describeAdvice(given, cases)].join(' '), 'answer'),
+    say(remarks.join(' '), 'quiet'),
     say(parts.join('\n')),
     { ...say(method.join(' '), 'quiet'), pageOnly: true },
   ].filter(({ text }) => text !== '');
@@ -66,9 +79,14 @@ export function severalLeadersVerdict(cases: readonly Contended[]): Block | null
 const maxLadders = 6;
 
 /** A ladder of all cases gives the headline. Otherwise each ladder gets a line, as for each of several timeouts. */
-function verdictOf(cases: readonly Contended[], grid: Grid | null, { complete, machine }: Result): Verdict {
-  const defect = defectVerdict(cases);
-  if (defect !== null) return defect;
+function verdictOf(
+  cases: readonly Contended[],
+  grid: Grid | null,
+  { complete, machine }: Result,
+  advice: readonly TimeoutAdvice[],
+): Verdict {
+  const overriding = defectVerdict(cases) ?? fileVerdict(cases, advice);
+  if (overriding !== null) return overriding;
   const ladders = laddersOf(cases, machine.cores);
   if (ladders[0]?.cases.length === cases.length) return thresholdOf(ladders[0]) ?? countVerdict(cases);
   const verdict = (grid && sweepVerdict(cases, grid, complete)) ?? countVerdict(cases);
@@ -107,7 +125,7 @@ function systemsVerdict(
     const own = all
       .filter(({ system }) => system === name)
       .map((each) => ({ ...each, name: `${each.name},`.replace(`, ${name},`, ',').slice(0, -1) }));
-    return { name, ...verdictOf(own, gridOf(own), result) };
+    return { name, ...verdictOf(own, gridOf(own), result, []) };
   });
   const timeouts = verdicts.map(
     ({ name, stable }) => `${stable ? `${stable.timeoutMs} ms` : 'none confirmed'} for ${name}`,

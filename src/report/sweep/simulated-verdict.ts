@@ -3,6 +3,7 @@
  * between latency and false elections, and the fastest stable setting.
  */
 import { inTwoLines } from '../../base/text/two-lines.js';
+import { replaysFile } from '../../lab/contention/loads.js';
 import type { Result } from '../../lab/result/result.js';
 import { summarizeCell } from '../../lab/result/summary.js';
 import { onPage, say, type Block } from '../blocks.js';
@@ -10,6 +11,7 @@ import { hasRate, isWatched, type Watched } from '../false-election-rate.js';
 import { judge, type Contended } from '../stress/cases.js';
 import { confirmation } from '../stress/confirmation.js';
 import { laddersOf } from '../stress/ladder.js';
+import { describeAdvice, describeLackOfRoom, timeoutAdvice } from '../stress/timeout-advice.js';
 import { thresholdLines, verdictBlocks } from '../stress/verdict.js';
 import { fastestStable } from './fastest-stable.js';
 import type { ComparedSweep } from './pairs.js';
@@ -49,16 +51,19 @@ export function simulatedVerdict(
   ];
   if (thresholds.length > 0 && ladders[0]?.cases.length === cases.length)
     return {
-      opening: [...verdictBlocks(cases, null, result), ...rest, subtitle],
-      ending: confirmation({ ...result, cells }),
+      opening: [...verdictBlocks(cases, null, result, []), ...rest, subtitle],
+      ending: confirmation({ ...result, cells }, []),
     };
 
   const trades = describeTrade(sweep);
   const { best, notes } = fastestStable(sweep, judged);
-  const details = [notes.join(' '), thresholds.join('\n')]
+  const advice = cells.some(({ cell }) => replaysFile(cell)) ? timeoutAdvice(cases, result.complete) : [];
+  const remarks = [...describeAdvice(advice, cases), ...describeLackOfRoom(advice), ...notes];
+  const details = [remarks.join(' '), thresholds.join('\n')]
     .filter((text) => text !== '')
     .map((text): Block => ({ ...say(text), isAttached: true }));
-  const ending = best !== null || thresholds.length > 0 ? confirmation({ ...result, cells }) : [];
+  const hasClaim = best !== null || thresholds.length > 0 || advice.length > 0;
+  const ending = hasClaim ? confirmation({ ...result, cells }, advice) : [];
   if (trades.length === 0 && best === null) return { opening: [...unchanged, ...details], ending };
   const sentence = best && `Fastest stable setting${best.time}: ${best.name}, with a p50 of ${best.p50}.`;
   const complete =

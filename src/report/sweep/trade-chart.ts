@@ -55,7 +55,8 @@ export function tradeCharts({ cells, options }: ComparedSweep): Block[] {
     const notes = [
       'Lower and further left is better.',
       along && `Numbers give the ${along.label.replace(', ', ' in ')}.`,
-      'Error bars are 95 % confidence intervals of the rate.',
+      points.some(({ interval }) => interval !== null) &&
+        'Error bars are 95 % confidence intervals of the rate.',
       untested.length > 0 &&
         `A 0 under a load that had no effect is not drawn (${counted(untested.length, 'case')}).`,
       endless > 0 && `An infinite latency has no point (${counted(endless, 'case')}).`,

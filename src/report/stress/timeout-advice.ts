@@ -1,0 +1,172 @@
+/** Names the election timeout to use under pauses of the leader: for every file, and if no tested timeout was stable. */
+import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
+import { listed } from '../../base/text/format.js';
+import { pausesOf } from '../../lab/contention/loads.js';
+import type { Cell } from '../../lab/model/cell.js';
+import { designDefaults } from '../../lab/result/case-design.js';
+import { dependsOnLongestPauseOnly, leaderPausesOf, withTimeoutFor } from '../../lab/result/margin.js';
+import { independentOptions, sampleOptions, sweptOptions } from '../sweep/swept-options.js';
+import { nameOf } from '../sweep/trade.js';
+import { hasRun, isTested, totalFalseElections, type Contended } from './cases.js';
+import { timeoutOption } from './grid.js';
+import { missingMarginOf, stableAmong, type Setting } from './settings.js';
+
+/** The advice for the cases that differ only in their load and their timeout. */
+export interface TimeoutAdvice {
+  /** The values of the other swept options, or an empty string. */
+  readonly variant: string;
+  readonly cases: readonly Contended[];
+  /** The fixed timeouts that were tested, from the shortest. Without any, the adaptive one. */
+  readonly tested: readonly Setting[];
+  /** The shortest of those that is stable. */
+  readonly stable: Setting | undefined;
+  /** Null for disk stalls and random lengths, and if a timeout as long as the rule's has failed. */
+  readonly recommended: {
+    readonly cluster: ResolvedClusterOptions;
+    /** The longest pause. */
+    readonly pauseMs: number;
+    readonly isLowerBound: boolean;
+  } | null;
+}
+
+/** @param isComplete Whether every planned timeout was tested. Only a file needs no test for its advice. */
+export function timeoutAdvice(all: readonly Contended[], isComplete: boolean): TimeoutAdvice[] {
+  const measured = all.filter(hasRun);
+  const cells = measured.map(({ of }) => of);
+  const swept = sweptOptions(cells).filter(({ name }) => !sampleOptions.has(name));
+  const options = independentOptions(swept, cells, timeoutOption).filter(
+    ({ name }) => name !== 'contention' && name !== timeoutOption,
+  );
+  const variants = cells.map((each) => nameOf(each, options));
+  return [...new Set(variants)].flatMap((variant) => {
+    const cases = measured.filter((_, at) => variants[at] === variant);
+    return adviceFor(variant, cases, isComplete) ?? [];
+  });
+}
+
+/** Returns the sentences with the timeouts to use, or with the need for a longer one. */
+export function describeAdvice(advice: readonly TimeoutAdvice[], all: readonly Contended[]): string[] {
+  const isOfAll = (own: readonly TimeoutAdvice[]): boolean =>
+    own.flatMap(({ cases }) => cases).length === all.filter(hasRun).length;
+  const named = advice.filter(({ recommended }) => recommended !== null);
+  const failed = advice.filter(({ recommended, stable }) => recommended === null && stable === undefined);
+  const sentences: string[] = [];
+  if (named.length > 0) sentences.push(describeTimeouts(named, isOfAll(named)));
+  if (failed.length > 0) {
+    const hasLosses = failed.every(({ tested }) => tested.every(lostLeaders));
+    const outcome = hasLosses ? 'held' : 'kept a margin';
+    sentences.push(
+      `No tested timeout ${outcome}${isOfAll(failed) ? '' : withVariants(failed)}, so use a longer one.`,
+    );
+  }
+  return sentences;
+}
+
+/** Says why a stable timeout is not the one to use, if one is shorter than its advice. */
+export function describeLackOfRoom(advice: readonly TimeoutAdvice[]): string[] {
+  const names = advice.flatMap(({ stable, recommended }) => {
+    const isShorter = (stable?.timeoutMs ?? Infinity) < (recommended?.cluster.electionTimeoutMs ?? 0);
+    return stable !== undefined && isShorter ? stable.name : [];
+  });
+  if (names.length === 0) return [];
+  return [
+    `A timeout of ${[...new Set(names)].join(' or ')} is stable, but leaves no room for a busy machine.`,
+  ];
+}
+
+/** Whether a longer timeout could cure what speaks against a setting. */
+export function isTooShort(setting: Setting): boolean {
+  return lostLeaders(setting) || missingMarginOf(setting) !== null;
+}
+
+function adviceFor(variant: string, cases: readonly Contended[], isComplete: boolean): TimeoutAdvice | null {
+  const tested = settingsByTimeout(cases);
+  const longest = tested.at(-1);
+  if (longest === undefined) return null;
+  const deciding = longest.cases.filter((each) => {
+    if (leaderPausesOf(each.of.cell).some(({ file }) => file !== undefined)) return true;
+    return isComplete && longest.timeoutMs !== null && isTooShort({ ...longest, cases: [each], others: [] });
+  });
+  if (deciding.length === 0) return null;
+  return { variant, cases, tested, stable: stableAmong(tested)[0], recommended: recommend(deciding, tested) };
+}
+
+/** Groups the cases whose loads pause a leader, or replay its disk stalls. The other cases can only rule a timeout out. */
+function settingsByTimeout(all: readonly Contended[]): Setting[] {
+  const paused = all.filter(({ of }) => leaderPausesOf(of.cell).length > 0 || replaysDiskStalls(of.cell));
+  const fixedMs = [...new Set(paused.flatMap((each) => fixedTimeoutOf(each) ?? []))].toSorted(
+    (a, b) => a - b,
+  );
+  const timeoutsMs = fixedMs.length === 0 && paused.length > 0 ? [null] : fixedMs;
+  return timeoutsMs.map((timeoutMs) => {
+    const own = all.filter((each) => fixedTimeoutOf(each) === timeoutMs);
+    const cases = own.filter((each) => paused.includes(each));
+    return {
+      name: timeoutMs === null ? 'adaptive' : inWholeMs(timeoutMs),
+      variant: '',
+      timeoutMs,
+      cases,
+      others: own.filter((each) => !paused.includes(each)),
+      isComplete: cases.every(isTested),
+      service: null,
+    };
+  });
+}
+
+function replaysDiskStalls(cell: Cell): boolean {
+  return pausesOf(cell).some(({ kind, file }) => kind === 'disk' && file !== undefined);
+}
+
+function fixedTimeoutOf({ of }: Contended): number | null {
+  const { adaptiveTimeout, electionTimeoutMs } = of.cell.cluster;
+  return adaptiveTimeout ? null : electionTimeoutMs;
+}
+
+function recommend(deciding: readonly Contended[], tested: readonly Setting[]): TimeoutAdvice['recommended'] {
+  const cells = deciding.map(({ of }) => of.cell);
+  const lengthsMs = cells.flatMap(leaderPausesOf).map(({ longestPauseMs }) => longestPauseMs);
+  const pauseMs = Math.max(0, ...lengthsMs.filter(Number.isFinite));
+  const cluster = pauseMs === 0 ? null : withTimeoutFor(pauseMs, chosenOptions(tested));
+  const failedMs = tested.findLast(isTooShort)?.timeoutMs ?? 0;
+  if (cluster === null || cluster.electionTimeoutMs <= failedMs) return null;
+  return { cluster, pauseMs, isLowerBound: !cells.every(dependsOnLongestPauseOnly) };
+}
+
+/** A heartbeat interval that the user has set can equal the default of one timeout, so another timeout shows it. */
+function chosenOptions(tested: readonly Setting[]): ResolvedClusterOptions {
+  const all = tested.flatMap(({ cases }) => cases).map(({ of }) => of.cell.cluster);
+  const withOwnHeartbeat = all.findLast((each) => each.heartbeatMs !== designDefaults(each).heartbeatMs);
+  return withOwnHeartbeat ?? (all.at(-1) as ResolvedClusterOptions);
+}
+
+function lostLeaders({ cases }: Setting): boolean {
+  return totalFalseElections(cases) > 0;
+}
+
+/** @param isOfAll Whether every variant has a timeout. The commonest one then needs no list of its variants. */
+function describeTimeouts(advice: readonly TimeoutAdvice[], isOfAll: boolean): string {
+  const recommended = advice.flatMap((each) => each.recommended ?? []);
+  const timeoutsMs = recommended.map(({ cluster }) => cluster.electionTimeoutMs);
+  const groups = [...new Set(timeoutsMs)]
+    .map((timeoutMs) => ({ timeoutMs, own: advice.filter((_, at) => timeoutsMs[at] === timeoutMs) }))
+    .toSorted((a, b) => b.own.length - a.own.length);
+  const timeouts = groups.map(
+    ({ timeoutMs, own }, at) => `${inWholeMs(timeoutMs)}${isOfAll && at === 0 ? '' : withVariants(own)}`,
+  );
+  const isAdaptive = advice.every(({ tested }) => tested[0]?.timeoutMs === null);
+  const isLowerBound = recommended.some((each) => each.isLowerBound);
+  // With "at least", the longer noun would not fit a line.
+  const fixedNoun = isLowerBound ? 'a timeout' : 'an election timeout';
+  const claim = isAdaptive ? 'a fixed timeout needs' : `use ${fixedNoun} of`;
+  const pause = inWholeMs(Math.max(...recommended.map(({ pauseMs }) => pauseMs)));
+  return `The longest pause lasted ${pause}, so ${claim} ${isLowerBound ? 'at least ' : ''}${timeouts.join(', or ')}.`;
+}
+
+function withVariants(advice: readonly TimeoutAdvice[]): string {
+  const names = advice.map(({ variant }) => variant);
+  return ` with ${names.some((name) => name.includes(',')) ? names.join('; ') : listed(names)}`;
+}
+
+function inWholeMs(ms: number): string {
+  return `${ms.toLocaleString('en', { maximumFractionDigits: ms < 10 ? 2 : 0 })} ms`;
+}

@@ -1,0 +1,34 @@
+/** Mutants of the timeout that a report names under pauses of the leader, and of what a file of pauses shows. */
+import type { MutantsByFile } from './mutant.js';
+
+export const timeoutAdvice: MutantsByFile = {
+  'lab/result/margin.ts': [
+    ['the named timeout has no room for a busy machine', 'pauseMs + busyMachineMs', 'pauseMs'],
+    [
+      'the worst moment of a file lacks its heartbeat interval',
+      '(pauseMs + heartbeatMs)',
+      '(pauseMs + 0 * heartbeatMs)',
+    ],
+    ['combined loads get an exact timeout', 'loads.length === 1', 'loads.length >= 1'],
+  ],
+  'report/stress/cases.ts': [
+    [
+      'the seed decides the margin under a file',
+      ', worstReplayedGapShare(cell))',
+      ', 0 * worstReplayedGapShare(cell))',
+    ],
+  ],
+  'report/stress/timeout-advice.ts': [
+    ['a timeout that has failed is named', 'electionTimeoutMs <= failedMs', 'electionTimeoutMs <= -failedMs'],
+  ],
+  'report/stress/confirmation.ts': [
+    [
+      'the command for a file hides its gaps behind writes',
+      "=== 'disk')) return null;",
+      "=== 'disk')) return cell.clients;",
+    ],
+  ],
+  'report/false-election-rate.ts': [
+    ['a repeated file bounds a rate', 'if (replaysFile(measured.cell)) return null;', ''],
+  ],
+};
