@@ -8,6 +8,12 @@ import { AmountColumn, parseTimestamp } from './values.js';
 export interface Rows {
   readonly startsMs: readonly number[];
   readonly lengthsMs: readonly number[];
+  /** The header's name of the column of lengths, or null without a header. */
+  readonly lengthColumn: string | null;
+  /** The unit in which the lengths were read: ns, µs, ms, s, min, h or d. Null if the rows have different units. */
+  readonly lengthUnit: string | null;
+  /** Whether the starts came from timestamps with a zone, timestamps without one, or plain numbers. */
+  readonly clock: 'utc' | 'local' | 'elapsed';
 }
 
 /** A row that begins with such a value would pass for a comment. */
@@ -55,6 +61,9 @@ export function parseRows(text: string): Rows {
   return {
     startsMs: starts.timestampsMs.length > 0 ? starts.timestampsMs : starts.amounts.finish(usualMark),
     lengthsMs: lengths.finish(usualMark),
+    lengthColumn: layout.header?.[layout.length.index] ?? null,
+    lengthUnit: lengths.unit,
+    clock: starts.clock,
   };
 }
 
@@ -95,6 +104,7 @@ function forEachRow(text: string, layout: Layout, visit: (fields: string[], offs
 class StartColumn {
   readonly timestampsMs: number[] = [];
   readonly amounts: AmountColumn;
+  clock: Rows['clock'] = 'elapsed';
   readonly #hasUnit: boolean;
   #form: string | null = null;
 
@@ -115,6 +125,7 @@ class StartColumn {
     if (timestamp !== null) this.timestampsMs.push(ms);
     else if (!this.#hasUnit && ms >= 1000 * maxBareSeconds)
       refuse('is too large for seconds; name its unit in a header such as start_ms,duration_ms');
+    if (timestamp !== null) this.clock = timestamp.hasZone ? 'utc' : 'local';
     const form =
       timestamp === null ? 'a number' : `a timestamp ${timestamp.hasZone ? 'with' : 'without'} a zone`;
     if (form !== (this.#form ??= form)) refuse(`is ${form}, but the first start is ${this.#form}`);

@@ -16,6 +16,10 @@ const unitsMs = new Map([
   }).flatMap(([words, ms]) => words.split(' ').map((word) => [word, ms] as const)),
 ]);
 
+const symbolsByMs = new Map(
+  ['ns', 'µs', 'ms', 's', 'min', 'h', 'd'].map((symbol) => [unitMsOf(symbol), symbol]),
+);
+
 /** Returns the length of a unit in ms, or undefined if the word is no unit of time. */
 export function unitMsOf(word: string): number | undefined {
   return unitsMs.get(word.toLowerCase());
@@ -72,6 +76,7 @@ export function parseAmount(text: string): Amount | null {
 export class AmountColumn {
   readonly #valuesMs: number[] = [];
   readonly #unitMs: number;
+  readonly #usedUnitsMs = new Set<number>();
   /** The marks that some value has clearly used as a decimal mark. */
   readonly #decimalMarks = new Set<Mark>();
   /** The rows that are ambiguous with each mark, and the first of their values. */
@@ -94,8 +99,16 @@ export class AmountColumn {
       if (!this.#ambiguous.has(decimalMark)) this.#ambiguous.set(decimalMark, { rows: [], text, offset });
       this.#ambiguous.get(decimalMark)?.rows.push(this.#valuesMs.length);
     } else if (decimalMark !== undefined) this.#decimalMarks.add(decimalMark);
+    this.#usedUnitsMs.add(unitMs);
     this.#valuesMs.push(value * unitMs);
     return value * unitMs;
+  }
+
+  /** The symbol of the unit that all values have, or null if they differ. */
+  get unit(): string | null {
+    const [unitMs = this.#unitMs, otherUnitMs] = this.#usedUnitsMs;
+    if (otherUnitMs !== undefined) return null;
+    return symbolsByMs.get(unitMs) ?? null;
   }
 
   /** Whether every value is ambiguous with this mark, as in a column with a fixed number of three decimals. */
