@@ -24,6 +24,31 @@ export const pauses: MutantsByFile = {
     ],
     ['a file ends without its mean rest', 'spanMs + meanRestMs', 'spanMs'],
   ],
+  'lab/contention/pause-file/name-unit.ts': [
+    [
+      'a label sets the unit of a column',
+      "rest = rest.replaceAll(pattern, '');",
+      'rest = rest.replaceAll(pattern, String);',
+    ],
+    ['a size is read as a time', 'if (measuresNoTime(words))', 'if (false && measuresNoTime(words))'],
+  ],
+  'lab/contention/pause-file/header.ts': [
+    [
+      'the first of two plausible columns wins',
+      'other !== best && isAsPlausible',
+      'other === undefined && isAsPlausible',
+    ],
+  ],
+  'lab/contention/pause-file/rows.ts': [
+    ['a unit in a title is ignored', '[...layout.titles, ...laterComments]', '[...laterComments]'],
+  ],
+  'lab/contention/pause-file/collected-columns.ts': [
+    [
+      'a decimal mark holds for one column only',
+      'this.decimalMarks.size > 0 ?',
+      'this.decimalMarks.size >= 0 ?',
+    ],
+  ],
   'lab/result/load-timing.ts': [
     ['the delay against locking stretches short rests', 'minRestHeartbeats = 10', 'minRestHeartbeats = 0'],
     ['the delay against locking makes turns overlap', ' && everyMs / turns - forMs >= heartbeatMs', ''],

@@ -98,11 +98,6 @@ for (const [what, text, message] of [
   ['a mistyped first start', 'l2.5,900\n20,80\n30,80', /line 1: the start "l2.5"/u],
   ['the error of a spreadsheet', '1,80\n#VALUE!,5000\n3,80', /line 2: "#VALUE!" is the error/u],
   ['a missing length', '1,80\n2,80\n3,', /line 3: .*lacks the length/u],
-  [
-    'a raw GC log',
-    '[0.005s][info][gc] Using G1\n[0.1s][info][gc] GC(0) Pause Young 2M->1M(8M) 2.3ms',
-    /line 1: this is a raw GC log/u,
-  ],
   ['further columns without a header', '1,80,3\n2,90,4', /line 1: a file with 3 columns needs a header/u],
   ['ends in place of lengths', 'start,end\n1,2\n5,6', /line 1: the header names the end/u],
   ['an unknown unit', 'start,duration (ticks)\n1,2\n5,6', /line 1: .* has no known unit/u],

@@ -1,12 +1,16 @@
-/** Finds the two columns of a file of pauses, and their units, by the words of its header. */
+/** Chooses the columns of a table of pauses, and their units, by the names in its header. */
+import { columnNameOf, type ColumnName, type Role } from './column-name.js';
+import { isValue } from './fields.js';
 import { quoted, UnreadablePauses } from './unreadable.js';
-import { unitMsOf } from './values.js';
+import { parseTimestamp, unitMsOf } from './values.js';
 
-/** One of the two columns that a file of pauses needs. */
-interface Column {
+/** One of the two columns that a table of pauses needs. */
+export interface Column {
   readonly index: number;
   /** The unit that the header names, in ms. */
   readonly unitMs?: number | undefined;
+  /** The refusal of a number that has no unit of its own. Timestamps and values such as `80ms` need no header. */
+  readonly unitError?: UnreadablePauses | undefined;
 }
 
 /** The columns with the start and the length of each pause. */
@@ -17,66 +21,119 @@ export interface Columns {
   readonly unitIndex?: number | undefined;
 }
 
-/** The first pattern that matches a name decides its role. Of two columns with one role, the earlier pattern wins. */
-const namePatterns: readonly (readonly [role: keyof Columns | 'end', words: RegExp])[] = [
-  ['end', /\b(?:end|ended|ende|fin|finish|finished|until|resumed?)\b|^(?:to|stop)\b(?! the world)/u],
-  ['length', /\b(?:duration|dur|length|len|lasted|took)\b/u],
-  ['start', /\b(?:start|started|starttime|begin|began|when|from)\b/u],
-  ['start', /\b(?:timestamp|ts|datetime|at)\b/u],
-  ['length', /^(?:(?:gc|stw|paused?|stall|stalled|freeze|blocked|flush|fsync) ?)+time$/u],
-  ['length', /\b(?:paused?|stall|stalled|stw|freeze|blocked|lag|latency|delay)$/u],
-  ['start', /\b(?:time|uptime|date|t|offset)\b/u],
-  ['length', /\belapsed\b/u],
-];
+interface Candidate extends ColumnName {
+  readonly index: number;
+  /** The field of this column in the first row. */
+  readonly sample: string;
+}
+
+/** The unit of a number in each column, unless the file names another. */
+export const defaultUnitsMs: Readonly<Record<Role, number>> = { start: 1000, length: 1 };
+
+const exampleNames = { start: 'start_s', length: 'duration_ms' };
+const pausePattern = /\b(?:paused?|stall|stalled|stw|freeze)\b/u;
 
 /** Whether these fields name both when a pause began and how long it lasted. */
 export function namesBothColumns(fields: readonly string[]): boolean {
-  const roles = new Set(fields.map((field) => nameOf(field).role));
+  if (fields.length < 2) return false;
+  const roles = new Set(fields.map((field) => columnNameOf(field).role));
   return roles.has('start') && roles.has('length');
 }
 
 /**
  * Returns the columns of a header that names both or has only two. Two unknown names stand for start and length.
+ * @param offset Where the header begins in the file.
  * @throws {UnreadablePauses}
  */
-export function columnsOf(fields: readonly string[], offset: number): Columns {
-  const names = fields.flatMap((text, index) => (text === '' ? [] : { ...nameOf(text), text, index }));
-  const refuse = (cause: string): never => {
-    throw new UnreadablePauses(cause, offset);
-  };
-  const [start, length] = (['start', 'length'] as const).map((role) => {
-    const [best, rival] = names.filter((name) => name.role === role).toSorted((a, b) => a.rank - b.rank);
-    if (best !== undefined && best.rank === rival?.rank)
-      refuse(
-        `both ${quoted(best.text)} and ${quoted(rival.text)} could be the ${role} of a pause; rename one`,
-      );
-    return best;
-  });
-  const others = names.filter((name) => name !== start && name !== length);
-  const columnOf = (name = others.shift()): Column => {
-    if (name === undefined || name.role === 'end')
-      return refuse('the header names the end of a pause, but the columns must be its start and its length');
-    return { index: name.index, unitMs: name.unitMs };
-  };
-  const columns = { start: columnOf(start), length: columnOf(length) };
-  const lengthName = fields[columns.length.index] ?? '';
-  if (columns.length.unitMs === undefined && /[([]/u.test(lengthName))
-    refuse(`${quoted(lengthName)} has no known unit, such as ms or s`);
-  return { ...columns, unitIndex: others.find(({ text }) => /^units?$/iu.test(text))?.index };
+export function columnsOf(header: readonly string[], firstRow: readonly string[], offset: number): Columns {
+  const all = header.map((text, index) => ({ ...columnNameOf(text), index, sample: firstRow[index] ?? '' }));
+  const named = all.filter(({ text }) => text !== '');
+  const unitColumns = named.length > 2 ? named.filter(givesUnits) : [];
+  const candidates = named.filter((candidate) => !unitColumns.includes(candidate));
+  const namedStart = bestFor('start', candidates, offset);
+  const namedLength = bestFor('length', candidates, offset);
+  const others = candidates.filter((candidate) => candidate !== namedStart && candidate !== namedLength);
+  const start = columnOf('start', namedStart ?? others.shift(), offset);
+  const length = columnOf('length', namedLength ?? others.shift(), offset);
+
+  const startUnits = unitColumns.find((column) => givesUnitsOf(column, namedStart));
+  const lengthUnits =
+    unitColumns.find((column) => givesUnitsOf(column, namedLength)) ??
+    unitColumns.find((column) => column !== startUnits && column.words.length === 1) ??
+    unitColumns.find((column) => column !== startUnits && length.unitMs === undefined && isAboutTime(column));
+  const unitIndex = lengthUnits?.index;
+  if (startUnits === undefined || unitMsOf(startUnits.sample) === (start.unitMs ?? defaultUnitsMs.start))
+    return { start, length, unitIndex };
+  const cause = `${quoted(startUnits.text)} cannot give the unit of the starts; name it in a header such as start_ms`;
+  return { start: { ...start, unitError: new UnreadablePauses(cause, offset) }, length, unitIndex };
 }
 
-/** Reads names such as `pauseMs`, `start_time` and `Duration (s)`. */
-function nameOf(field: string): { role: string | undefined; rank: number; unitMs: number | undefined } {
-  const words: string[] =
-    field
-      .replaceAll(/(?<=[a-z])(?=[A-Z])/gu, ' ')
-      .toLowerCase()
-      .match(/[\p{L}\uFFFD]+/gu) ?? [];
-  // A short word in another place than the last is rarely a unit, as in `min_pause`.
-  const unit = words.findLast(
-    (word, at) => unitMsOf(word) !== undefined && (at === words.length - 1 || !/^(?:.|min)$/u.test(word)),
+function givesUnits({ text, words, sample }: Candidate): boolean {
+  if (/^units?$/iu.test(text)) return true;
+  return /^(?:units?|uom|einheit|unité)$/u.test(words.at(-1) ?? '') && unitMsOf(sample) !== undefined;
+}
+
+/** Whether a column such as `duration_unit` is named after another. */
+function givesUnitsOf(unitColumn: Candidate, column: Candidate | undefined): boolean {
+  return unitColumn.words.slice(0, -1).join(' ') === column?.words.join(' ');
+}
+
+function isAboutTime(unitColumn: Candidate): boolean {
+  return columnNameOf(unitColumn.words.slice(0, -1).join(' ')).isPlain;
+}
+
+function bestFor(role: Role, candidates: readonly Candidate[], offset: number): Candidate | undefined {
+  const suitable = candidates.filter((candidate) => candidate.role === role);
+  const [best] = suitable.toSorted((a, b) => a.rank - b.rank);
+  if (best === undefined || best.fault === 'notTime') return best;
+  const rival = candidates.find((other) => other !== best && isAsPlausible(other, best));
+  if (rival === undefined) return best;
+  const exactName = role === 'start' ? 'start' : 'duration';
+  const fix = best.isExact ? 'rename one' : `name the right one "${exactName}"`;
+  throw new UnreadablePauses(
+    `both ${quoted(best.text)} and ${quoted(rival.text)} could be the ${role} of a pause; ${fix}`,
+    offset,
   );
-  const name = words.filter((word) => word !== unit && word !== 'in').join(' ');
-  const rank = namePatterns.findIndex(([, pattern]) => pattern.test(name));
-  return { role: namePatterns[rank]?.[0], rank, unitMs: unitMsOf(unit ?? '') };
+}
+
+/** A better rank does not settle the choice if the best name may be about something else than a pause. */
+function isAsPlausible(other: Candidate, best: Candidate): boolean {
+  if (other.role === best.role && other.rank === best.rank) return true;
+  if (best.isExact || other.fault === 'notTime') return false;
+  if (other.sample !== '' && !isValue(other.sample)) return false;
+  return best.role === 'start' ? rivalsStart(other, best) : rivalsLength(other, best);
+}
+
+/** Nothing shows that `Widgets at start` is a time, so it does not beat `time`. */
+function rivalsStart(other: Candidate, best: Candidate): boolean {
+  if (best.isPlain || best.unitMs !== undefined || parseTimestamp(best.sample) !== null) return false;
+  if (best.words.some((word) => /time|^ts$/u.test(word))) return false;
+  return other.role === 'start' && (other.isPlain || parseTimestamp(other.sample) !== null);
+}
+
+function rivalsLength(other: Candidate, best: Candidate): boolean {
+  const bestPhrase = best.words.join(' ');
+  const otherPhrase = other.words.join(' ');
+  const otherNamesPause = pausePattern.test(otherPhrase);
+  if (other.role === undefined) return !best.isPlain && otherNamesPause && other.unitMs !== undefined;
+  // The time that has elapsed is usually that of the whole recording.
+  if (other.role !== 'length' || otherPhrase === 'elapsed') return false;
+  // A bare `length` often counts bytes.
+  if (/^len(?:gth)?$/u.test(bestPhrase)) return best.unitMs === undefined;
+  if (!best.isPlain) return other.isPlain || otherNamesPause || !pausePattern.test(bestPhrase);
+  // A collection may run concurrently, so `gc_duration` does not beat `pause`.
+  return best.words.includes('gc') && !pausePattern.test(bestPhrase) && other.isPlain && otherNamesPause;
+}
+
+function columnOf(role: Role, candidate: Candidate | undefined, offset: number): Column {
+  if (candidate === undefined || candidate.role === 'end')
+    throw new UnreadablePauses(
+      'the header names the end of a pause, but the columns must be its start and its length',
+      offset,
+    );
+  const { index, unitMs, fault, text } = candidate;
+  // The brackets of a start usually hold its origin, as in `Time (epoch)`.
+  if (fault === undefined || (role === 'start' && fault === 'unknownBrackets')) return { index, unitMs };
+  const cause = `${quoted(text)} has no known unit of time; give the column of ${role}s a name with its unit, such as ${exampleNames[role]}`;
+  return { index, unitError: new UnreadablePauses(cause, offset) };
 }

@@ -1,28 +1,33 @@
 /** Parses the values of a file of pauses: timestamps, and numbers with a unit and either decimal mark. */
 import { timeUnits } from '../../../base/options/units.js';
-import { quoted, UnreadablePauses } from './unreadable.js';
 
-const unitsMs = new Map([
-  ...Object.entries(timeUnits),
-  ...Object.entries({
-    'ns nsec nano nanos nanosecond nanoseconds': 1e-6,
-    // The micro sign of a file in Windows-1252 is decoded as the replacement character.
-    'us µs μs \uFFFDs usec usecs micro micros microsecond microseconds': 1e-3,
-    'msec msecs milli millis millisecond milliseconds': 1,
-    'sec secs second seconds sek sekunden secondes segundos': 1000,
-    'mins minute minutes': 60_000,
-    'hour hours': 3_600_000,
-    'day days': 86_400_000,
-  }).flatMap(([words, ms]) => words.split(' ').map((word) => [word, ms] as const)),
-]);
+/** The length of each unit in ms, by its further names. */
+const unitsMsByNames = {
+  'ns nsec nsecs nano nanos nanosec nanosecs nanosecond nanoseconds nanosekunden nanosecondes': 1e-6,
+  // The micro sign of a file in Windows-1252 is decoded as the replacement character.
+  'us µs μs \uFFFDs usec usecs µsec μsec micro micros microsec microsecs microsecond microseconds': 1e-3,
+  'mikrosekunden microsecondes microsegundos': 1e-3,
+  'msec msecs milli millis millisec millisecs millisecond milliseconds': 1,
+  'millisekunden millisecondes milisegundos': 1,
+  'sec secs second seconds sek sekunde sekunden seconde secondes secondi segundos': 1000,
+  'mins minute minutes minuten': 60_000,
+  'hour hours hrs stunden heures': 3_600_000,
+  'day days': 86_400_000,
+};
 
-const symbolsByMs = new Map(
-  ['ns', 'µs', 'ms', 's', 'min', 'h', 'd'].map((symbol) => [unitMsOf(symbol), symbol]),
-);
+const unitsMs = new Map(Object.entries(timeUnits));
+for (const [names, ms] of Object.entries(unitsMsByNames)) {
+  for (const name of names.split(' ')) unitsMs.set(name, ms);
+}
 
 /** Returns the length of a unit in ms, or undefined if the word is no unit of time. */
 export function unitMsOf(word: string): number | undefined {
   return unitsMs.get(word.toLowerCase());
+}
+
+/** Returns the symbol of the unit that lasts this many ms, or null if there is none. */
+export function unitSymbolOf(unitMs: number): string | null {
+  return ['ns', 'µs', 'ms', 's', 'min', 'h', 'd'].find((symbol) => unitMsOf(symbol) === unitMs) ?? null;
 }
 
 const isoTimestamp =
@@ -40,15 +45,22 @@ export function parseTimestamp(text: string): { readonly ms: number; readonly ha
   return { ms: midnight.getTime() + 1000 * seconds, hasZone: match[8] !== undefined };
 }
 
-type Mark = '.' | ',';
+/** A decimal mark. */
+export type Mark = '.' | ',';
 
 interface Amount {
   readonly value: number;
   readonly unitMs: number | undefined;
+  /** The decimal mark that the number has, or that its groups of thousands imply. */
   readonly decimalMark: Mark | undefined;
   /** Whether the decimal mark could also separate thousands, as in `1,500`. */
   readonly isAmbiguous: boolean;
 }
+
+const decimalMarksByGroupMark = new Map<string | undefined, Mark>([
+  ['.', ','],
+  [',', '.'],
+]);
 
 /** The plain digits come before the grouped ones, so a single mark is first taken for the decimal mark. */
 const amountPattern =
@@ -67,71 +79,7 @@ export function parseAmount(text: string): Amount | null {
   return {
     value: sign === '' || sign === '+' ? size : -size,
     unitMs,
-    decimalMark: decimalMark as Mark | undefined,
+    decimalMark: (decimalMark as Mark | undefined) ?? decimalMarksByGroupMark.get(groupMark),
     isAmbiguous: fraction.length === 3 && exponent === '' && /^[1-9]\d{0,2}$/u.test(whole),
   };
-}
-
-/** Collects the numbers of one column. Whether `1.500` is 1.5 or 1500 follows from the column's other values. */
-export class AmountColumn {
-  readonly #valuesMs: number[] = [];
-  readonly #unitMs: number;
-  readonly #usedUnitsMs = new Set<number>();
-  /** The marks that some value has clearly used as a decimal mark. */
-  readonly #decimalMarks = new Set<Mark>();
-  /** The rows that are ambiguous with each mark, and the first of their values. */
-  readonly #ambiguous = new Map<
-    Mark,
-    { readonly rows: number[]; readonly text: string; readonly offset: number }
-  >();
-
-  /** @param unitMs The unit of a value that names none. */
-  constructor(unitMs: number) {
-    this.#unitMs = unitMs;
-  }
-
-  /** Adds a value, and returns it in ms. Returns null if the text is no number. */
-  add(text: string, offset: number): number | null {
-    const amount = parseAmount(text);
-    if (amount === null) return null;
-    const { value, unitMs = this.#unitMs, decimalMark, isAmbiguous } = amount;
-    if (decimalMark !== undefined && isAmbiguous) {
-      if (!this.#ambiguous.has(decimalMark)) this.#ambiguous.set(decimalMark, { rows: [], text, offset });
-      this.#ambiguous.get(decimalMark)?.rows.push(this.#valuesMs.length);
-    } else if (decimalMark !== undefined) this.#decimalMarks.add(decimalMark);
-    this.#usedUnitsMs.add(unitMs);
-    this.#valuesMs.push(value * unitMs);
-    return value * unitMs;
-  }
-
-  /** The symbol of the unit that all values have, or null if they differ. */
-  get unit(): string | null {
-    const [unitMs = this.#unitMs, otherUnitMs] = this.#usedUnitsMs;
-    if (otherUnitMs !== undefined) return null;
-    return symbolsByMs.get(unitMs) ?? null;
-  }
-
-  /** Whether every value is ambiguous with this mark, as in a column with a fixed number of three decimals. */
-  hasOnly(mark: Mark): boolean {
-    return this.#ambiguous.get(mark)?.rows.length === this.#valuesMs.length;
-  }
-
-  /**
-   * Returns the values in ms. Call it once.
-   * @param usualMark The decimal mark of a column in which no value shows one clearly.
-   * @throws {UnreadablePauses}
-   */
-  finish(usualMark: Mark): number[] {
-    const known = this.#decimalMarks;
-    for (const [mark, { rows, text, offset }] of this.#ambiguous) {
-      if (known.has(mark) || (known.size === 0 && mark === usualMark)) continue;
-      if (known.size === 0)
-        throw new UnreadablePauses(
-          `${quoted(text)} is ambiguous; write ${text.replace(mark, '')} or ${text.replace(mark, usualMark)}`,
-          offset,
-        );
-      for (const row of rows) this.#valuesMs[row] = 1000 * (this.#valuesMs[row] as number);
-    }
-    return this.#valuesMs;
-  }
 }

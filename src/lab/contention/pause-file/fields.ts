@@ -1,0 +1,93 @@
+/** Splits a line of a table of pauses into its fields. */
+import { parse } from '../../../base/libraries/papaparse.cjs';
+import { parseAmount, parseTimestamp, unitMsOf } from './values.js';
+
+/** A line of the file, or the beginning of a very long one. */
+export interface Line {
+  readonly text: string;
+  /** Where the line begins in the file. */
+  readonly offset: number;
+}
+
+/** Matches the mark at the beginning of a comment. */
+export const commentPattern: RegExp = /^\s*(?:#+|\/\/)/u;
+/** Matches a line that only separates others, as below the header of a Markdown table. */
+export const rulePattern: RegExp = /^[\s|:+]*[-=]{2}[-=\s|:+]*$/u;
+
+/** This many characters suffice to tell a title, a header and a row apart. */
+const maxLineLength = 10_000;
+
+/** Returns the line that begins at this position, and the position of the next. */
+export function lineFrom(text: string, offset: number): Line & { readonly nextOffset: number } {
+  const lineFeedAt = text.indexOf('\n', offset);
+  const end = lineFeedAt < 0 ? text.length : lineFeedAt;
+  return { text: text.slice(offset, Math.min(end, offset + maxLineLength)), offset, nextOffset: end + 1 };
+}
+
+/** Returns the fields of a line. A header may be a comment, so the mark of a comment is dropped. */
+export function split({ text }: Line, delimiter: string): string[] {
+  const { data } = parse<string[]>(text.replace(commentPattern, ''), { delimiter, newline: '\n' });
+  return tidyFields(data[0] ?? [], delimiter);
+}
+
+/** Counts the fields that are not empty. */
+export function widthOf(line: Line, delimiter: string): number {
+  return split(line, delimiter).filter((field) => field !== '').length;
+}
+
+/** Whether a line is a comment. */
+export function isComment({ text }: Line): boolean {
+  return commentPattern.test(text);
+}
+
+/** Whether a line may be a row, if only a mistyped one. */
+export function resemblesRow(line: Line, delimiter: string): boolean {
+  if (isComment(line)) return false;
+  const [first = '', ...others] = split(line, delimiter).filter((field) => field !== '');
+  if (others.length === 0) return isValue(first);
+  if (others.length === 1 && /^[-+.]?\d/u.test(first)) return true;
+  // The words of a title have spaces between them, and may include numbers.
+  return delimiter !== ' ' && [first, ...others].some(isValue);
+}
+
+/** Trims the fields of a row, and drops a comment and empty fields at its end. */
+export function tidyFields(rawFields: readonly string[], delimiter: string): string[] {
+  const isSpaced = delimiter === ' ';
+  // A number sign in a text, as in `GC #3`, begins no comment.
+  const commentStart = isSpaced ? /^#/u : /#(?<=\d\p{L}*\s+#)/u;
+  const pieces = isSpaced ? rawFields.flatMap((field) => field.split('\t')) : rawFields;
+  const fields: string[] = [];
+  for (const piece of pieces) {
+    const commentAt = piece.includes('#') ? piece.search(commentStart) : -1;
+    const uncommented = commentAt < 0 ? piece : piece.slice(0, commentAt);
+    const field = uncommented.trim().replace(/^(["'])(.*)\1$/u, '$2');
+    if (isSpaced && continues(fields.at(-1), field)) fields.push(`${fields.pop()} ${field}`);
+    else if (!isSpaced || field !== '') fields.push(field);
+    if (commentAt >= 0) break;
+  }
+  while (fields.at(-1) === '') fields.pop();
+  return fields;
+}
+
+/**
+ * Whether a word belongs to the previous field although a space separates them: a unit, a time of day, a zone, or the
+ * second word of a name.
+ */
+function continues(previous: string | undefined, word: string): boolean {
+  if (previous === undefined) return false;
+  if (/^[([].*[)\]]$|^\d\d?:\d\d|^(?:UTC|GMT|%)$/u.test(word)) return true;
+  if (previous.includes(':') && /^[-+]\d\d:?\d\d$/u.test(word)) return true;
+  if (/^(?:start time|pause (?:time|duration|length))/iu.test(`${previous} ${word}`))
+    return !previous.includes(' ');
+  return /\d$/u.test(previous) && unitMsOf(word) !== undefined;
+}
+
+/** A date or a time of day in another format counts too, so that its row is refused for that reason. */
+export function isValue(field: string): boolean {
+  return isReadable(field) || /^\d+[-/.:]\w+[-/.:]\d[-+\d:.,TZ APM]*$/iu.test(field);
+}
+
+/** Whether a field is a number or an ISO 8601 timestamp. */
+export function isReadable(field: string): boolean {
+  return parseAmount(field) !== null || parseTimestamp(field) !== null;
+}

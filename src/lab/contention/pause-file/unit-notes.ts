@@ -1,0 +1,165 @@
+/**
+ * Finds units that a title or a comment gives to a column, as in `# durations in seconds`. Prose is too uncertain to set
+ * a unit, so a note that contradicts the unit in use makes the reader refuse the file.
+ */
+import type { Role } from './column-name.js';
+import { commentPattern, split, type Line } from './fields.js';
+import { defaultUnitsMs, type Columns } from './header.js';
+import { isOtherUnit, withoutSelectors, wordsOf } from './name-unit.js';
+import { quoted, UnreadablePauses } from './unreadable.js';
+import { unitMsOf } from './values.js';
+
+/** What a note can refer to. */
+interface Table extends Columns {
+  readonly width: number;
+  readonly header: readonly string[] | null;
+}
+
+/** `any` stands for a subject such as "all values". */
+type Subject = Role | 'any';
+
+interface Note {
+  readonly subject: Subject;
+  readonly unit: string;
+  readonly line: Line;
+}
+
+const pauseTimePattern = /(?:^| )(?:gc|stw|pause|stall|freeze|flush|fsync|stop|stopped) times?$/u;
+const subjectPatterns: readonly (readonly [subject: Subject, words: RegExp])[] = [
+  ['length', pauseTimePattern],
+  ['start', /(?:^| )(?:start times|starts?|begin|timestamps?|ts|uptime|time|t|zeit)$/u],
+  [
+    'length',
+    /(?:^| )(?:(?:duration|dur|length|pause|stall|freeze|lag|delay|durée)s?|paused|stw|latency|latencies|dauer|pausen)$/u,
+  ],
+  ['any', /(?:^| )(?:times|values?|units?|all|everything|einheit)$/u],
+];
+
+/** A clause ends at a delimiter, at a gap, after a closing bracket or a sentence, and between two units. */
+const clauseBorder = /[,;|\t]\s*|\s{2,}|(?<=[)\]])\s+(?![\s:=])|\.\s|(?<=seconds|\bm?s) and /u;
+const fileNamePattern = /\S+\.(?:log|csv|tsv|txt|json)\b/giu;
+/** A unit that follows one of these words belongs to a setting of the recording. */
+const settingPattern = /^(?:interval|period|threshold|timeout|window|resolution|samples)$/u;
+/** A subject stands at most this many words before its unit. */
+const maxSubjectDistance = 6;
+
+/**
+ * Returns the refusal of bare numbers in this column if the lines give it another unit than the one in use.
+ * @param lines Titles or comments.
+ */
+export function contradictionOf(
+  role: Role,
+  lines: readonly Line[],
+  table: Table,
+): UnreadablePauses | undefined {
+  const allNotes = lines.flatMap((line) => notesOf(line, table));
+  let notes = allNotes.filter(({ subject }) => subject === role);
+  if (notes.length === 0 && role === 'length') notes = allNotes.filter(({ subject }) => subject === 'any');
+  const unitMs = table[role].unitMs ?? defaultUnitsMs[role];
+  const note = notes.find(({ unit }) => unitMsOf(unit) !== unitMs);
+  if (note === undefined) return undefined;
+  return new UnreadablePauses(
+    `${quoted(note.line.text)} gives the ${role}s in ${note.unit}, but is not the header; name the units of all rows in one header, such as start_s,duration_s`,
+    note.line.offset,
+  );
+}
+
+function notesOf(line: Line, table: Table): Note[] {
+  const text = withoutSelectors(line.text.replace(commentPattern, ''));
+  const clauses = clausesOf(text.replaceAll(fileNamePattern, '').replaceAll('"', ''), table);
+  const namesStart = subjectOf(wordsOf(clauses[table.start.index] ?? '').slice(0, 1), table) === 'start';
+  const notes: Note[] = [];
+  for (const [position, clause] of clauses.entries()) {
+    // A line with a clause for each column may be a header with unknown names, or a row of units.
+    const column = clauses.length === table.width ? roleAt(position, table) : undefined;
+    const words = wordsOf(clause);
+    for (const [at, unit] of words.entries()) {
+      if (!isUnit(unit)) continue;
+      const before = words.slice(0, at).filter((word) => word !== 'in');
+      const followsName = at === words.length - 1 && subjectOf(before, table) !== undefined;
+      if (!isStated(unit, clause, followsName)) continue;
+      let subjects: (Subject | undefined)[];
+      if (isOtherUnit(unit)) subjects = [subjectOf(before, table)];
+      else if (words[at + 1] === 'since') subjects = ['start'];
+      else if (before.length === 0) subjects = [column ?? 'any'];
+      // The ending of `node(s)` is a plural, unless the word names a column.
+      else if (unit === 's' && /\p{L}\(s\)/u.test(clause)) subjects = [subjectOf(before, table)];
+      else subjects = nearestSubjectsOf(before, table);
+      if (table.header === null && (namesStart || !isOtherUnit(unit))) subjects[0] ??= column;
+      for (const subject of subjects) if (subject !== undefined) notes.push({ subject, unit, line });
+    }
+  }
+  return notes;
+}
+
+function isUnit(word: string): boolean {
+  return unitMsOf(word) !== undefined || isOtherUnit(word);
+}
+
+/** Single spaces separate clauses only in a line that looks like a header, or has nothing but units. */
+function clausesOf(text: string, { width }: Table): string[] {
+  const clauses = text.split(clauseBorder).filter((clause) => clause.trim() !== '');
+  if (clauses.length > 1) return clauses;
+  const names = split({ text, offset: 0 }, ' ');
+  if (names.length !== width) return clauses;
+  if (names.every(isUnit)) return names;
+  if (/:|\bin\b/u.test(text) || pauseTimePattern.test(wordsOf(text).slice(0, 2).join(' '))) return clauses;
+  return /[_([%]/u.test(text) ? names : clauses;
+}
+
+/**
+ * Whether a word is written as the unit of something, unlike the one in `over 24 hours` or `second run`.
+ * @param unit It has only letters, or is a percent sign.
+ * @param followsName Whether the word follows the name of a column, and ends the clause.
+ */
+function isStated(unit: string, clause: string, followsName: boolean): boolean {
+  const text = clause.trim().toLowerCase();
+  const hasAny = (forms: readonly string[]): boolean => new RegExp(forms.join('|'), 'u').test(text);
+  const quantity = `(?<![\\p{L}\\d])\\d+ ?${unit}(?!\\p{L})`;
+  const countedPlural = String.raw`\d [\p{L} ]*\p{L}\(s\)`;
+  const setting = `${unit}[)\\]]? ?[:=] ?\\d`;
+  if (hasAny([quantity, countedPlural, setting])) return false;
+  if (followsName && text.endsWith(unit)) return true;
+  if (text === unit || unit === '%') return true;
+  const forms = [
+    `[([] ?${unit}\\.? ?[)\\]]`,
+    `\\b(?:in|en) ${unit}(?: ?[^\\p{L}\\d -]| and | since |$)`,
+    `[_/]${unit}$`,
+  ];
+  if (!/^(?:.|min|day|hour)$/u.test(unit))
+    forms.push(`_${unit}(?!\\p{L})`, `(?:\\bare|\\bis|[:=]) ?${unit}$`);
+  // Unlike `us` or `second`, these words have no other meaning.
+  if (/(?:seconds|secs?)$/u.test(unit)) forms.push(`\\bin ${unit}`, `${unit}$`);
+  return hasAny(forms) || new RegExp(`[a-z]${capitalized(unit)}$`, 'u').test(clause);
+}
+
+function capitalized(word: string): string {
+  return word.charAt(0).toUpperCase() + word.slice(1);
+}
+
+/** Returns the column that the last of these words name. */
+function subjectOf(words: readonly string[], table: Table): Subject | undefined {
+  const phrase = words.slice(-2).join(' ');
+  const position = table.header?.findIndex((name) => name !== '' && name.toLowerCase() === words.at(-1));
+  const known = subjectPatterns.find(([, pattern]) => pattern.test(phrase));
+  if (position === undefined || position < 0) return known?.[0];
+  if (known?.[0] === 'length' && words.at(-1) === 'time') return 'length';
+  return roleAt(position, table);
+}
+
+/** Finds the subjects of clauses such as `pauses of node A in seconds` and `start and duration in ms`. */
+function nearestSubjectsOf(words: readonly string[], table: Table): (Subject | undefined)[] {
+  for (let end = words.length; end > Math.max(0, words.length - maxSubjectDistance); end -= 1) {
+    if (settingPattern.test(words[end - 1] ?? '')) break;
+    const subject = subjectOf(words.slice(0, end), table);
+    if (subject === undefined) continue;
+    if (words[end - 2] !== 'and') return [subject];
+    return [subject, subjectOf(words.slice(0, end - 2), table)];
+  }
+  return [];
+}
+
+function roleAt(position: number, { start, length }: Columns): Role | undefined {
+  if (position === start.index) return 'start';
+  return position === length.index ? 'length' : undefined;
+}
