@@ -74,6 +74,8 @@ function layoutBelow({ line, names }: Header, above: readonly Line[], row: Line,
   const titles = above.filter((other) => other !== line);
   // A line with unknown names may be a title after all, such as "Pauses in seconds, node A".
   if (!namesBothColumns(names)) titles.push(line);
+  const commentAt = line.text.lastIndexOf(' # ');
+  if (commentAt > 0) titles.push({ text: line.text.slice(commentAt), offset: line.offset });
   const offset = line.offset + line.text.length;
   return { ...columns, delimiter, offset, width: names.length, header: names, titles };
 }

@@ -15,13 +15,17 @@ const selectorPatterns = [
   // Labels: {app="ms-orders"}, app=ms-orders, sum by (le)
   /\{[^{}]*[=:][^{}]*\}?/gu,
   /(?<!\w)\w+=~?(?:"[^"]*"|[^\s,)]+)/gu,
-  /\b(?:by|without|on|ignoring) ?\([^()]*\)/gu,
+  /(?:by|without|on|ignoring)(?<=(?:[)*/]|\b(?:sum|max|min|avg|count|topk)) ?\w+) ?\([^()]*\)/gu,
+  // Strings among the arguments of a function
+  /, ?"(?<=\([^)]{0,200})[^"]*"/gu,
   // Ranges: [5m], [1h:30s], [$__interval], offset 1d
   /\[(?:\d+[a-z]+[\da-z:]*|\$[^\]]*)\]|\boffset \d+[a-z]+/gu,
   // Periods: last 24 hours, time of day
   /(?<!\p{L})(?:last|past|every|each|first|one|this|of)[ _](?:\d+ ?\p{L}+|second|minute|hour|day)(?!\p{L})/giu,
   // Hosts and regions: ms-orders, us-east-1
   /(?<![\w-])(?:ms|us|ns)-(?!pause|stall)\w[\w-]*|(?<!\p{L})us[-_ ](?:east|west|central)/giu,
+  // Brackets that held only one of the above
+  /\(\)|\[\]/gu,
 ];
 /** A number with a unit, as in `lag_5m`, is a window or a threshold. */
 const quantityPattern = /(?<![\p{L}\d.])\d[\d.]* ?(\p{L}+|%)/gu;
@@ -66,12 +70,17 @@ export function nameUnitOf(name: string): NameUnit {
   return { words, unitMs, fault: /[([]/u.test(text) ? 'unknownBrackets' : undefined };
 }
 
-/** Removes labels, ranges and periods from a name or a title. Only a label named `unit` leaves its value. */
+/** Removes labels, ranges and periods from a name or a title. A label such as `unit="s"` leaves its value. */
 export function withoutSelectors(text: string): string {
   let rest = text;
   for (const pattern of selectorPatterns) rest = rest.replaceAll(pattern, '');
-  const labeledUnit = /\bunits?="?(\p{L}+)/iu.exec(text)?.[1];
-  return labeledUnit === undefined ? rest : `${rest} (${labeledUnit})`;
+  const labeledUnit = /\b(?:units?|duration)="?([\p{L}.-]+)/iu.exec(text)?.[1] ?? '';
+  return isUnit(labeledUnit) ? `${rest} (${labeledUnit})` : rest;
+}
+
+/** Whether a word is a unit of time or of anything else. */
+export function isUnit(word: string): boolean {
+  return unitMsOf(word) !== undefined || isOtherUnit(word);
 }
 
 /** Whether a word is a unit of something else than time, such as `MB`, or a time of unknown length, such as `ticks`. */
@@ -88,8 +97,11 @@ export function wordsOf(text: string): string[] {
     .replaceAll(/(?<!\p{L})(milli|micro|nano|[muµn])[ _-](?=s(?:ecs?|econds?)?(?!\p{L}))/gu, '$1')
     // The count of a histogram does not have the unit of its metric.
     .replaceAll(/_\p{L}*seconds_count/gu, '_count')
-    // Neither `node's` nor `k8s` ends with a unit.
-    .replaceAll(/(?<=\p{L})['’]s|(?<=k\d)s/gu, '');
+    // The words `node's`, `k8s`, `max5m` and `s3` have no unit, but `p99s` has.
+    .replaceAll(
+      /(?<=\p{L})['’]s|(?<=\p{L}\d{1,3})(?:[mhd]|(?<!p\d+)s)(?!\p{L})|(?<!\p{L})(?:[smhd]|[nu]s)(?=\d)/gu,
+      '',
+    );
   const words: string[] = [];
   for (const word of spaced.match(/[\p{L}\uFFFD]+|[%/]/gu) ?? []) {
     const previous = words.at(-1) ?? '';
@@ -103,7 +115,7 @@ export function wordsOf(text: string): string[] {
 
 /** A slash makes a rate of a unit or a plural, as in `requests/s`. After another word it gives the unit, as in `t/s`. */
 function isRateOf(word: string): boolean {
-  return unitMsOf(word) !== undefined || isOtherUnit(word) || /^(?:req|msg|(?!temps).{3,}s)$/u.test(word);
+  return isUnit(word) || /^(?:req|msg|(?!temps).{3,}s)$/u.test(word);
 }
 
 function bracketedUnits(text: string): string[] | null {

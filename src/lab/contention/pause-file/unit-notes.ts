@@ -5,7 +5,7 @@
 import type { Role } from './column-name.js';
 import { commentPattern, split, type Line } from './fields.js';
 import { defaultUnitsMs, type Columns } from './header.js';
-import { isOtherUnit, withoutSelectors, wordsOf } from './name-unit.js';
+import { isOtherUnit, isUnit, withoutSelectors, wordsOf } from './name-unit.js';
 import { quoted, UnreadablePauses } from './unreadable.js';
 import { unitMsOf } from './values.js';
 
@@ -90,10 +90,6 @@ function notesOf(line: Line, table: Table): Note[] {
     }
   }
   return notes;
-}
-
-function isUnit(word: string): boolean {
-  return unitMsOf(word) !== undefined || isOtherUnit(word);
 }
 
 /** Single spaces separate clauses only in a line that looks like a header, or has nothing but units. */
