@@ -16,6 +16,8 @@ export const rulePattern: RegExp = /^[\s|:+]*[-=]{2}[-=\s|:+]*$/u;
 
 /** This many characters suffice to tell a title, a header and a row apart. */
 const maxLineLength = 10_000;
+/** The search for a header splits every line above each line that may be a row. */
+const fieldsByLine = new WeakMap<Line, Map<string, readonly string[]>>();
 
 /** Returns the line that begins at this position, and the position of the next. */
 export function lineFrom(text: string, offset: number): Line & { readonly nextOffset: number } {
@@ -25,9 +27,16 @@ export function lineFrom(text: string, offset: number): Line & { readonly nextOf
 }
 
 /** Returns the fields of a line. A header may be a comment, so the mark of a comment is dropped. */
-export function split({ text }: Line, delimiter: string): string[] {
-  const { data } = parse<string[]>(text.replace(commentPattern, ''), { delimiter, newline: '\n' });
-  return tidyFields(data[0] ?? [], delimiter);
+export function split(line: Line, delimiter: string): readonly string[] {
+  const byDelimiter = fieldsByLine.get(line) ?? new Map<string, readonly string[]>();
+  fieldsByLine.set(line, byDelimiter);
+  let fields = byDelimiter.get(delimiter);
+  if (fields === undefined) {
+    const { data } = parse<string[]>(line.text.replace(commentPattern, ''), { delimiter, newline: '\n' });
+    fields = tidyFields(data[0] ?? [], delimiter);
+    byDelimiter.set(delimiter, fields);
+  }
+  return fields;
 }
 
 /** Counts the fields that are not empty. */

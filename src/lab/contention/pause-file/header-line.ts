@@ -41,7 +41,7 @@ function isSetting(name: string): boolean {
   return key !== undefined && columnNameOf(key).role !== undefined;
 }
 
-function namesOf(line: Line, row: Line, delimiter: string): string[] {
+function namesOf(line: Line, row: Line, delimiter: string): readonly string[] {
   if (delimiter !== ' ') return split(line, delimiter);
   const names = split(line, ' ');
   const values = split(row, ' ');
@@ -55,7 +55,9 @@ function namesOf(line: Line, row: Line, delimiter: string): string[] {
   const differs = aligned.length !== names.length || aligned.includes('#');
   if (differs && aligned.length === values.length && namesBothColumns(aligned)) return aligned;
   // The line has another delimiter than the rows.
-  return /[;|,]\S/u.test(withoutSelectors(line.text)) ? [line.text] : names;
+  const otherDelimiter = /[;|,]\S/u;
+  if (otherDelimiter.test(line.text) && otherDelimiter.test(withoutSelectors(line.text))) return [line.text];
+  return names;
 }
 
 /** Whether two unknown names are rather the words of a title. */
@@ -79,10 +81,10 @@ export function pairOfNamesAmong(above: readonly Line[]): Header | undefined {
   return undefined;
 }
 
-function pairOfNames(line: Line): string[] | undefined {
+function pairOfNames(line: Line): readonly string[] | undefined {
   const text = line.text.replace(commentPattern, '').trim();
   if (/: +\d/u.test(text)) return undefined;
-  const splits = ['\t', ';', '|', ','].map((delimiter) =>
+  const splits: (readonly string[])[] = ['\t', ';', '|', ','].map((delimiter) =>
     split(line, delimiter).filter((name) => name !== ''),
   );
   splits.push(text.split(/\s{2,}/u), text.split(/(?<=[)\]}]) (?![([{])/u));

@@ -37,11 +37,13 @@ const subjectPatterns: readonly (readonly [subject: Subject, words: RegExp])[] =
 
 /** A clause ends at a delimiter, at a gap, after a closing bracket or a sentence, and between two units. */
 const clauseBorder = /[,;|\t]\s*|\s{2,}|(?<=[)\]])\s+(?![\s:=])|\.\s|(?<=seconds|\bm?s) and /u;
-const fileNamePattern = /\S+\.(?:log|csv|tsv|txt|json)\b/giu;
+const fileNamePattern = /(?<!\S)\S+\.(?:log|csv|tsv|txt|json)\b/giu;
 /** A unit that follows one of these words belongs to a setting of the recording. */
 const settingPattern = /^(?:interval|period|threshold|timeout|window|resolution|samples)$/u;
 /** A subject stands at most this many words before its unit. */
 const maxSubjectDistance = 6;
+/** The time to search a line grows with the square of its length. */
+const maxNoteLength = 500;
 
 /**
  * Returns the refusal of bare numbers in this column if the lines give it another unit than the one in use.
@@ -65,7 +67,7 @@ export function contradictionOf(
 }
 
 function notesOf(line: Line, table: Table): Note[] {
-  const text = withoutSelectors(line.text.replace(commentPattern, ''));
+  const text = withoutSelectors(line.text.replace(commentPattern, '')).slice(0, maxNoteLength);
   const clauses = clausesOf(text.replaceAll(fileNamePattern, '').replaceAll('"', ''), table);
   const namesStart = subjectOf(wordsOf(clauses[table.start.index] ?? '').slice(0, 1), table) === 'start';
   const notes: Note[] = [];
@@ -93,7 +95,7 @@ function notesOf(line: Line, table: Table): Note[] {
 }
 
 /** Single spaces separate clauses only in a line that looks like a header, or has nothing but units. */
-function clausesOf(text: string, { width }: Table): string[] {
+function clausesOf(text: string, { width }: Table): readonly string[] {
   const clauses = text.split(clauseBorder).filter((clause) => clause.trim() !== '');
   if (clauses.length > 1) return clauses;
   const names = split({ text, offset: 0 }, ' ');
