@@ -31,6 +31,11 @@ for (const [name, unit] of [
   ['durationMilliSeconds', 'ms'],
   ['DURATIONus', 'µs'],
   ['99% latency', 'ms'],
+  ['pause node-d', 'ms'],
+  ['pause node-s', 'ms'],
+  ['Node 1 seconds', 's'],
+  ['duration_h', 'h'],
+  ['Duur in seconden', 's'],
 ] as const)
   test(`the lengths in a column named ${name} are in ${unit}`, (t) => {
     t.like(parseRows(tableWithLengthName(name)), { lengthColumn: name, lengthUnit: unit });
@@ -57,6 +62,14 @@ for (const [form, text] of Object.entries({
   'aligned names and row numbers': '#   start   GC pause (s)\n1   10   2',
   'a title that passes for a header': 'Pauses, last hour\n10,2000',
   'a comment that confirms the default units': '# times in seconds, durations in ms\n10,2000',
+  'a period in words in its title': '# pauses, sampled every five seconds\n10,2000',
+  'a threshold and a period in its title': 'Pauses above 20 ms in 24 h\n# sampled every 5 s\n10,2000',
+  'a unit for one kind of times': '# all safepoint times in ms\n10,2000',
+  'a comment on the starts after its header': 'start,duration # start in seconds\n10,2000',
+  'a comment on both columns after its header': 'start,duration # start and duration in seconds\n10,2',
+  'a title of two words and a unit': '# Safepoint times (ms)\n10,2000',
+  'starts named id': 'id,duration\n10,2000',
+  'Spanish names in the opposite order': 'Duración (ms);Inicio (s)\n2000;10',
   'a header that overrides its title': 'Pauses in minutes\nstart,duration_s\n10,2',
   'values that override a doubtful unit': '# pauses in seconds\ntime,max(lag[5m])\n10,2 s',
 }))
@@ -76,6 +89,11 @@ for (const [form, text, line, message] of [
   ],
   ['a rate in place of lengths', 'time,requests/s\n10,2', 1, /has no known unit of time/u],
   ['one unit for both columns', '# start and duration in ms\n10,2', 1, /starts in ms/u],
+  ['one unit for all times', '# all times in ms\n10,2', 1, /starts in ms/u],
+  ['one unit for all values', 'All values are in ms\nstart,duration\n10,2', 1, /starts in ms/u],
+  ['a letter that may be no unit', 'time,pause orders-d\n10,2', 1, /has no known unit/u],
+  ['a letter for a name', 't,d\n10,2', 1, /"d" has no known unit/u],
+  ['an unclear order of its columns', '# GC pause time, start time\n10 2\n20 3', 1, /which column/u],
   ['a title that names the lengths', '# Stall time (s)\n10,2', 1, /lengths in s/u],
   ['a unit in a comment after its header', 'start duration # seconds\n10 2', 1, /lengths in seconds/u],
   ['a range but no unit', 'time,lag_5m\n10,2', 1, /"lag_5m" has no known unit/u],
@@ -96,6 +114,12 @@ for (const [form, text, line, message] of [
     const error = t.throws(() => parseRows(text), { instanceOf: UnreadablePauses, message });
     t.is(lineAt(text, Number(error.offset)), line);
   });
+
+test('the rising column has the starts if a comment in another dialect names the lengths first', (t) => {
+  const pauses = { startsMs: [10_000, 20_000], lengthsMs: [80, 30] };
+  t.like(parseRows('# GC pause time, start time\n10 80\n20 30'), pauses);
+  t.like(parseRows('# GC pause time, start time\n80 10\n30 20'), pauses);
+});
 
 test('a decimal mark that one column shows clearly holds for the other', (t) => {
   t.deepEqual(parseRows('10,5\t1.500\n20\t80').lengthsMs, [1500, 80]);

@@ -25,7 +25,7 @@ const namePatterns: readonly (readonly [role: Role | 'end', words: RegExp])[] = 
   ['length', /^(?:(?:gc|stw|paused?|stall|stalled|freeze|blocked|flush|fsync) ?)+time$/u],
   ['length', /\b(?:paused?|stall|stalled|stw|freeze|blocked|lag|latency|delay)$/u],
   ['start', /\b(?:time|uptime|date|t|offset)\b/u],
-  ['length', /\b(?:elapsed|dauer)\b/u],
+  ['length', /\b(?:elapsed|dauer|duur|durata|duración|duração)\b/u],
 ];
 
 const plainWords = new Set(

@@ -2,7 +2,7 @@
 import { columnNameOf } from './column-name.js';
 import { commentPattern, isComment, isValue, resemblesRow, split, widthOf, type Line } from './fields.js';
 import { namesBothColumns } from './header.js';
-import { withoutSelectors } from './name-unit.js';
+import { nameUnitOf, withoutSelectors } from './name-unit.js';
 import { unitMsOf } from './values.js';
 
 /** A line that names the columns. */
@@ -42,7 +42,7 @@ function isSetting(name: string): boolean {
 }
 
 function namesOf(line: Line, row: Line, delimiter: string): readonly string[] {
-  if (delimiter !== ' ') return split(line, delimiter);
+  if (delimiter !== ' ') return withoutForeignComment(split(line, delimiter));
   const names = split(line, ' ');
   const values = split(row, ' ');
   // Between aligned names, a gap tells the columns apart, so a name may have several words.
@@ -58,6 +58,19 @@ function namesOf(line: Line, row: Line, delimiter: string): readonly string[] {
   const otherDelimiter = /[;|,]\S/u;
   if (otherDelimiter.test(line.text) && otherDelimiter.test(withoutSelectors(line.text))) return [line.text];
   return names;
+}
+
+/** A comment after the last name gives that column its unit, unless it is only about another column. */
+function withoutForeignComment(names: readonly string[]): readonly string[] {
+  const [name = '', comment] = (names.at(-1) ?? '').split(/\s#/u);
+  if (comment === undefined) return names;
+  const others = names.slice(0, -1);
+  const { words } = nameUnitOf(comment);
+  const isMentioned = (text: string): boolean => nameUnitOf(text).words.some((word) => words.includes(word));
+  if (isMentioned(name)) return names;
+  const isAboutStarts =
+    columnNameOf(name).role !== 'start' && /\b(?:starts?|timestamps?|since)\b/iu.test(comment);
+  return isAboutStarts || others.some(isMentioned) ? [...others, name.trim()] : names;
 }
 
 /** Whether two unknown names are rather the words of a title. */

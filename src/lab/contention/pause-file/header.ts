@@ -132,8 +132,9 @@ function columnOf(role: Role, candidate: Candidate | undefined, offset: number):
       offset,
     );
   const { index, unitMs, fault, text } = candidate;
-  // The brackets of a start usually hold its origin, as in `Time (epoch)`.
-  if (fault === undefined || (role === 'start' && fault === 'unknownBrackets')) return { index, unitMs };
+  // Starts may have an origin, as in `Time (epoch)`, may be in hours, and may identify their rows.
+  const suitsStart = fault === 'unknownBrackets' || fault === 'strayLetter' || text.toLowerCase() === 'id';
+  if (fault === undefined || (role === 'start' && suitsStart)) return { index, unitMs };
   const cause = `${quoted(text)} has no known unit of time; give the column of ${role}s a name with its unit, such as ${exampleNames[role]}`;
   return { index, unitError: new UnreadablePauses(cause, offset) };
 }

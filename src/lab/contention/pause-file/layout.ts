@@ -1,4 +1,5 @@
 /** Finds the table in the text of a file of pauses: its delimiter, its header and its first row. */
+import { columnNameOf } from './column-name.js';
 import {
   isComment,
   isReadable,
@@ -13,6 +14,7 @@ import {
 import { headerAmong, pairOfNamesAmong, type Header } from './header-line.js';
 import { columnsOf, namesBothColumns, type Columns } from './header.js';
 import { quoted, UnreadablePauses } from './unreadable.js';
+import { parseAmount, parseTimestamp } from './values.js';
 
 /** How the rows of a file are written. */
 export interface Layout extends Columns {
@@ -30,6 +32,8 @@ export interface Layout extends Columns {
 const delimiters = ['\t', ';', '|', ',', ' '];
 /** The table must begin within this many lines that are not empty. */
 const maxLeadingLines = 1000;
+/** This many lines show whether a column rises. */
+const maxSampleLines = 100;
 
 /** @throws {UnreadablePauses} */
 export function layoutOf(text: string): Layout {
@@ -39,7 +43,7 @@ export function layoutOf(text: string): Layout {
     const line = lineFrom(text, offset);
     offset = line.nextOffset;
     if (!/[^\s,;|"]/u.test(line.text) || rulePattern.test(line.text)) continue;
-    const layout = isComment(line) ? null : layoutAt(line, above);
+    const layout = isComment(line) ? null : layoutAt(text, line, above);
     if (layout !== null) return layout;
     above.push(line);
   }
@@ -47,7 +51,7 @@ export function layoutOf(text: string): Layout {
 }
 
 /** Returns the layout if the line is a row with two values. The lines above it are then titles, comments or a header. */
-function layoutAt(row: Line, above: readonly Line[]): Layout | null {
+function layoutAt(text: string, row: Line, above: readonly Line[]): Layout | null {
   const fitting = delimiters.filter((delimiter) => hasTwoValues(row, delimiter));
   const pairDelimiters = fitting.filter((delimiter) => widthOf(row, delimiter) === 2);
   const pairDelimiter =
@@ -61,7 +65,10 @@ function layoutAt(row: Line, above: readonly Line[]): Layout | null {
     if (pair?.line === header.line && (delimiter !== pairDelimiter || !namesBothColumns(header.names))) break;
     return layoutBelow(header, above, row, delimiter);
   }
-  if (pairDelimiter !== undefined) return layoutOfPairs(pair, above, row, pairDelimiter);
+  if (pairDelimiter !== undefined) {
+    const isHeader = pair !== undefined && matchesOrderOfRows(pair, text, row, pairDelimiter);
+    return layoutOfPairs(isHeader ? pair : undefined, above, row, pairDelimiter);
+  }
   // A title such as "Pauses of 2 nodes in 2027" has two values too, but begins with a word.
   const [likeliest] = fitting;
   if (likeliest === undefined || !/^\W*\d/u.test(row.text)) return null;
@@ -78,6 +85,41 @@ function layoutBelow({ line, names }: Header, above: readonly Line[], row: Line,
   if (commentAt > 0) titles.push({ text: line.text.slice(commentAt), offset: line.offset });
   const offset = line.offset + line.text.length;
   return { ...columns, delimiter, offset, width: names.length, header: names, titles };
+}
+
+/**
+ * Prose may name the lengths first although the rows do not. The starts are then the column that rises.
+ * @throws {UnreadablePauses}
+ */
+function matchesOrderOfRows({ line, names }: Header, text: string, row: Line, delimiter: string): boolean {
+  const mayBeProse = isComment(line) || line.text.includes(', ');
+  if (!mayBeProse || columnNameOf(names[0] ?? '').role === 'start') return true;
+  const pairs = samplePairs(text, row.offset, delimiter);
+  const firstRises = rises(pairs.map(([first]) => first));
+  const secondRises = rises(pairs.map(([, second]) => second));
+  if (firstRises !== secondRises) return secondRises;
+  throw new UnreadablePauses(
+    `${quoted(line.text)} leaves open which column has the starts; add a header with the delimiter of the rows`,
+    line.offset,
+  );
+}
+
+function samplePairs(text: string, firstOffset: number, delimiter: string): [string, string][] {
+  const pairs: [string, string][] = [];
+  let offset = firstOffset;
+  for (let count = 0; count < maxSampleLines && offset < text.length; count += 1) {
+    const line = lineFrom(text, offset);
+    offset = line.nextOffset;
+    const [first, second] = split(line, delimiter).filter(isReadable);
+    if (!isComment(line) && first !== undefined && second !== undefined) pairs.push([first, second]);
+  }
+  return pairs;
+}
+
+function rises(fields: readonly string[]): boolean {
+  const values = fields.map((field) => parseTimestamp(field)?.ms ?? parseAmount(field)?.value ?? 0);
+  const neverFalls = values.every((value, at) => value >= (values[at - 1] ?? value));
+  return neverFalls && values[0] !== values.at(-1);
 }
 
 /** Returns the layout of rows with two values, above which no header has their delimiter. */

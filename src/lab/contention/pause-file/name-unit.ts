@@ -6,8 +6,8 @@ export interface NameUnit {
   /** The words of the name in lower case, without labels, numbers and the unit of time. */
   readonly words: readonly string[];
   readonly unitMs: number | undefined;
-  /** Why the column may not have the default unit: it holds no times, hints at other units, or has unknown brackets. */
-  readonly fault: 'notTime' | 'unclearUnit' | 'unknownBrackets' | undefined;
+  /** Why the column may not have the default unit: it holds no times, hints at other units, or has a doubtful part. */
+  readonly fault: 'notTime' | 'unclearUnit' | 'unknownBrackets' | 'strayLetter' | undefined;
 }
 
 /** These parts of a name select the data, and say nothing about its unit. */
@@ -21,9 +21,11 @@ const selectorPatterns = [
   // Ranges: [5m], [1h:30s], [$__interval], offset 1d
   /\[(?:\d+[a-z]+[\da-z:]*|\$[^\]]*)\]|\boffset \d+[a-z]+/gu,
   // Periods: last 24 hours, time of day
-  /(?<!\p{L})(?:last|past|every|each|first|one|this|of)[ _](?:\d+ ?\p{L}+|second|minute|hour|day)(?!\p{L})/giu,
+  /(?<!\p{L})(?:last|past|every|each|first|one|this|of)[ _](?:(?:\d+ ?|(?:few|two|five|ten) )\p{L}+|second|minute|hour|day)(?!\p{L})/giu,
   // Hosts and regions: ms-orders, us-east-1
   /(?<![\w-])(?:ms|us|ns)-(?!pause|stall)\w[\w-]*|(?<!\p{L})us[-_ ](?:east|west|central)/giu,
+  // What tells machines apart: Node 1, node-d
+  /(?: \d+(?= )|-\p{L}(?!\p{L}))(?<=(?:node|host|server|replica|worker|pod|instance|jvm)[ -]\w+)/giu,
   // Brackets that held only one of the above
   /\(\)|\[\]/gu,
 ];
@@ -61,7 +63,8 @@ export function nameUnitOf(name: string): NameUnit {
   if (unitsMs.size > 1 || scalingPattern.test(text))
     return { words, unitMs: undefined, fault: 'unclearUnit' };
   const [unitMs] = unitsMs;
-  if (unitMs !== undefined) return { words, unitMs, fault: undefined };
+  if (unitMs !== undefined)
+    return { words, unitMs, fault: endsInStrayLetter(text, units) ? 'strayLetter' : undefined };
   if (measuresNoTime(words)) return { words, unitMs, fault: 'notTime' };
   // A threshold in ms, as in `pause (>10 ms)`, agrees with the default unit of a length.
   if (quantityUnits.length > 0 && quantityUnits.every((unit) => unitMsOf(unit) === 1))
@@ -133,6 +136,13 @@ function unitsAmong(words: readonly string[]): string[] {
   });
   const strongUnits = units.filter((word) => !weakUnitPattern.test(word));
   return strongUnits.length > 0 ? strongUnits : units;
+}
+
+/** Whether a letter such as `d` may be no unit, because it does not follow a word for a time. */
+function endsInStrayLetter(text: string, units: readonly string[]): boolean {
+  if (!units.every((unit) => /^[mhd]$/u.test(unit)) || /[)\]]$/u.test(text)) return false;
+  const previous = wordsOf(text).at(-2) ?? '';
+  return !timeWordPattern.test(previous) && !/^(?:in|length|elapsed|dauer)$/u.test(previous);
 }
 
 function measuresNoTime(words: readonly string[]): boolean {

@@ -15,8 +15,8 @@ interface Table extends Columns {
   readonly header: readonly string[] | null;
 }
 
-/** `any` stands for a subject such as "all values". */
-type Subject = Role | 'any';
+/** `all` stands for both columns, and `any` for a vague subject such as "values", which usually means the lengths. */
+type Subject = Role | 'all' | 'any';
 
 interface Note {
   readonly subject: Subject;
@@ -25,6 +25,8 @@ interface Note {
 }
 
 const pauseTimePattern = /(?:^| )(?:gc|stw|pause|stall|freeze|flush|fsync|stop|stopped) times?$/u;
+const allColumnsPattern =
+  /^(?:times|all|both|everything)(?: are| is)?$|\b(?:all|both) (?:times|values|numbers|columns)\b/u;
 const subjectPatterns: readonly (readonly [subject: Subject, words: RegExp])[] = [
   ['length', pauseTimePattern],
   ['start', /(?:^| )(?:start times|starts?|begin|timestamps?|ts|uptime|time|t|zeit)$/u],
@@ -32,7 +34,7 @@ const subjectPatterns: readonly (readonly [subject: Subject, words: RegExp])[] =
     'length',
     /(?:^| )(?:(?:duration|dur|length|pause|stall|freeze|lag|delay|durée)s?|paused|stw|latency|latencies|dauer|pausen)$/u,
   ],
-  ['any', /(?:^| )(?:times|values?|units?|all|everything|einheit)$/u],
+  ['any', /(?:^| )(?:times|values?|units?|all|einheit)$/u],
 ];
 
 /** A clause ends at a delimiter, at a gap, after a closing bracket or a sentence, and between two units. */
@@ -56,6 +58,7 @@ export function contradictionOf(
 ): UnreadablePauses | undefined {
   const allNotes = lines.flatMap((line) => notesOf(line, table));
   let notes = allNotes.filter(({ subject }) => subject === role);
+  if (notes.length === 0) notes = allNotes.filter(({ subject }) => subject === 'all');
   if (notes.length === 0 && role === 'length') notes = allNotes.filter(({ subject }) => subject === 'any');
   const unitMs = table[role].unitMs ?? defaultUnitsMs[role];
   const note = notes.find(({ unit }) => unitMsOf(unit) !== unitMs);
@@ -83,6 +86,7 @@ function notesOf(line: Line, table: Table): Note[] {
       let subjects: (Subject | undefined)[];
       if (isOtherUnit(unit)) subjects = [subjectOf(before, table)];
       else if (words[at + 1] === 'since') subjects = ['start'];
+      else if (allColumnsPattern.test(before.join(' '))) subjects = ['all'];
       else if (before.length === 0) subjects = [column ?? 'any'];
       // The ending of `node(s)` is a plural, unless the word names a column.
       else if (unit === 's' && /\p{L}\(s\)/u.test(clause)) subjects = [subjectOf(before, table)];
@@ -101,7 +105,8 @@ function clausesOf(text: string, { width }: Table): readonly string[] {
   const names = split({ text, offset: 0 }, ' ');
   if (names.length !== width) return clauses;
   if (names.every(isUnit)) return names;
-  if (/:|\bin\b/u.test(text) || pauseTimePattern.test(wordsOf(text).slice(0, 2).join(' '))) return clauses;
+  if (/:|\b(?:in|times)\b/u.test(text) || pauseTimePattern.test(wordsOf(text).slice(0, 2).join(' ')))
+    return clauses;
   return /[_([%]/u.test(text) ? names : clauses;
 }
 
