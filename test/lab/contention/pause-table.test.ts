@@ -68,6 +68,7 @@ for (const [form, text] of Object.entries({
   'a comment on the starts after its header': 'start,duration # start in seconds\n10,2000',
   'a comment on both columns after its header': 'start,duration # start and duration in seconds\n10,2',
   'a title of two words and a unit': '# Safepoint times (ms)\n10,2000',
+  'aligned names that would join across a gap': 'GC pause   time   load\n2000   10   7',
   'starts named id': 'id,duration\n10,2000',
   'Spanish names in the opposite order': 'Duración (ms);Inicio (s)\n2000;10',
   'a header that overrides its title': 'Pauses in minutes\nstart,duration_s\n10,2',

@@ -52,7 +52,8 @@ function namesOf(line: Line, row: Line, delimiter: string): readonly string[] {
     .split(/\s{2,}|\t/u);
   const hasRowNumbers = /^\s*#\s\s/u.test(line.text) && /^[01]$/u.test(values[0] ?? '');
   if (hasRowNumbers && aligned.length === values.length - 1) aligned.unshift('#');
-  const differs = aligned.length !== names.length || aligned.includes('#');
+  const spansGap = names.some((name) => !line.text.includes(name));
+  const differs = spansGap || aligned.length !== names.length || aligned.includes('#');
   if (differs && aligned.length === values.length && namesBothColumns(aligned)) return aligned;
   // The line has another delimiter than the rows.
   const otherDelimiter = /[;|,]\S/u;
