@@ -1,14 +1,14 @@
-/** The guide's two ways to get a file of pauses: the recorder for Node.js, and the line for the log of a JVM. */
+/** The guide's two ways to get a file of pauses: the recorder for Node.js, and the log of a JVM. */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import test from 'ava';
+import { readResult } from '../../src/lab/result/read.js';
 import { resolveCell } from '../../src/lab/run/cell.js';
 import { testRequiring } from '../support/requirements.js';
 import { writeProgram } from './program.js';
-import { codeBlock } from './readme.js';
 
 const recorder = './node_modules/electorate/examples/record-pauses.js';
 const block =
@@ -98,28 +98,37 @@ const allocating = `public class Service {
   }
 }`;
 
+const command = './node_modules/electorate/dist/src/cli/main.js';
+const replay =
+  'stress --engine simulation --contention stop:gc.log@current-leader --duration 1s --json result.json';
+
 for (const [collector, output] of [
-  ['G1', 'gc:gc.log'],
-  ['G1', 'gc*:gc.log'],
-  ['Parallel', 'gc*:file=gc.log:time,uptime,level,tags'],
+  ['G1', 'gc,safepoint:gc.log::filecount=0'],
+  ['G1', 'gc*:file=gc.log:time,uptime,level,tags'],
+  ['Z', 'gc,safepoint:gc.log::filecount=0'],
+  ['Z', 'gc*:file=gc.log:uptimenanos'],
 ])
   testRequiring('posix', { program: 'javac' }).serial(
-    `the guide's line converts the log that -Xlog:${output} writes with ${collector}`,
-    (t) => {
+    `stress replays the log that -Xlog:${output} writes with ${collector}GC`,
+    async (t) => {
       const cwd = writeProgram(t, { 'Service.java': allocating });
       execFileSync('java', ['-Xmx64m', `-XX:+Use${collector}GC`, `-Xlog:${output}`, 'Service.java'], {
         cwd,
       });
-      execFileSync('sh', ['-c', codeBlock('gc log')], { cwd });
+      const report = execFileSync(process.execPath, [command, ...replay.split(' ')], { cwd, stdio: 'pipe' });
+      t.regex(String(report), /from\sgc\.log\s\(JVM\slog\)/u);
       const log = readFileSync(join(cwd, 'gc.log'), 'utf8');
-      const loggedMs = [...log.matchAll(/Pause .* ([\d.]+)ms$/gmu)].map(([, ms]) => Number(ms));
-      const totalMs = loggedMs.reduce((sum, ms) => sum + ms);
-      const { count = 0, meanMs = 0, longestMs = 0 } = fileIn(cwd, 'gc.csv') ?? {};
-      // The log rounds its times to milliseconds, so pauses in quick succession can overlap and merge.
-      t.true(count > 5 && Math.abs(count * meanMs - totalMs) <= loggedMs.length - count + 0.01);
-      t.true(longestMs >= Math.max(...loggedMs) && longestMs < totalMs);
-      t.throws(() => resolveCell({ engine: 'simulation', contention: `hog:${join(cwd, 'gc.log')}` }), {
-        message: /raw GC log/u,
-      });
+      const pausesMs = [...log.matchAll(/ (?:Pause|\w+ Stall \().* ([\d.]+)ms$/gmu)].map(([, ms]) =>
+        Number(ms),
+      );
+      const safepointsMs = [...log.matchAll(/Total: (\d+) ns/gu)].map(([, ns]) => Number(ns) / 1e6);
+      const loggedMs = [...pausesMs, ...safepointsMs];
+      const { cells } = await readResult(join(cwd, 'result.json'));
+      const [file] = cells.flatMap(({ cell }) => cell.pauseFiles ?? []);
+      const { count = 0, meanMs = 0, longestMs = 0 } = file ?? {};
+      // Stops that overlap merge, and each is rounded to a microsecond.
+      t.true(count > 5 && count <= loggedMs.length);
+      t.true(longestMs >= Math.max(...loggedMs) - 0.001);
+      t.true(count * meanMs <= loggedMs.reduce((sum, ms) => sum + ms + 0.001, 0));
     },
   );

@@ -6,6 +6,7 @@ import { actor } from './actor.js';
 import { faultMoments } from './fault-moments.js';
 import { client } from './client.js';
 import { findings } from './findings.js';
+import { gcLogs } from './gc-logs.js';
 import { machine } from './machine.js';
 import { lease } from './lease.js';
 import type { Mutant, MutantsByFile } from './mutant.js';
@@ -31,6 +32,7 @@ export const mutants: MutantsByFile = merge([
   faultMoments,
   client,
   findings,
+  gcLogs,
   machine,
   lease,
   network,

@@ -19,6 +19,23 @@ export interface PauseFile {
   readonly longestMs: number;
   /** The mean length of a pause, in ms. */
   readonly meanMs: number;
+  /** Whether the file is a table or the log of a JVM. Results of version 1.3.0 lack this field and the following ones. */
+  readonly format?: 'table' | 'jvm' | undefined;
+  /** The name of the table's column of lengths, or null if the table has no header. */
+  readonly lengthColumn?: string | null | undefined;
+  /** The unit in which the table's lengths were read, such as `ms`, or null if its rows have different units. */
+  readonly lengthUnit?: string | null | undefined;
+  /** When the longest pause began, in ms on the file's `clock`. */
+  readonly longestStartMs?: number | undefined;
+  /**
+   * What `longestStartMs` is: a Unix time (`utc`), a timestamp without a zone that was read as UTC (`local`), or the
+   * file's own count of time, such as the uptime of a JVM (`elapsed`).
+   */
+  readonly clock?: 'utc' | 'local' | 'elapsed' | undefined;
+  /** The longest single row or stop, in ms. Present only if overlaps made the longest pause noticeably longer. */
+  readonly longestSingleMs?: number | undefined;
+  /** The longest pause that begins in each of 300 equal intervals of `durationMs`, in ms, or 0 if none does. */
+  readonly maximaMs?: readonly number[] | undefined;
 }
 
 /** The clients that write while elections are measured. */

@@ -1,4 +1,5 @@
 /** A file of pauses: what a simulation needs to replay it, and its description. No side effects. */
+import { hourMs } from '../../../base/options/units.js';
 import { counted, inMs } from '../../../base/text/format.js';
 import type { PauseFile } from '../../model/cell.js';
 
@@ -10,14 +11,43 @@ export interface ReadPauseFile extends PauseFile {
 }
 
 /** Returns the part of a file that a result keeps. */
-export function withoutPauses({ name, digest, count, durationMs, longestMs, meanMs }: PauseFile): PauseFile {
-  return { name, digest, count, durationMs, longestMs, meanMs };
+export function withoutPauses(file: PauseFile): PauseFile {
+  const { startsMs: _startsMs, lengthsMs: _lengthsMs, ...kept } = file as ReadPauseFile;
+  return kept;
 }
 
-/** Repeats what was read, so that a wrong unit shows. */
-export function describePauseFile({ name, count, durationMs, longestMs }: PauseFile): string {
-  const [unit, unitMs] =
-    durationMs < 120_000 ? ['s', 1000] : durationMs < 7_200_000 ? ['min', 60_000] : ['h', 3_600_000];
+/** Repeats what was read, so that a wrong column or unit shows. A result of version 1.3.0 has only the figures. */
+export function describePauseFile(file: PauseFile): string {
+  const { name, count, durationMs, longestMs, longestSingleMs } = file;
+  const { unit, unitMs } = durationUnitOf(durationMs);
   const duration = `${Number((durationMs / unitMs).toPrecision(3))} ${unit}`;
-  return `${counted(count, 'pause')} in ${duration} from ${name}; the longest lasted ${inMs(longestMs)}`;
+  const pauses = `${counted(count, 'pause')} in ${duration} from ${name}${describeSource(file)}`;
+  const longest = `the longest lasted ${inMs(longestMs)}${describeLongestStart(file)}`;
+  if (longestSingleMs === undefined) return `${pauses}; ${longest}`;
+  return `${pauses}; ${longest}, and the longest single stop ${inMs(longestSingleMs)}`;
+}
+
+/** Returns the unit in which reports give the duration of a file. */
+export function durationUnitOf(durationMs: number): { readonly unit: string; readonly unitMs: number } {
+  if (durationMs < 120_000) return { unit: 's', unitMs: 1000 };
+  if (durationMs < 2 * hourMs) return { unit: 'min', unitMs: 60_000 };
+  return { unit: 'h', unitMs: hourMs };
+}
+
+function describeSource({ format, lengthColumn, lengthUnit }: PauseFile): string {
+  if (format === undefined) return '';
+  if (format === 'jvm') return ' (JVM log)';
+  const column = lengthColumn ? `"${lengthColumn}"` : 'lengths';
+  return ` (${column} in ${lengthUnit ?? 'several units'})`;
+}
+
+function describeLongestStart({ longestStartMs, clock }: PauseFile): string {
+  if (longestStartMs === undefined) return '';
+  const date = new Date(longestStartMs);
+  if (clock === 'elapsed' || Number.isNaN(date.getTime())) return `, at ${longestStartMs / 1000} s`;
+  const timestamp = date
+    .toISOString()
+    .replace('T', ' ')
+    .replace(/\.\d+Z$/u, '');
+  return `, at ${timestamp}${clock === 'utc' ? ' UTC' : ''}`;
 }

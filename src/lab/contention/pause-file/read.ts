@@ -1,17 +1,21 @@
-/** Reads the files of pauses that the loads of an experiment name. */
-import { createHash } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+/** Reads the files of pauses that the loads of an experiment name. Each is a table or the log of a JVM. */
+import { statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { messageOf } from '../../../base/errors.js';
-import { decodeText } from '../../../base/files/text-file.js';
 import { refuseOption } from '../../../base/options/option-table.js';
-import { weekMs } from '../../../base/options/units.js';
+import { briefText } from '../../../base/text/plain-text.js';
 import type { Contention } from '../contentions.js';
+import { linesOf, textOf, type SizedFile } from './file-text.js';
+import { scanGcLog } from './gc-log.js';
 import type { ReadPauseFile } from './pause-file.js';
+import type { ListedPauses } from './listed-pauses.js';
 import { lineAt, parseRows, type Rows } from './rows.js';
+import { summarize } from './summary.js';
 import { UnreadablePauses } from './unreadable.js';
 
-const maxMegabytes = 64;
+const maxTableMegabytes = 64;
+const maxLogBytes = 2 ** 30;
+const maxColumnLength = 80;
 
 /** Reads each file once, so that all cases of an experiment get the same pauses even if a recorder is still writing. */
 export class PauseFileReader {
@@ -34,27 +38,23 @@ export class PauseFileReader {
 
 /** @param load The load that names the file, for error messages. */
 function readPauseFile(name: string, load: string): ReadPauseFile {
-  let text = '';
   try {
-    text = decodeText(readBytes(name, load)).replaceAll(/\r\n?/gu, '\n');
-    if (text.includes('\0')) throw new UnreadablePauses('the file is not text; save it as CSV');
-    return fileOf(name, merged(parseRows(text)), load);
+    return summarize(name, readListed(findFile(name, load)), load);
   } catch (error) {
     if (!(error instanceof UnreadablePauses)) throw error;
-    const where = error.offset === null ? '' : `line ${lineAt(text, error.offset)}: `;
-    return refuseOption('contention', load, `to name a file of pauses (${where}${error.message})`);
+    return refuseOption('contention', load, `to name a file of pauses (${error.message})`);
   }
 }
 
-function readBytes(name: string, load: string): Buffer {
+function findFile(name: string, load: string): SizedFile {
   // No shell expands a tilde that follows `hog:`.
   const path = name.replace(/^~(?=[/\\])/u, () => homedir());
   try {
     const stats = statSync(path);
     // A pipe or a device might never end.
     if (!stats.isFile()) throw new Error('it is not a regular file');
-    if (stats.size > maxMegabytes * 2 ** 20) throw new Error(`the file is larger than ${maxMegabytes} MB`);
-    return readFileSync(path);
+    if (stats.size > maxLogBytes) throw new Error('the file is larger than 1 GB; keep only a part of it');
+    return { path, size: stats.size };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw new UnreadablePauses(messageOf(error));
     return refuseOption(
@@ -65,62 +65,43 @@ function readBytes(name: string, load: string): Buffer {
   }
 }
 
-/** The pauses in whole microseconds since the first, so that every format of a file gives the same numbers. */
-interface Pauses {
-  readonly startsUs: number[];
-  readonly endsUs: number[];
+/**
+ * A table may quote a log in a title or a column, and a log may end with figures that the application printed. A file
+ * that can be read as both is therefore a table, unless the log has more lines than the table has rows.
+ */
+function readListed(file: SizedFile): ListedPauses {
+  const log = scanGcLog(linesOf(file));
+  if (log === null) return readTable(file);
+  try {
+    const table = readTable(file);
+    if (table.startsMs.length >= log.lineCount) return table;
+  } catch (error) {
+    if (!(error instanceof UnreadablePauses)) throw error;
+  }
+  if (log.stops instanceof UnreadablePauses) throw log.stops;
+  return log.stops;
 }
 
-/** Sorts the pauses, joins those that overlap, and leaves out those without a length. */
-function merged({ startsMs, lengthsMs }: Rows): Pauses {
-  const startOf = (row: number): number => startsMs[row] as number;
-  const lengthUsOf = (row: number): number => Math.round(1000 * (lengthsMs[row] as number));
-  const rows = [...startsMs.keys()]
-    .filter((row) => lengthUsOf(row) > 0)
-    .toSorted((a, b) => startOf(a) - startOf(b));
-  const { startsUs, endsUs }: Pauses = { startsUs: [], endsUs: [] };
-  for (const row of rows) {
-    const startUs = Math.round(1000 * (startOf(row) - startOf(rows[0] as number)));
-    const lastEndUs = endsUs.at(-1) ?? -Infinity;
-    if (startUs > lastEndUs) startsUs.push(startUs);
-    endsUs[startsUs.length - 1] = Math.max(lastEndUs, startUs + lengthUsOf(row));
+function readTable(file: SizedFile): ListedPauses {
+  if (file.size > maxTableMegabytes * 2 ** 20)
+    throw new UnreadablePauses(
+      `the file is larger than ${maxTableMegabytes} MB, and is not the log of a JVM`,
+    );
+  const text = textOf(file);
+  try {
+    return listedOf(parseRows(text));
+  } catch (error) {
+    if (!(error instanceof UnreadablePauses) || error.offset === null) throw error;
+    throw new UnreadablePauses(`line ${lineAt(text, error.offset)}: ${error.message}`);
   }
-  return { startsUs, endsUs };
 }
 
-function fileOf(name: string, { startsUs, endsUs }: Pauses, load: string): ReadPauseFile {
-  const count = startsUs.length;
-  const spanMs = (endsUs.at(-1) ?? 0) / 1000;
-  if (count === 0) throw new UnreadablePauses('the file lists no pause with a length above 0');
-  if (!(spanMs <= weekMs))
-    throw new UnreadablePauses(
-      `the pauses span ${Math.ceil((7 * spanMs) / weekMs)} days, which is over a week; starts are seconds unless the header names a unit`,
-    );
-  if (count === 1) {
-    const target = load.slice(load.indexOf(':') + 1 + name.length) || '@current-leader';
-    const fixed = `${load.split(':')[0]}:${spanMs}/~${spanMs < 3_600_000 ? '1h' : '1d'}${target}`;
-    throw new UnreadablePauses(
-      `one pause has no rate, and overlapping rows count as one; use a load such as ${fixed}`,
-    );
-  }
-  const lengthsMs = shared(endsUs.map((endUs, at) => (endUs - (startsUs[at] as number)) / 1000));
-  const pausedMs = lengthsMs.reduce((sum, ms) => sum + ms);
-  const meanRestMs = (spanMs - pausedMs) / (count - 1);
-  const startsMs = shared(startsUs.map((us) => meanRestMs + us / 1000));
+function listedOf({ startsMs, lengthsMs, lengthColumn, lengthUnit, clock }: Rows): ListedPauses {
+  const column = lengthColumn === null ? null : briefText(lengthColumn, maxColumnLength);
   return {
-    name,
-    digest: createHash('sha256').update(startsMs).update(lengthsMs).digest('hex').slice(0, 16),
-    count,
-    durationMs: Math.ceil(spanMs + meanRestMs),
-    longestMs: lengthsMs.reduce((longest, ms) => Math.max(longest, ms)),
-    meanMs: pausedMs / count,
     startsMs,
     lengthsMs,
+    source: { format: 'table', lengthColumn: column, lengthUnit },
+    fileTimeOf: (ms) => ({ ms, clock }),
   };
-}
-
-function shared(values: readonly number[]): Float64Array {
-  const array = new Float64Array(new SharedArrayBuffer(values.length * Float64Array.BYTES_PER_ELEMENT));
-  array.set(values);
-  return array;
 }

@@ -1,0 +1,93 @@
+/** Puts the stops of a JVM's log on one time axis, although its uptime begins again after a restart. */
+import type { Stop } from './jvm-line.js';
+import type { FileTime, ListedPauses } from './listed-pauses.js';
+import { UnreadablePauses } from './unreadable.js';
+
+/** A stretch of the log in which one clock runs on. */
+interface Part {
+  /** Where the previous part ends on the common axis. */
+  readonly fromMs: number;
+  /** The end of the first stop, as the log gives it and on the common axis. */
+  readonly firstEnd: FileTime;
+  readonly firstEndMs: number;
+}
+
+const maxStops = 10_000_000;
+/** The lines of different threads step back by about a millisecond. A longer step than this begins a new part. */
+const maxStepBackMs = 1000;
+/** The log does not say how long a JVM was down. This rest keeps the stops of two parts from merging. */
+const restBetweenPartsMs = 1000;
+
+/** Collects stops in the order of the log. */
+export class StopTimeline {
+  #startsMs: Float64Array = new Float64Array(1024);
+  #lengthsMs: Float64Array = new Float64Array(1024);
+  #count = 0;
+  #untimedCount = 0;
+  readonly #parts: Part[] = [];
+  /** The last time that the log gave. */
+  #previousMs = 0;
+  /** The latest end of a stop on the common axis. */
+  #latestMs = 0;
+
+  get count(): number {
+    return this.#count;
+  }
+
+  /** Whether most stops have a time. Threads of JDK 8 write at once, which garbles a few lines of a sound log. */
+  get hasTimes(): boolean {
+    return this.#untimedCount < this.#count / 2;
+  }
+
+  /** @throws {UnreadablePauses} */
+  add({ lengthMs, end }: Stop): void {
+    if (this.#count === maxStops)
+      throw new UnreadablePauses('the log has over ten million stops; keep only a part of it');
+    if (this.#count === this.#startsMs.length) {
+      this.#startsMs = doubled(this.#startsMs);
+      this.#lengthsMs = doubled(this.#lengthsMs);
+    }
+    if (end === null) this.#untimedCount += 1;
+    // A stop without a time may be the longest, so it is kept, right after the previous one.
+    const endMs = end === null ? this.#latestMs + lengthMs : this.#place(end, lengthMs);
+    this.#startsMs[this.#count] = endMs - lengthMs;
+    this.#lengthsMs[this.#count] = lengthMs;
+    this.#latestMs = Math.max(this.#latestMs, endMs);
+    this.#count += 1;
+  }
+
+  /** Returns the stops. Call it only if they have times. */
+  toListed(): ListedPauses {
+    const parts = this.#parts;
+    return {
+      startsMs: this.#startsMs.subarray(0, this.#count),
+      lengthsMs: this.#lengthsMs.subarray(0, this.#count),
+      source: { format: 'jvm' },
+      fileTimeOf(startMs) {
+        const { firstEnd, firstEndMs } =
+          parts.findLast(({ fromMs }) => fromMs < startMs) ?? (parts[0] as Part);
+        return { ms: firstEnd.ms + (startMs - firstEndMs), clock: firstEnd.clock };
+      },
+    };
+  }
+
+  /** Returns the end of a stop on the common axis. */
+  #place(end: FileTime, lengthMs: number): number {
+    let part = this.#parts.at(-1);
+    // Dates that step back come from rotated files that were joined out of order, and sorting fixes that.
+    const hasRestarted = end.clock === 'elapsed' && end.ms < this.#previousMs - maxStepBackMs;
+    if (part?.firstEnd.clock !== end.clock || hasRestarted) {
+      const fromMs = this.#latestMs;
+      part = { fromMs, firstEnd: end, firstEndMs: fromMs + restBetweenPartsMs + lengthMs };
+      this.#parts.push(part);
+    }
+    this.#previousMs = end.ms;
+    return part.firstEndMs + (end.ms - part.firstEnd.ms);
+  }
+}
+
+function doubled(values: Float64Array): Float64Array {
+  const larger = new Float64Array(2 * values.length);
+  larger.set(values);
+  return larger;
+}

@@ -1,0 +1,96 @@
+/** Turns what a file lists into the pauses that a simulation replays, and the figures that a result keeps of them. */
+import { createHash } from 'node:crypto';
+import { dayMs, hourMs, weekMs } from '../../../base/options/units.js';
+import type { PauseFile } from '../../model/cell.js';
+import { merged, type MergedPauses } from './merge.js';
+import type { ReadPauseFile } from './pause-file.js';
+import type { ListedPauses } from './listed-pauses.js';
+import { UnreadablePauses } from './unreadable.js';
+
+/** A chart has about two pixels for each of this many slices. */
+const sliceCount = 300;
+/** A JVM logs one stop both as a pause and as a safepoint, with times in whole ms. Merging those adds less than this. */
+const noticeableShare = 0.1;
+const noticeableMs = 2;
+
+/**
+ * @param load The load that names the file, for error messages.
+ * @throws {UnreadablePauses}
+ */
+export function summarize(name: string, listed: ListedPauses, load: string): ReadPauseFile {
+  const pauses = merged(listed);
+  const { startsUs, endsUs } = pauses;
+  const count = startsUs.length;
+  const spanMs = (endsUs.at(-1) ?? 0) / 1000;
+  const isLog = listed.source.format === 'jvm';
+  if (count === 0) throw new UnreadablePauses('the file lists no pause with a length above 0');
+  if (!(spanMs <= weekMs)) {
+    const remedy = isLog
+      ? 'keep only a part of the log'
+      : 'starts are seconds unless the header names a unit';
+    throw new UnreadablePauses(
+      `the pauses span ${Math.ceil(spanMs / dayMs)} days, which is over a week; ${remedy}`,
+    );
+  }
+  if (count === 1) {
+    const target = load.slice(load.indexOf(':') + 1 + name.length) || '@current-leader';
+    const fixed = `${load.split(':')[0]}:${spanMs}/~${spanMs < hourMs ? '1h' : '1d'}${target}`;
+    const remedy = isLog ? 'stops count as one; record for longer, or' : 'rows count as one;';
+    throw new UnreadablePauses(
+      `one pause has no rate, and overlapping ${remedy} use a load such as ${fixed}`,
+    );
+  }
+  const lengthsMs = shared(count, (at) => ((endsUs[at] as number) - (startsUs[at] as number)) / 1000);
+  const pausedMs = lengthsMs.reduce((sum, ms) => sum + ms);
+  const meanRestMs = (spanMs - pausedMs) / (count - 1);
+  const startsMs = shared(count, (at) => meanRestMs + (startsUs[at] as number) / 1000);
+  const durationMs = Math.ceil(spanMs + meanRestMs);
+  const longestMs = lengthsMs.reduce((longest, ms) => Math.max(longest, ms));
+  const longestStartUs = startsUs[lengthsMs.indexOf(longestMs)] as number;
+  return {
+    name,
+    digest: createHash('sha256').update(startsMs).update(lengthsMs).digest('hex').slice(0, 16),
+    count,
+    durationMs,
+    longestMs,
+    meanMs: pausedMs / count,
+    ...listed.source,
+    ...longestStartOf(listed, pauses.originMs + longestStartUs / 1000),
+    ...longestSingleOf(pauses, longestMs),
+    maximaMs: maximaOf(startsUs, lengthsMs, durationMs),
+    startsMs,
+    lengthsMs,
+  };
+}
+
+function shared(length: number, valueAt: (at: number) => number): Float64Array {
+  const array = new Float64Array(new SharedArrayBuffer(length * Float64Array.BYTES_PER_ELEMENT));
+  for (let at = 0; at < length; at += 1) array[at] = valueAt(at);
+  return array;
+}
+
+function longestStartOf(listed: ListedPauses, startMs: number): Pick<PauseFile, 'longestStartMs' | 'clock'> {
+  const { ms, clock } = listed.fileTimeOf(startMs);
+  // A result with a larger number could not be opened.
+  if (!Number.isSafeInteger(Math.round(ms))) return {};
+  // Adding 0 turns −0 into 0, as JSON would.
+  return { longestStartMs: Math.round(ms) + 0, clock };
+}
+
+function longestSingleOf(
+  { longestSingleUs }: MergedPauses,
+  longestMs: number,
+): Pick<PauseFile, 'longestSingleMs'> {
+  const longestSingleMs = longestSingleUs / 1000;
+  const addedMs = longestMs - longestSingleMs;
+  return addedMs > Math.max(noticeableMs, noticeableShare * longestSingleMs) ? { longestSingleMs } : {};
+}
+
+function maximaOf(startsUs: Float64Array, lengthsMs: Float64Array, durationMs: number): number[] {
+  const maximaMs = Array.from({ length: sliceCount }, () => 0);
+  lengthsMs.forEach((lengthMs, at) => {
+    const slice = Math.floor((sliceCount * (startsUs[at] as number)) / (1000 * durationMs));
+    maximaMs[slice] = Math.max(maximaMs[slice] as number, lengthMs);
+  });
+  return maximaMs;
+}

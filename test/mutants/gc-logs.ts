@@ -1,0 +1,19 @@
+/** Mutants of the reading of a JVM's log as a file of pauses. */
+import type { MutantsByFile } from './mutant.js';
+
+export const gcLogs: MutantsByFile = {
+  'lab/contention/pause-file/stop-timeline.ts': [
+    ['a stop of a GC log begins at the time of its line', '= endMs - lengthMs', '= endMs'],
+    ['the runs in a GC log are overlaid', ' || hasRestarted', ''],
+    ['each step back in a GC log is a restart', 'maxStepBackMs = 1000', 'maxStepBackMs = 0'],
+  ],
+  'lab/contention/pause-file/jvm-line.ts': [
+    ['the allocation stalls of a GC log are dropped', '(?:Allocation|Relocation)', 'Relocation'],
+  ],
+  'lab/contention/pause-file/file-text.ts': [
+    ['a line of a GC log is lost between two pieces', '(unfinished + piece)', 'piece'],
+  ],
+  'lab/contention/pause-file/read.ts': [
+    ['a table that quotes a GC log is read as that log', '>= log.lineCount', '> log.lineCount'],
+  ],
+};
