@@ -109,6 +109,16 @@ export type Chart = {
       /** The elections of the run, including those that pre-vote averted. */
       readonly elections: readonly Election[];
     }
+  /** The pauses of a file over time. */
+  | {
+      readonly type: 'pauses';
+      /** Where the x axis ends. */
+      readonly duration: number;
+      /** Each pause has its length in ms as `y`, which is above 0. There is at least one. */
+      readonly pauses: readonly { readonly x: number; readonly y: number; readonly text: string }[];
+      /** The election timeouts to mark with dashed lines, in ascending order. */
+      readonly timeoutsMs: readonly number[];
+    }
   /** A heat map. */
   | {
       readonly type: 'grid';

@@ -9,6 +9,7 @@ import { xmlText } from '../browser/escape.js';
 import { drawGrid } from './grid.js';
 import { drawLines } from './lines.js';
 import { drawMarks } from './marks.js';
+import { drawPauses } from './pauses.js';
 import type { Plan } from './plan.js';
 import { drawBars, drawRanges } from './rows.js';
 import { drawRun } from './run.js';
@@ -55,6 +56,8 @@ function planOf(chart: Chart, width: number): Plan {
       return drawPanels(chart, width);
     case 'run':
       return drawRun(chart, width);
+    case 'pauses':
+      return drawPauses(chart);
     case 'grid':
       return drawGrid(chart, width);
     case 'marks':

@@ -8,9 +8,17 @@ import { say, type Block } from '../blocks.js';
 import { formatRange } from '../words.js';
 import { dayMs, hourMs } from '../../base/options/units.js';
 import { describePauseFile } from '../../lab/contention/pause-file/pause-file.js';
+import { pauseCharts } from './pause-chart.js';
 
-/** Returns a paragraph for each contention with pauses. A terminal gets the first as an example, and every file. */
+/**
+ * Returns a paragraph for each contention with pauses. A terminal gets the first as an example, and every file. The
+ * page also gets a chart of each file.
+ */
 export function pauseDescriptions(cells: readonly CellResult[]): Block[] {
+  return [...paragraphsOf(cells), ...pauseCharts(cells)];
+}
+
+function paragraphsOf(cells: readonly CellResult[]): Block[] {
   const all = [...new Set(cells.map(({ cell }) => cell.contention ?? 'none'))].filter(
     (text) => text !== 'none',
   );
@@ -20,17 +28,16 @@ export function pauseDescriptions(cells: readonly CellResult[]): Block[] {
       return { contention, own, loads: pausesOf((own[0] as CellResult).cell) };
     })
     .filter(({ loads }) => loads.length > 0)
-    .map(({ contention, own, loads }, at) => {
+    .map(({ contention, own, loads }, at): Block => {
       const sentences = loads.flatMap((load) => [
         ...(load.file === undefined ? [] : [`${describePauseFile(load.file)}.`]),
         `${describe(load)}${describeHits(load, own)}.`,
       ]);
       const text = `${all.length > 1 ? `${contention}: ` : ''}${sentences.join(' ')}`;
-      return {
-        ...say(text),
-        isAttached: true,
-        pageOnly: at > 0 && loads.every(({ file }) => file === undefined),
-      };
+      const paragraph = { ...say(text), isAttached: true } as const;
+      const hasFile = loads.some(({ file }) => file !== undefined);
+      // The names of a file and of its column are the user's text.
+      return hasFile ? { ...paragraph, isLiteral: true } : { ...paragraph, pageOnly: at > 0 };
     });
 }
 
