@@ -22,7 +22,7 @@ short_manual_tests=(
   test/tools/reference.lint.test.ts
 )
 long_manual_tests=(
-  test/apps/{examples,load,own-pauses,package,projects,simulation}.long.test.ts
+  test/apps/{examples,load,package,projects,simulation}.long.test.ts
   test/replica/health/job-alert.long.test.ts
   test/replica/operations/{cert-manager,deployed,process-managers}.long.test.ts
 )
@@ -58,8 +58,8 @@ tools_of() {
     tla | models | fresh-seeds | mutants-tla) echo javac mvn ;;
     user | paused) echo strace promtool ;;
     system) echo strace go ;;
-    manual) echo promtool ip nft openssl javac ;;
-    long-apps) echo curl ;;
+    manual) echo promtool ip nft openssl ;;
+    long-apps) echo curl javac ;;
     long-replica) echo ip nft haproxy ;;
     long-operations | long-released) echo strace ;;
     long-storage) echo strace ;;

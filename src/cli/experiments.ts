@@ -149,7 +149,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'stress --engine simulation --contention hog:~80/~1000@all',
       'stress --contention stop:90/100@current-leader',
       'stress --engine simulation --contention stop:6s/~1h@all',
-      'stress --engine simulation --contention hog:pauses.csv@all',
+      'stress --engine simulation --contention stop:gc.log@current-leader',
       'stress --system electorate,etcd --contention quota:100m@all',
       'stress --contention disk:50@leader --rule slowLeaderHandover=off,on',
       'stress --contention burners:4x --fail-above false-elections=0',

@@ -16,12 +16,10 @@ export const pauses: MutantsByFile = {
       'restMs >= 0',
     ],
   ],
-  'lab/contention/pause-file/read.ts': [
-    [
-      'a short pause cuts off the one that it overlaps',
-      'Math.max(lastEndUs, startUs + lengthUsOf(row))',
-      'startUs + lengthUsOf(row)',
-    ],
+  'lab/contention/pause-file/merge.ts': [
+    ['a short pause cuts off the one that it overlaps', '  endsUs.sort();\n', ''],
+  ],
+  'lab/contention/pause-file/summary.ts': [
     ['a file ends without its mean rest', 'spanMs + meanRestMs', 'spanMs'],
   ],
   'lab/contention/pause-file/name-unit.ts': [

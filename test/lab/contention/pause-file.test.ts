@@ -67,7 +67,10 @@ test('a file of pauses is read however an editor or a shell has saved it', (t) =
 test('a file of pauses lasts from its first pause to the end of its last, plus its mean rest', (t) => {
   const file = { ...read(t, '100,100\n101,100\n104,300'), name: 'pauses.csv' };
   t.is(file.durationMs, 4300 + (900 + 2900) / 2);
-  t.is(describePauseFile(file), '3 pauses in 6.2 s from pauses.csv; the longest lasted 300 ms');
+  t.is(
+    describePauseFile(file),
+    '3 pauses in 6.2 s from pauses.csv (lengths in ms); the longest lasted 300 ms, at 104 s',
+  );
 });
 
 test('the pauses of a file cover exactly the times that its rows cover', (t) => {

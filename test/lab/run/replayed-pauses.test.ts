@@ -90,7 +90,7 @@ test('the one long pause of a file decides the timeout, and the result needs the
   const text = textOf(parseResult(json, 'result'));
   t.is(text, textOf(result));
   t.regex(text, /^The shortest stable timeout is 1,000 ms.* use an election timeout of 750 ms/u);
-  t.regex(text, /6 pauses in 5\.93 s from .+pauses\.csv; the longest lasted 400 ms/u);
+  t.regex(text, /6 pauses in 5\.93 s from .+pauses\.csv \(lengths in ms\); the longest lasted 400 ms/u);
   t.regex(text, /--contention hog:400\/\d+@current-leader /u);
   t.deepEqual(
     result.cells.map(({ summary }) => summary.falseElections),
