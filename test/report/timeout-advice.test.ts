@@ -36,6 +36,13 @@ function timeouts(...timeoutsMs: number[]): ClusterOptions[] {
   return timeoutsMs.map((electionTimeoutMs) => ({ electionTimeoutMs }));
 }
 
+async function bench(contention: string, ...timeoutsMs: number[]) {
+  const cases = timeouts(...timeoutsMs).map(
+    (cluster) => ({ engine, contention, cluster, elections: 2 }) as const,
+  );
+  return await runExperiment('bench', cases);
+}
+
 function firstLines(result: Parameters<typeof textOf>[0]): string {
   return textOf(result, 80).split('\n').slice(0, 3).join(' ');
 }
@@ -148,11 +155,6 @@ test('regression: the command for a file has no clients under pauses, and writes
 
 test('regression: no report or limit bounds a rate from a file, or advises a longer run', async (t) => {
   const path = fileOf(t, 300);
-  const bench = (contention: string, ...timeoutsMs: number[]) =>
-    runExperiment(
-      'bench',
-      timeouts(...timeoutsMs).map((cluster) => ({ engine, contention, cluster, elections: 2 })),
-    );
   for (const contention of [`stop:${path}@current-leader`, `disk:${path}@current-leader`]) {
     const repeated = await replay([contention], timeouts(1000, 2000), { durationMs: 20_000 });
     const results = [repeated, await bench(contention, 150), await bench(contention, 1000, 2000)];
