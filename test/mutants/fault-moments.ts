@@ -25,7 +25,11 @@ export const faultMoments: MutantsByFile = {
     ],
   ],
   'lab/comparison/timing-shift.ts': [
-    ['an earlier timing of faults excuses no latency', 'sum + ms, 0', 'sum, 0'],
+    [
+      'an earlier timing of faults excuses no latency',
+      'sum + (cycle?.forMs ?? 0), 0',
+      'sum + 0 * (cycle?.forMs ?? 0), 0',
+    ],
   ],
   'lab/comparison/older-methods.ts': [
     ['an earlier timing of faults excuses any latency', 'specOf(figure).isFailoverTime === true', 'false'],
