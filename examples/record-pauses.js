@@ -1,4 +1,4 @@
-// Appends each stall of the event loop above 20 ms to pauses.csv, which `--contention hog:pauses.csv@all` replays.
+// Appends each stall of the event loop above 20 ms to pauses.csv, for `--contention stop:pauses.csv@current-leader`.
 //   node --import ./record-pauses.js my-service.js   records that service
 //   node record-pauses.js                            records the machine until Ctrl-C
 import { appendFileSync, statSync } from 'node:fs';

@@ -37,6 +37,8 @@ export type Block = { readonly pageOnly?: boolean; readonly needsRoom?: true } &
       readonly isAttached?: true;
       /** The findings that the sentence puts into words. */
       readonly findings?: readonly Finding['type'][];
+      /** Set if those findings do not weaken the headline, so that the sentence need not precede it. */
+      readonly followsAnswer?: boolean;
     }
   | {
       readonly type: 'table';

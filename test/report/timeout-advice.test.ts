@@ -106,7 +106,7 @@ test('under an adaptive timeout, a file names the fixed one', async (t) => {
 for (const load of ['stop:FILE@all', 'stop:FILE@leader', 'stop:FILE@current-leader+hog:10/500@all'])
   test(`the timeout is a lower bound under ${load}`, async (t) => {
     const result = await replay([load.replace('FILE', fileOf(t, 840))], [{}], { durationMs: 6000 });
-    t.regex(textOf(result), /so use a timeout of at least 1,500 ms\./u);
+    t.regex(firstLines(result), /so use a timeout of at least 1,500 ms\./u);
   });
 
 test('the timeout is a lower bound with link delays', async (t) => {
@@ -136,6 +136,33 @@ test('if the rule gives nothing above the tested timeouts, or no length, a longe
     await replay([`disk:${fileOf(t, 1900)}@current-leader`]),
   ];
   for (const result of results) t.regex(textOf(result), /No tested timeout held, so use a longer one\./u);
+});
+
+test('regression: the named timeout allows for the loads that held at a longer one', async (t) => {
+  const short = `stop:${fileOf(t, 100)}@current-leader`;
+  for (const [other, expected] of [
+    ['stop:900/2000@current-leader', 'an election timeout of 1,600 ms'],
+    ['stop:~20/2000@current-leader', 'a timeout of at least 250 ms'],
+    [`disk:${fileOf(t, 900)}@current-leader`, 'a timeout of at least 250 ms'],
+  ] as const)
+    t.true(
+      textOf(await replay([short, other], timeouts(2000), { durationMs: 6000 })).includes(expected),
+      other,
+    );
+});
+
+test('regression: no timeout is named beside random lengths that have cost a leader', async (t) => {
+  const contentions = [`stop:${fileOf(t, 350)}@current-leader`, 'stop:~900/2000@current-leader'];
+  t.regex(
+    textOf(await replay(contentions, [{}], { durationMs: 6000 })),
+    /\. No tested timeout held, so use a longer one\.\n/u,
+  );
+});
+
+test('regression: a timeout below the tested ones names the heartbeat interval that it assumes', async (t) => {
+  const clusters = [{ electionTimeoutMs: 2000, heartbeatMs: 400 }];
+  const result = await replay([`stop:${fileOf(t, 350)}@current-leader`], clusters);
+  t.regex(textOf(result), /timeout of 670 ms\.\nThat assumes the default heartbeat interval, 134 ms\./u);
 });
 
 test('a load that pauses no node names no timeout', (t) => {

@@ -63,7 +63,10 @@ export function isNearMiss(gapShare: number, cluster: ResolvedClusterOptions): b
 export function dependsOnLongestPauseOnly(cell: Cell): boolean {
   const loads = loadsOf(cell);
   const isOnLeaderOnly =
-    loads.length === 1 && leaderPausesOf(cell).some(({ followsLeader }) => followsLeader);
+    loads.length === 1 &&
+    leaderPausesOf(cell).some(
+      ({ followsLeader, longestPauseMs }) => followsLeader && longestPauseMs < Infinity,
+    );
   const linkDelayMs = cell.linkDelay === null ? 0 : medianDelayMs(cell.linkDelay);
   const hasFastLinks = hasPlainLinks(cell) && linkDelayMs <= caseDefaults.simulatedMs.linkDelay;
   return isOnLeaderOnly && hasFastLinks;

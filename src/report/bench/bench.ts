@@ -44,7 +44,7 @@ import { inTwoLines } from '../../base/text/two-lines.js';
 import { faults } from '../../lab/model/faults.js';
 import { describeRate, hasRate, describeRecordedTime, type Watched } from '../false-election-rate.js';
 import { replaysFile } from '../../lab/contention/loads.js';
-import { describeAdvice, timeoutAdvice } from '../stress/timeout-advice.js';
+import { describeAdvice, describeConditions, timeoutAdvice } from '../stress/timeout-advice.js';
 
 const minHistogramSamples = 20;
 /** A smaller delay than this share of an election's latency is not worth a sentence in the terminal. */
@@ -86,7 +86,8 @@ function describeRunWithoutFault(measured: Watched): string {
   const sentences = [`Without a fault: ${describeRate(measured)}.`];
   const call = judged.falseElections === 0 ? closestCall([judged]) : null;
   if (call !== null) sentences.push(`The margin was small: ${call.text}.`);
-  if (replaysFile(measured.cell)) sentences.push(...describeAdvice(timeoutAdvice([judged], true), [judged]));
+  const advice = replaysFile(measured.cell) ? timeoutAdvice([judged], true) : [];
+  sentences.push(...describeAdvice(advice, [judged]), ...describeConditions(advice));
   return [...sentences, ...describeRecordedTime([measured])].join(' ');
 }
 

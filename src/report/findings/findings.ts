@@ -42,10 +42,14 @@ export function withFindingsFirst(result: Result, blocks: readonly Block[]): Blo
   const types = [...new Set(others.map(({ type }) => type))].filter((type) => type !== 'unsafe');
   return [
     ...alertsOf('unsafe'),
-    ...blocks.filter(isAlert),
+    ...blocks.filter(precedesAnswer),
     ...types.flatMap(alertsOf),
-    ...blocks.filter((block) => !isAlert(block)),
+    ...blocks.filter((block) => !precedesAnswer(block)),
   ];
+}
+
+function precedesAnswer(block: Block): boolean {
+  return isAlert(block) && !('followsAnswer' in block && block.followsAnswer);
 }
 
 /** Returns the findings that are notes as plain sentences. */

@@ -30,7 +30,7 @@ export function fileVerdict(all: readonly Contended[], advice: readonly TimeoutA
   const needsReason = shorter !== undefined && totalFalseElections(shorter.cases) === 0;
   return {
     wordings: [`${subject} ${outcome}${load}${setting}.`, `${subject} ${outcome}.`],
-    notes: needsReason ? [`A timeout of ${shorter.name} ${instabilityOf(shorter)}.`] : [],
+    notes: needsReason ? [`A timeout of ${shorter.name}${setting} ${instabilityOf(shorter)}.`] : [],
   };
 }
 

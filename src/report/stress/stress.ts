@@ -85,12 +85,15 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
   const pauses = pauseDescriptions(measured.map(({ of }) => of));
   // A simulated verdict rests on nothing but its pauses, so it always shows them.
   const isSimulated = result.cells.every(({ cell }) => cell.engine === 'simulation');
+  const reachWarnings = [...missedLongestPauseNote(measured, result.complete), ...leftLeaderNote(measured)];
+  // The timeout to use follows from the length of a pause, whichever node that pause has hit.
+  const namesTimeout = advice.some(({ recommended }) => recommended !== null);
   const answer = [
     ...(several === null ? headline : [several]),
     ...(isAboutLatency ? latency : [...table, ...latency]),
     ...(isSimulated ? pauses : []),
     ...missedLeaderNote(measured),
-    ...missedLongestPauseNote(measured, result.complete),
+    ...reachWarnings.map((block) => ({ ...block, followsAnswer: namesTimeout })),
   ];
   const remarks = [
     ...jitterNote(result.cells),
@@ -116,7 +119,6 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
       ...controlWarning(cells),
       ...recoveryWarning(cells),
       ...sharedPauseNotes(measured.filter((each) => undisturbed.includes(each))),
-      ...leftLeaderNote(measured),
       ...onPage(
         ...failoverTables(measured),
         ...aboutCases(

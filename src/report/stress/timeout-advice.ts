@@ -62,16 +62,25 @@ export function describeAdvice(advice: readonly TimeoutAdvice[], all: readonly C
   return sentences;
 }
 
-/** Says why a stable timeout is not the one to use, if one is shorter than its advice. */
-export function describeLackOfRoom(advice: readonly TimeoutAdvice[]): string[] {
-  const names = advice.flatMap(({ stable, recommended }) => {
-    const isShorter = (stable?.timeoutMs ?? Infinity) < (recommended?.cluster.electionTimeoutMs ?? 0);
-    return stable !== undefined && isShorter ? stable.name : [];
-  });
-  if (names.length === 0) return [];
-  return [
-    `A timeout of ${[...new Set(names)].join(' or ')} is stable, but leaves no room for a busy machine.`,
-  ];
+/** Says why a stable timeout is not the one to use, and which heartbeat interval a shorter one needs. */
+export function describeConditions(advice: readonly TimeoutAdvice[]): string[] {
+  const tooTight: string[] = [];
+  const heartbeats = new Set<string>();
+  for (const { stable, recommended, tested, variant } of advice) {
+    if (recommended === null) continue;
+    const { electionTimeoutMs, heartbeatMs } = recommended.cluster;
+    if (stable !== undefined && (stable.timeoutMs ?? Infinity) < electionTimeoutMs)
+      tooTight.push(variant === '' ? stable.name : `${stable.name} with ${variant}`);
+    // A result does not say whether the user has set an interval that equals its default.
+    if (clustersOf(tested).every((each) => each.heartbeatMs > heartbeatMs))
+      heartbeats.add(inWholeMs(heartbeatMs));
+  }
+  const sentences: string[] = [];
+  if (heartbeats.size > 0)
+    sentences.push(`That assumes the default heartbeat interval, ${[...heartbeats].join(' or ')}.`);
+  if (tooTight.length > 0)
+    sentences.push(`A timeout of ${tooTight.join(' or ')} is stable, but leaves no room for a busy machine.`);
+  return sentences;
 }
 
 /** Whether a longer timeout could cure what speaks against a setting. */
@@ -83,12 +92,16 @@ function adviceFor(variant: string, cases: readonly Contended[], isComplete: boo
   const tested = settingsByTimeout(cases);
   const longest = tested.at(-1);
   if (longest === undefined) return null;
-  const deciding = longest.cases.filter((each) => {
-    if (leaderPausesOf(each.of.cell).some(({ file }) => file !== undefined)) return true;
-    return isComplete && longest.timeoutMs !== null && isTooShort({ ...longest, cases: [each], others: [] });
-  });
-  if (deciding.length === 0) return null;
-  return { variant, cases, tested, stable: stableAmong(tested)[0], recommended: recommend(deciding, tested) };
+  const hasFile = longest.cases.some(({ of }) =>
+    leaderPausesOf(of.cell).some(({ file }) => file !== undefined),
+  );
+  const failed = longest.cases.filter((each) => isTooShort({ ...longest, cases: [each], others: [] }));
+  const isNeeded = hasFile || (isComplete && longest.timeoutMs !== null && failed.length > 0);
+  if (!isNeeded) return null;
+  // No timeout outlasts every pause of a random length.
+  const isUnbounded = failed.some(({ of }) => longestPausesMs(of.cell).includes(Infinity));
+  const recommended = isUnbounded ? null : recommend(tested, longest);
+  return { variant, cases, tested, stable: stableAmong(tested)[0], recommended };
 }
 
 /** Groups the cases whose loads pause a leader, or replay its disk stalls. The other cases can only rule a timeout out. */
@@ -122,21 +135,31 @@ function fixedTimeoutOf({ of }: Contended): number | null {
   return adaptiveTimeout ? null : electionTimeoutMs;
 }
 
-function recommend(deciding: readonly Contended[], tested: readonly Setting[]): TimeoutAdvice['recommended'] {
-  const cells = deciding.map(({ of }) => of.cell);
-  const lengthsMs = cells.flatMap(leaderPausesOf).map(({ longestPauseMs }) => longestPauseMs);
-  const pauseMs = Math.max(0, ...lengthsMs.filter(Number.isFinite));
+function recommend(tested: readonly Setting[], longest: Setting): TimeoutAdvice['recommended'] {
+  const cells = longest.cases.map(({ of }) => of.cell);
+  const pauseMs = Math.max(0, ...cells.flatMap(longestPausesMs).filter(Number.isFinite));
   const cluster = pauseMs === 0 ? null : withTimeoutFor(pauseMs, chosenOptions(tested));
   const failedMs = tested.findLast(isTooShort)?.timeoutMs ?? 0;
   if (cluster === null || cluster.electionTimeoutMs <= failedMs) return null;
-  return { cluster, pauseMs, isLowerBound: !cells.every(dependsOnLongestPauseOnly) };
+  const hasOtherLoads = longest.others.some(({ contention }) => contention !== 'none');
+  const isBelowTested = cluster.electionTimeoutMs < (longest.timeoutMs ?? Infinity);
+  const isLowerBound = !cells.every(dependsOnLongestPauseOnly) || (hasOtherLoads && isBelowTested);
+  return { cluster, pauseMs, isLowerBound };
+}
+
+function longestPausesMs(cell: Cell): number[] {
+  return leaderPausesOf(cell).map(({ longestPauseMs }) => longestPauseMs);
 }
 
 /** A heartbeat interval that the user has set can equal the default of one timeout, so another timeout shows it. */
 function chosenOptions(tested: readonly Setting[]): ResolvedClusterOptions {
-  const all = tested.flatMap(({ cases }) => cases).map(({ of }) => of.cell.cluster);
+  const all = clustersOf(tested);
   const withOwnHeartbeat = all.findLast((each) => each.heartbeatMs !== designDefaults(each).heartbeatMs);
   return withOwnHeartbeat ?? (all.at(-1) as ResolvedClusterOptions);
+}
+
+function clustersOf(tested: readonly Setting[]): ResolvedClusterOptions[] {
+  return tested.flatMap(({ cases }) => cases).map(({ of }) => of.cell.cluster);
 }
 
 function lostLeaders({ cases }: Setting): boolean {

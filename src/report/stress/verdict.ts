@@ -16,7 +16,7 @@ import {
 } from './cases.js';
 import { describeEvidence } from './evidence.js';
 import { fileVerdict } from './file-verdict.js';
-import { describeAdvice, describeLackOfRoom, type TimeoutAdvice } from './timeout-advice.js';
+import { describeAdvice, describeConditions, type TimeoutAdvice } from './timeout-advice.js';
 import { describeRecordedTime } from '../false-election-rate.js';
 import { gridOf, timeoutOption, type Grid } from './grid.js';
 import { laddersOf, type Ladder } from './ladder.js';
@@ -52,7 +52,7 @@ export function verdictBlocks(
     method.push('`--duration 1h --runs 3` can show a rate below 1 per hour.');
   if (sweepsTimeout && claimed.length > 0 && !areSystems(cases))
     method.push('`advise` allows for rarer stalls, so it may recommend a longer timeout.');
-  const remarks = [...describeLackOfRoom(given), ...notes, ...margin];
+  const remarks = [...describeConditions(given), ...notes, ...margin];
   if (isPromise) remarks.push(...evidence);
   remarks.push(...describeRecordedTime(cases.map(({ of }) => of)));
   return [

@@ -11,7 +11,7 @@ import { hasRate, isWatched, type Watched } from '../false-election-rate.js';
 import { judge, type Contended } from '../stress/cases.js';
 import { confirmation } from '../stress/confirmation.js';
 import { laddersOf } from '../stress/ladder.js';
-import { describeAdvice, describeLackOfRoom, timeoutAdvice } from '../stress/timeout-advice.js';
+import { describeAdvice, describeConditions, timeoutAdvice } from '../stress/timeout-advice.js';
 import { thresholdLines, verdictBlocks } from '../stress/verdict.js';
 import { fastestStable } from './fastest-stable.js';
 import type { ComparedSweep } from './pairs.js';
@@ -58,7 +58,7 @@ export function simulatedVerdict(
   const trades = describeTrade(sweep);
   const { best, notes } = fastestStable(sweep, judged);
   const advice = cells.some(({ cell }) => replaysFile(cell)) ? timeoutAdvice(cases, result.complete) : [];
-  const remarks = [...describeAdvice(advice, cases), ...describeLackOfRoom(advice), ...notes];
+  const remarks = [...describeAdvice(advice, cases), ...describeConditions(advice), ...notes];
   const details = [remarks.join(' '), thresholds.join('\n')]
     .filter((text) => text !== '')
     .map((text): Block => ({ ...say(text), isAttached: true }));

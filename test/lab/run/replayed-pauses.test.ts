@@ -105,7 +105,7 @@ for (const [what, target, durationMs] of [
 ] as const)
   test(`no timeout is stable if the longest pause of a file ${what}`, async (t) => {
     const result = await simulate(`hog:${pauseFile(t, sixPauses)}${target}`, [1000, 2000], durationMs);
-    t.regex(textOf(result), /`@current-leader`.*No timeout is confirmed.* hog:400\//su);
+    t.regex(textOf(result), /^(?=.*`@current-leader`).*No timeout is confirmed.* hog:400\//su);
     t.true(checkResult(result).findings.some(({ type }) => type === 'missedLongestPause'));
   });
 
@@ -161,7 +161,7 @@ test('all cases of a sweep share one reading of their file', (t) => {
 
 test('threads and advise refuse a file, and name the fixed load with its longest pause', async (t) => {
   const contention = `stop:${pauseFile(t, sixPauses)}@all`;
-  const refusal = { code: 'invalidOption', message: /stop:400\/2000@current-leader .*--engine simulation/u };
+  const refusal = { code: 'invalidOption', message: /--engine simulation.*stop:400\/2000@current-leader /u };
   await t.throwsAsync(stress({ contentions: [contention] }), refusal);
   await t.throwsAsync(runExperiment('bench', [{ contention, elections: 1 }]), refusal);
   await t.throwsAsync(adviseTimeouts({ contention }), refusal);

@@ -60,7 +60,7 @@ function findFile(name: string, load: string): SizedFile {
     return refuseOption(
       'contention',
       load,
-      `to give a duration and a longer period, like 100/500, or a file of pauses (there is no file ${name})`,
+      `to name a file of pauses (there is no file ${name}), or a duration and a longer period, like 100/500`,
     );
   }
 }
