@@ -40,7 +40,13 @@ export interface WaitingContact extends Arrival {
   readonly sentMs: number;
 }
 
-export type Input =
+/** What a driver passes to the core in one turn. */
+export type Input = InputBody & {
+  /** The running clock at the end of the first long stall since the previous input, if there was one. */
+  readonly longStallEndMs?: number;
+};
+
+type InputBody =
   /** Starts the node. This must be the first input of each incarnation and is sent exactly once. */
   | { readonly type: 'start'; readonly id: number }
   /** A message from a peer. */

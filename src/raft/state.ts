@@ -370,6 +370,8 @@ export interface RaftState {
   contact: Time | null;
   /** The date of that message under the rule `backdateHeartbeats`, or null without it. */
   datedContact: DatedContact | null;
+  /** The running clock at the end of the first long stall that followed a contact, or null if there was none. */
+  longStallEndMs: number | null;
   /** The current election timeout: the fixed one, or the adaptive one that the leader last sent. */
   timeoutMs: number;
   /** The heartbeat gaps behind the adaptive election timeout, or null if the timeout is fixed. */
@@ -478,6 +480,7 @@ export function createState(init: StateInit): RaftState {
     roundTrips: [],
     contact: null,
     datedContact: null,
+    longStallEndMs: null,
     timeoutMs: init.options.electionTimeoutMs,
     gaps:
       init.options.adaptiveTimeout === null

@@ -65,6 +65,7 @@
  */
 import { isSameStore } from './configuration.js';
 import { recordWriteLatency, writeMsOf, heartbeatWhileWritingLimitMs } from './extensions/disks.js';
+import { recordLongStall } from './extensions/failure-detection.js';
 import type { Effect } from './effects.js';
 import {
   handleCampaign,
@@ -118,6 +119,7 @@ import { handlePreVoteRequest, handleVoteRequest } from './votes.js';
  */
 export function step(state: RaftState, input: Input, time: Time): Effect[] {
   const turn: Turn = { state, time, cause: input.id, effects: [] };
+  if (input.longStallEndMs !== undefined) recordLongStall(state, input.longStallEndMs);
   if (state.participating) {
     if (state.isReplica) markLeaseDurable(state);
     dispatchInput(turn, input);
@@ -170,6 +172,7 @@ export function stepWhileWriting(
   time: Time,
   writingMs: number,
 ): Effect[] | null {
+  if (input.longStallEndMs !== undefined) recordLongStall(state, input.longStallEndMs);
   if (!state.participating) return null;
   // `step` rejects a message for another store once the write has finished.
   if (input.type === 'message' && !isSameStore(input.message.toStore, state.storeName)) return null;

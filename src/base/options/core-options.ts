@@ -235,7 +235,7 @@ export const coreTable = {
   /**
    * Minimum time, in ms, that a node's thread must actually have run without a heartbeat before the node
    * suspects the leader or grants a pre-vote. It protects the leader after a stall, such as CPU throttling or a suspended process.
-   * It is capped at the election timeout, and 0 turns it off. A higher value tolerates longer starvation; a
+   * Half of it begins anew after the first stall of over half the timeout. It is capped at the election timeout, and 0 turns it off. A higher value tolerates longer starvation; a
    * lower one detects a dead leader sooner.
    *
    * @default 75; `adaptiveTimeout.maxMs` if the timeout is adaptive; a design may set another

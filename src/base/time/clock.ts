@@ -77,7 +77,7 @@ export class NodeClock {
   readonly #loop: EventLoop;
   readonly #tickMs: number;
   readonly #countedMs: number;
-  readonly #onStall: (fromMs: number, untilMs: number) => void;
+  readonly #onStall: (fromMs: number, until: Time) => void;
   readonly #idleTickMs: (hasStalled: boolean) => number;
   /** How long the thread last intended to sleep. */
   #delayMs = 0;
@@ -92,15 +92,15 @@ export class NodeClock {
 
   /**
    * @param countedMs The result of {@link countedStallMsFor}. With Infinity, both clocks show the same time.
-   * @param onStall Called synchronously by the reading that detects a stall, with its start and end on the
-   * shared clock.
+   * @param onStall Called synchronously by the reading that detects a stall, with its start on the shared clock,
+   * and its end on both.
    * @param idleTickMs Returns the tick interval that is allowed now, given whether there was a recent stall.
    */
   constructor(
     loop: EventLoop,
     tickMs: number,
     countedMs: number,
-    onStall: (fromMs: number, untilMs: number) => void,
+    onStall: (fromMs: number, until: Time) => void,
     idleTickMs: (hasStalled: boolean) => number = () => 0,
   ) {
     this.#loop = loop;
@@ -149,7 +149,7 @@ export class NodeClock {
       this.#lostMs += this.#lostIn(nowMs - lastMs);
       this.#excludedMs += this.#excludedIn(nowMs - lastMs);
       this.#lastStall = { fromMs: lastMs, untilMs: nowMs };
-      this.#onStall(lastMs, nowMs);
+      this.#onStall(lastMs, { nowMs, runningMs: Math.min(nowMs - this.#excludedMs, this.#limitMs) });
     }
     this.#excludedMs = Math.max(this.#excludedMs, nowMs - this.#limitMs);
     return { nowMs, runningMs: nowMs - this.#excludedMs };

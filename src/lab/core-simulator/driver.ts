@@ -2,6 +2,7 @@
  * Drives the Raft core of simulated nodes: passes inputs to `step` and runs its effects (timers, writes,
  * snapshots and sends) in virtual time. It is the simulation's counterpart of the actor.
  */
+import { isLongStall } from '../../raft/extensions/failure-detection.js';
 import { expiryOf, type Mail } from '../../runtime/actor/mail.js';
 import { drawDelayNs } from '../../base/options/delay.js';
 import { countedStallMsFor, tickMsFor } from '../../base/time/clock.js';
@@ -83,6 +84,8 @@ export class Driver {
     const stalledSinceMs = isNoticed ? timeAt(node, node.stalledSinceNs).nowMs : undefined;
     if (node.sleeps) node.sleptNs += gapNs;
     if (isNoticed) node.lostNs += Math.max(0, gapNs - countedStallMsFor(node.state.options) * 1e6);
+    if (isNoticed && isLongStall(node.state, gapNs / 1e6))
+      node.mailbox.noteLongStall(timeAt(node, this.#timeline.nowNs).runningMs);
     node.sleeps = false;
     node.stalledUntilNs = 0;
     if (!rules.drainBeforeSuspect) this.#expireFirst(node);

@@ -8,10 +8,13 @@ import { clockGrainMs } from '../time.js';
 import { armTimerAt, type Turn } from '../turn.js';
 import type { RaftState } from '../state.js';
 
-/** Resets the election timer, so that it counts from `fromMs` on the shared clock. */
+/** By then a heartbeat is overdue on the running clock, which counts a quarter of an interval of each stall. */
+const overdueHeartbeats = 1.25;
+
+/** Resets the election timer, so that it counts from `fromMs` on the shared clock. It expires no earlier than now. */
 export function resetElectionTimer(turn: Turn, fromMs: number): void {
   const delayMs = detectionTimeout(turn.state);
-  armTimerAt(turn, 'election', fromMs + delayMs, delayMs, 'now');
+  armTimerAt(turn, 'election', Math.max(fromMs + delayMs, turn.time.nowMs), delayMs, 'now');
 }
 
 /**
@@ -45,9 +48,29 @@ export function deferAfterOwnStall(turn: Turn): boolean {
   return leftMs > 0;
 }
 
-/** Returns how much longer this node must run before it counts `timeoutMs` without a heartbeat against the leader. */
-export function stallGraceLeftMs({ state: { contact, options }, time }: Turn, timeoutMs: number): number {
-  const leftMs =
-    (contact?.runningMs ?? -Infinity) + Math.min(timeoutMs, options.stallGraceMs) - time.runningMs;
+/**
+ * Returns how much longer this node must run before it counts `timeoutMs` without a heartbeat against the leader. With a
+ * long heartbeat interval, the usual wait for a heartbeat uses up the grace. Half of the grace therefore begins anew
+ * after a long stall, unless the heartbeat was overdue by then.
+ */
+export function stallGraceLeftMs({ state, time }: Turn, timeoutMs: number): number {
+  const { contact, options } = state;
+  if (contact === null) return 0;
+  const graceMs = Math.min(timeoutMs, options.stallGraceMs);
+  const overdueMs = contact.runningMs + overdueHeartbeats * options.heartbeatMs;
+  const resumedMs = Math.min(state.longStallEndMs ?? -Infinity, overdueMs);
+  const leftMs = Math.max(contact.runningMs + graceMs, resumedMs + graceMs / 2) - time.runningMs;
   return leftMs > clockGrainMs ? leftMs : 0;
+}
+
+/** Whether a driver must pass a stall of this length on to the core, with the next input. */
+export function isLongStall({ options, timeoutMs }: RaftState, stallMs: number): boolean {
+  return options.rules.runningClock && stallMs > timeoutMs / 2;
+}
+
+/** Keeps only the first long stall since the last heartbeat, so that repeated stalls do not put off a failover. */
+export function recordLongStall(state: RaftState, endMs: number): void {
+  const { contact, longStallEndMs } = state;
+  const isFirst = longStallEndMs === null || contact === null || longStallEndMs <= contact.runningMs;
+  if (isFirst) state.longStallEndMs = endMs;
 }

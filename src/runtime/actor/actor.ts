@@ -9,6 +9,7 @@ import {
   idleTickMsFor,
   tickMsFor,
 } from '../../base/time/clock.js';
+import { isLongStall } from '../../raft/extensions/failure-detection.js';
 import { ElectorateError } from '../../base/errors.js';
 import { failureOf } from '../../base/failure.js';
 import { maxApplyLag } from '../../base/limits.js';
@@ -131,6 +132,7 @@ class Actor {
     this.#resources = resources;
     this.#setRoster(init.roster);
     this.#state = createState({ ...init, ...resources.store.initial });
+    this.#mailbox = new Mailbox(init.mailbox, this.#peers, rules);
     this.#injector = this.#createInjector(init, runtime, resources);
     this.#stallReporter = new StallReporter(loop, runtime.monitorGc(), this.#injector, (event, atMs) =>
       this.#report(event, atMs),
@@ -139,7 +141,10 @@ class Actor {
       loop,
       tickMsFor(heartbeatMs),
       countedStallMsFor(init.options),
-      (fromMs, untilMs) => this.#stallReporter.record(fromMs, untilMs),
+      (fromMs, until) => {
+        this.#stallReporter.record(fromMs, until.nowMs);
+        if (isLongStall(this.#state, until.nowMs - fromMs)) this.#mailbox.noteLongStall(until.runningMs);
+      },
       (hasStalled) => {
         // Under a scarce quota, more ticks would cause the very stalls that they measure. An election needs them.
         if (init.isCpuScarce === true && this.#state.leaderId !== null) return idleTickMsFor(init.options);
@@ -156,7 +161,6 @@ class Actor {
       this.#offer({ type: 'timer', expiry, arrived: this.#clock.read() });
       this.#mailboxLoop.run();
     });
-    this.#mailbox = new Mailbox(init.mailbox, this.#peers, rules);
     this.#lastTurn = lastTurnOf(this.#state);
     this.#comparison = init.stateMachine === null ? null : this.#createComparison(runtime);
     this.#applier = this.#createApplier(init, runtime, resources);

@@ -52,6 +52,8 @@ export class Mailbox {
    * The expiry at the head of the control lane, and how many queued contacts must still be handled before it.
    */
   #deferredExpiry: { readonly mail: Mail; contacts: number } | null = null;
+  /** The end of the first long stall that no input has carried yet, on the running clock. */
+  #longStallEndMs: number | null = null;
 
   constructor(bounds: MailboxBounds, peers: Senders, rules: MailboxRules) {
     this.#bounds = bounds;
@@ -153,6 +155,11 @@ export class Mailbox {
     return { ...first, requestIds };
   }
 
+  /** Lets the next input carry the end of a long stall. It is no item, because it needs no turn of its own. */
+  noteLongStall(endMs: number): void {
+    this.#longStallEndMs ??= endMs;
+  }
+
   /**
    * Converts an item into an input for the core. An election timeout also carries the times of the
    * queued contacts from the leader.
@@ -160,6 +167,11 @@ export class Mailbox {
    * @param id Identifies the input, so that its effects can be traced to it.
    */
   inputOf(mail: Mail, id: number, followed: Pick<RaftState, 'leaderId' | 'currentTerm'>): Input {
+    const longStallEndMs = this.#longStallEndMs;
+    if (longStallEndMs !== null) {
+      this.#longStallEndMs = null;
+      return { ...this.inputOf(mail, id, followed), longStallEndMs };
+    }
     switch (mail.type) {
       case 'start':
         return { type: 'start', id };

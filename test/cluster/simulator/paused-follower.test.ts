@@ -1,6 +1,7 @@
 /** A follower's pause around the failure of its leader, with the real actors in virtual time. */
 import test from 'ava';
 import { Cluster, type ClusterOptions } from '../../../src/index.js';
+import { Watch } from '../support.js';
 
 /** Pauses a follower, then hangs the leader, and returns the election latency in timeouts. */
 async function failoverIn(options: ClusterOptions, seed: number): Promise<number> {
@@ -76,3 +77,21 @@ test.serial('the status of a follower has the real arrival of a backdated heartb
   await cluster.sleep(10);
   t.true(Number((await cluster.node(id).status()).lastContactMs) < 20);
 });
+
+test.serial(
+  'regression: a backdated timer reports no lateness after the pause that explains it',
+  async (t) => {
+    await using cluster = await Cluster.start({ engine: 'simulation', nodes: 3, seed: 1 });
+    const leader = await cluster.settle();
+    const id = cluster.nodeIds.find((other) => other !== leader.id) as string;
+    await cluster.hang(id);
+    await cluster.sleep(100);
+    await cluster.hang(leader.id);
+    await cluster.sleep(900);
+    const watch = new Watch(cluster);
+    await cluster.resume(id);
+    await cluster.sleep(500);
+    const latenessMs = watch.all('timerFired', { node: id }).map(({ lateMs }) => lateMs);
+    t.true(latenessMs.length > 0 && Math.max(...latenessMs) < 2, String(latenessMs));
+  },
+);

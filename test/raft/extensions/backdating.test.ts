@@ -27,12 +27,11 @@ function read(node: TestNode, afterMs: number, stalledSinceMs?: number, term = 1
   );
 }
 
-/** Returns the time from which the lease counts, and checks that the election timer counts from it too. */
-function dateOf({ state }: TestNode): number {
+/** Returns the time from which the lease counts, and checks that the election timer counts from it too, unless that is past. */
+function dateOf({ state, nowMs }: TestNode): number {
   const { deadlineMs, delayMs } = state.timers.election;
-  return isNear(deadlineMs - delayMs, state.followerLeaseUntilMs - T)
-    ? state.followerLeaseUntilMs - T
-    : Number.NaN;
+  const dateMs = state.followerLeaseUntilMs - T;
+  return isNear(deadlineMs, Math.max(dateMs + delayMs, nowMs)) ? dateMs : Number.NaN;
 }
 
 test('regression: a heartbeat that waited during a stall counts from when it would have arrived', (t) => {

@@ -73,7 +73,9 @@ for (const finder of ['reading', 'tick'] as const) {
     test(`a stall is reported once, with its start and end, by a ${finder} (rule runningClock ${losesStalls})`, (t) => {
       const loop = new FakeLoop();
       const stalls: [fromMs: number, untilMs: number][] = [];
-      const clock = ticking(loop, 7.5, losesStalls ? 7.5 : Infinity, (...stall) => stalls.push(stall));
+      const clock = ticking(loop, 7.5, losesStalls ? 7.5 : Infinity, (fromMs, { nowMs }) =>
+        stalls.push([fromMs, nowMs]),
+      );
       loop.advance(70);
       loop.stall(9.5);
       clock.read();

@@ -52,7 +52,7 @@ test('a node with coarse timers sees no stall while it runs, and still sees a re
   for (const tickMs of [1, 7.5, 16, 40]) {
     const loop = windowsLoop();
     const stallsMs: number[] = [];
-    const clock = new NodeClock(loop, tickMs, tickMs, (fromMs, untilMs) => stallsMs.push(untilMs - fromMs));
+    const clock = new NodeClock(loop, tickMs, tickMs, (fromMs, until) => stallsMs.push(until.nowMs - fromMs));
     void new Timers(loop, clock, true, () => {});
     loop.advance(1000);
     t.is(clock.read().runningMs, loop.nowMs());
