@@ -2,8 +2,9 @@
  * Measures the failover while nodes pause, with and without the rule `backdateHeartbeats`. Arguments select parts:
  *
  * - `latency`: the election latency in virtual time, beside that of `etcd` and the limit of any such protocol.
- * - `trade`: what the rule costs in false elections, and the latency of `standard` and `etcd` at an equal rate of them.
- * - `threads`: the mean latency on threads. The leader hangs, because a crash there discards its unread heartbeats.
+ * - `trade`: what the rule costs in false elections, also where the pauses of all nodes adjoin or overlap, and the latency of `standard` and `etcd` at an equal rate of them.
+ * - `threads`: the mean latency on threads. It is checked against virtual time, for a crash and an isolation.
+ * - `shared`: the leaders that a long timeout loses to pauses of the whole process, idle and beside two busy loops.
  * - `busy`: the false elections on threads beside busy loops.
  */
 import type { ClusterOptions } from '../src/base/options/cluster-options.js';
@@ -22,7 +23,7 @@ const seed = 1;
 const withoutRule: ClusterOptions = { rules: { backdateHeartbeats: false } };
 const hourMs = 3_600_000;
 
-const parts: Readonly<Record<string, () => Promise<void>>> = { latency, trade, threads, busy };
+const parts: Readonly<Record<string, () => Promise<void>>> = { latency, trade, threads, shared, busy };
 const words = process.argv.slice(2).filter((word) => word !== '--smoke');
 const unknown = words.find((word) => !Object.hasOwn(parts, word));
 if (unknown !== undefined) {
@@ -95,22 +96,39 @@ async function trade(): Promise<void> {
       percentilesOf(each.summary.electedMs),
     ]),
   );
+  const rows: string[][] = [];
+  for (const contention of ['hog:135/405@all', 'hog:~135/~405@all']) {
+    const dense = { ...options, contention, elections: 1, durationMs: size(450_000, 5000) };
+    const cells = await measure(dense, [{ ...withoutRule, nodes: 3 }, { nodes: 3 }]);
+    rows.push([contention, ...cells.map((each) => String(falseElectionsOf(each).count))]);
+  }
+  print(['False elections of 3 nodes in 450 s', 'without the rule', 'standard'], rows);
 }
 
 async function threads(): Promise<void> {
-  const cells = await measure({ contention: 'hog:100/~600@all', fault: 'hang', elections: size(200, 2) }, [
-    { ...withoutRule, nodes: 3 },
-    { nodes: 3 },
-  ]);
+  const rows: string[][] = [];
+  for (const fault of ['crash', 'isolate'] as const) {
+    const options = { contention: 'hog:240/400@follower', fault, elections: size(200, 2) };
+    const cluster = { ...withoutRule, nodes: 3, electionTimeoutMs: 300 };
+    const real = await measure(options, [cluster]);
+    const simulated = await measure({ ...options, engine: 'simulation', durationMs: 5000 }, [cluster]);
+    rows.push([fault, ...[...real, ...simulated].map(({ summary }) => meanOf(summary.electedMs))]);
+  }
   print(
-    ['3 nodes on threads, hog:100/~600@all', 'mean, ms', '95 % CI', 'p50 / p90 / p99, ms'],
-    cells.map(({ summary: { electedMs } }, at) => [
-      at === 0 ? 'without the rule' : 'standard',
-      electedMs?.mean.toFixed(0) ?? '',
-      electedMs?.meanCi95?.map((ms) => ms.toFixed(0)).join(' to ') ?? '',
-      percentilesOf(electedMs),
-    ]),
+    ['3 nodes without the rule, T = 300, hog:240/400@follower', 'mean on threads, ms', 'simulated'],
+    rows,
   );
+}
+
+async function shared(): Promise<void> {
+  const pauses = size(100, 1);
+  const rows: string[][] = [];
+  for (const contention of ['stop:1300/2100', 'stop:1300/2100+processes:2']) {
+    const options = { contention, fault: null, runs: 1, durationMs: 2100 * pauses };
+    const cells = await measure(options, [{ nodes: 3, electionTimeoutMs: 1000 }]);
+    rows.push([contention, ...cells.map((each) => String(falseElectionsOf(each).count))]);
+  }
+  print(['3 nodes on threads, T = 1000', `leaders lost in ${pauses} pauses`], rows);
 }
 
 async function busy(): Promise<void> {
@@ -145,6 +163,10 @@ async function measure(
 function perHour(measured: CellResult): number {
   const { count, observedMs } = falseElectionsOf(measured);
   return (count * hourMs) / observedMs;
+}
+
+function meanOf(summary: Summary | null): string {
+  return `${summary?.mean.toFixed(0)} (95 % CI ${summary?.meanCi95?.map((ms) => ms.toFixed(0)).join(' to ') ?? 'unknown'})`;
 }
 
 function percentilesOf(summary: Summary | null): string {

@@ -36,7 +36,8 @@ export abstract class FaultMethods {
   /**
    * Crashes a node: disconnects it, then terminates its thread or process without any cleanup. The node stays
    * down until {@link Cluster.restart} or `heal(fault)`. On threads, its state machine gets up to 1.5 s to finish the
-   * running call. Only the event `exited` and a restart wait for that.
+   * running call. Only the event `exited` and a restart wait for that. On direct channels between threads, real or
+   * simulated, the node's messages that a peer has not read yet are lost. The router, sockets and benchmarks keep them.
    *
    * @param id The node to crash.
    * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is not running.
@@ -112,7 +113,8 @@ export abstract class FaultMethods {
 
   /**
    * Cuts the links between one node and all others, including nodes that are added later. The node keeps
-   * running. The call replaces an earlier isolation of the node. Undo it with {@link Cluster.heal}.
+   * running. The call replaces an earlier isolation of the node. Undo it with {@link Cluster.heal}. Unread
+   * messages to and from the node are lost or kept as with {@link Cluster.crash}.
    *
    * @param id The node to isolate.
    * @param options The direction, as `'out'` or `{ direction: 'out' }`.

@@ -7,6 +7,7 @@ import { faultMoments } from './fault-moments.js';
 import { client } from './client.js';
 import { findings } from './findings.js';
 import { gcLogs } from './gc-logs.js';
+import { longStalls } from './long-stalls.js';
 import { machine } from './machine.js';
 import { lease } from './lease.js';
 import type { Mutant, MutantsByFile } from './mutant.js';
@@ -35,6 +36,7 @@ export const mutants: MutantsByFile = merge([
   gcLogs,
   machine,
   lease,
+  longStalls,
   network,
   pauses,
   raftBackdating,

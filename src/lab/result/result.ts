@@ -132,6 +132,11 @@ export interface CellResult {
    * 1.2.0 and earlier.
    */
   readonly pauseMethod?: 'corrected' | undefined;
+  /**
+   * Says that each fault left the followers the heartbeats that they had not read yet. Only loaded cases with a fault on
+   * threads have it. In results of 1.3.0 and earlier, such a fault discarded them, which shortened the failover.
+   */
+  readonly unreadMessages?: 'kept' | undefined;
   /** Says that effects of a pause counted even after the run. Only loaded stress tests after 1.1.0 have it. */
   readonly lastPause?: 'judged' | undefined;
   /**

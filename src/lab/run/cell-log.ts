@@ -6,6 +6,7 @@ import type { AbsolutePaths } from '../../base/options/paths.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import type { ElectorateError } from '../../base/errors.js';
 import type { Cluster } from '../../cluster/cluster.js';
+import { meetsUnreadHeartbeats } from '../model/unread-heartbeats.js';
 import { faultTimingOf } from '../faults/fault-moments.js';
 import { isFaultInduced, type Election, type Timeline } from '../result/election.js';
 import { isLoadedBench, isStressCase, type Cell } from '../model/cell.js';
@@ -275,6 +276,7 @@ export class CellLog {
       ...(((contention ?? 'none') !== 'none' || cluster.rules?.pauseWhileWriting === true) && {
         pauseMethod: 'corrected' as const,
       }),
+      ...(meetsUnreadHeartbeats(this.cell) && { unreadMessages: 'kept' as const }),
       ...(faultTiming && { faultTiming }),
       ...(this.droppedTrials > 0 && { droppedTrials: this.droppedTrials }),
       ...(this.#suspensionsMs.length > 0 && { suspensionsMs: [...this.#suspensionsMs] }),

@@ -65,8 +65,9 @@ export interface Channels<C> {
   open(a: C, b: C): void;
   /**
    * Closes one direction of a channel. Returns the number of messages that were in flight and are now lost.
+   * @param keepsPosted Whether the receiver must still get those messages.
    */
-  close(from: NodeId, to: NodeId): number;
+  close(from: NodeId, to: NodeId, keepsPosted: boolean): number;
 }
 
 /**

@@ -54,6 +54,25 @@ for (const [rule, count, isPass] of [
     t.is(passes(baseline, caseOf(options, 100, count)), isPass);
   });
 
+for (const [options, isExcused] of [
+  [{ fault: 'crash' }, true],
+  [{ fault: 'isolate' }, true],
+  [{ fault: 'cut-out', contention: 'burners:4' }, true],
+  [{ fault: 'hang' }, false],
+  [{ fault: 'crash', contention: 'none' }, false],
+  [{ fault: 'crash', engine: 'simulation' }, false],
+  [{ fault: 'crash', cluster: { routing: 'supervisor' } }, false],
+] as const)
+  test(`a baseline of 1.3.0 with ${JSON.stringify(options)} excuses ${isExcused ? 'its discarded heartbeats' : 'nothing'}`, (t) => {
+    const loaded = { engine: 'threads', contention: 'hog:240/400@follower', ...options } as const;
+    const older = { ...caseOf(loaded, 300, 0), pauseMethod: 'corrected' } as const;
+    const newer = (latencyMs: number) =>
+      ({ ...caseOf(loaded, latencyMs, 0), unreadMessages: 'kept' }) as const;
+    t.is(passes(older, newer(420)), isExcused);
+    t.false(passes(older, newer(500)));
+    t.false(passes({ ...older, unreadMessages: 'kept' }, newer(420)));
+  });
+
 function passes(a: CellResult, b: CellResult): boolean {
   return hasPassed(compareCases([resultWith(a)], [resultWith({ ...b, pauseMethod: 'corrected' })], 0));
 }

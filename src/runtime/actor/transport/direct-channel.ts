@@ -1,7 +1,7 @@
 /**
  * A MessagePort to one incarnation of a peer, so that messages bypass the supervisor. The supervisor opens a
  * channel where the link has no faults, and revokes it by closing its gates. From that instant, neither end
- * sends or accepts a message, even one in flight. Both ends run this code in one process, so messages need no
+ * sends a message. In a script it accepts none either, while a benchmark keeps those in flight. Both ends run this code in one process, so messages need no
  * validation.
  */
 import type { MessagePort } from 'node:worker_threads';
@@ -63,6 +63,11 @@ export class DirectChannel {
     return received && this.#accept(received.message as Posted);
   }
 
+  /** Whether the peer has posted messages that this end can still take. */
+  get hasUnread(): boolean {
+    return this.#incoming.inFlight > 0;
+  }
+
   close(): void {
     this.#port.close();
   }
@@ -97,11 +102,14 @@ export class Gate {
   }
 
   /**
-   * The sender calls this before it posts messages. Returns false if the gate is closed, and they must go
+   * The sender calls this before it posts messages. Returns false if the gate is closed or sealed, and they must go
    * through the router.
    */
   enter(messages: number = 1): boolean {
-    return Atomics.add(this.#inFlight, 0, messages) > closed / 2;
+    const before = Atomics.add(this.#inFlight, 0, messages);
+    if (before < sealed) return before > closed / 2;
+    Atomics.sub(this.#inFlight, 0, messages);
+    return false;
   }
 
   /**
@@ -114,7 +122,12 @@ export class Gate {
 
   /** The number of messages that the receiver has not taken yet, or 0 if the gate is closed. */
   get inFlight(): number {
-    return Math.max(0, Atomics.load(this.#inFlight, 0));
+    return Math.max(0, Atomics.load(this.#inFlight, 0)) & ~sealed;
+  }
+
+  /** Lets no further message enter. Those in flight can still leave. */
+  seal(): void {
+    Atomics.or(this.#inFlight, 0, sealed);
   }
 
   /** Closes the gate. Returns the number of messages in flight, which are now lost. */
@@ -127,3 +140,5 @@ export class Gate {
  * The value of a closed gate. It is so far below 0 that further `enter` calls cannot make the gate look open.
  */
 const closed = -(2 ** 30);
+/** The bit that marks a sealed gate. The bits below it go on counting the messages in flight. */
+const sealed = 2 ** 30;

@@ -78,13 +78,7 @@ export class Transport {
       if (received === undefined) break;
       this.#receive(received.message as ToNode);
     }
-    for (const channel of this.#channels.values()) {
-      for (let taken = 0; taken < maxDrainedBatches; taken += 1) {
-        const messages = channel.take();
-        if (messages === undefined) break;
-        this.#listener?.onDirect(messages);
-      }
-    }
+    for (const channel of this.#channels.values()) this.#drainChannel(channel);
   }
 
   send(messages: readonly Message[], sentMs: number): void {
@@ -139,7 +133,23 @@ export class Transport {
 
   #receive(input: ToNode): void {
     if (input.type === 'deliver') this.#counters.toNode.leave(input.messages.length);
+    // The messages of a peer precede its exit notice and its next channel, as they do through the router.
+    if (input.type === 'peerExited') this.#drainRevoked(input.node);
+    if (input.type === 'join') this.#drainRevoked(input.peer);
     this.#listener?.onInput(input);
+  }
+
+  #drainRevoked(peer: NodeId): void {
+    const channel = this.#channels.get(peer);
+    if (channel !== undefined) this.#drainChannel(channel);
+  }
+
+  #drainChannel(channel: DirectChannel): void {
+    for (let taken = 0; taken < maxDrainedBatches; taken += 1) {
+      const messages = channel.take();
+      if (messages === undefined) break;
+      this.#listener?.onDirect(messages);
+    }
   }
 
   /** Returns false if there is no open channel to the peer. */
@@ -151,6 +161,7 @@ export class Transport {
       this.#counters.countDirect(sent);
       return true;
     }
+    if (channel.hasUnread) return false;
     channel.close();
     this.#channels.delete(to);
     return false;

@@ -31,13 +31,16 @@ export class PortChannels {
    * Closes one direction immediately. The sender closes its port on its next attempt to send. The caller must
    * close both directions.
    *
+   * @param keepsPosted Whether the receiver still gets the messages in flight.
    * @returns The number of messages that were in flight and are now lost.
    */
-  close(from: NodeId, to: NodeId): number {
+  close(from: NodeId, to: NodeId, keepsPosted: boolean = false): number {
     const key = keyOf(from, to);
-    const lost = this.#gates.get(key)?.close() ?? 0;
+    const gate = this.#gates.get(key);
     this.#gates.delete(key);
-    return lost;
+    if (!keepsPosted) return gate?.close() ?? 0;
+    gate?.seal();
+    return 0;
   }
 
   #createGate(from: NodeId, to: NodeId): SharedArrayBuffer {

@@ -36,6 +36,11 @@ interface RouterDeps<C> {
   readonly onRejected: (node: NodeId, reason: RejectionReason, detail: string) => void;
   /** The implementation of direct channels. The default uses MessagePorts between threads. */
   readonly channels?: Channels<C>;
+  /**
+   * Whether a fault leaves a node the messages that a peer has already posted to it directly, as a network does. A
+   * benchmark needs that, while the staged elections of scripts rely on their loss.
+   */
+  readonly keepsPosted?: boolean;
 }
 
 /** One direction of the link between two nodes. */
@@ -316,7 +321,8 @@ export class Router<
    * closing it.
    */
   #closeChannel(from: NodeId, to: NodeId): void {
-    const lost = this.#channels.close(from, to);
+    const keepsPosted = this.#deps.keepsPosted === true && this.#connected.has(to);
+    const lost = this.#channels.close(from, to, keepsPosted);
     const isDead = !this.#connected.has(from) || !this.#connected.has(to);
     const { cut } = this.#policyOf(from, to);
     this.#meter.dropped[isDead ? 'dead' : cut ? 'cut' : 'line'] += lost;

@@ -24,6 +24,17 @@ test('closing a gate returns the number of messages in flight, and lets none lea
   t.is(supervisor.close(), 0, 'once only');
 });
 
+test('a sealed gate lets the messages in flight leave, and none enter', (t) => {
+  const gate = new Gate(Gate.allocate());
+  gate.enter(2);
+  gate.seal();
+  t.false(gate.enter(3));
+  t.is(gate.inFlight, 2);
+  t.true(gate.leave(2));
+  t.false(gate.enter());
+  t.is(gate.inFlight, 0);
+});
+
 test('once a batch has been received, none of its messages counts as in flight', (t) => {
   const { port1, port2 } = new MessageChannel();
   t.teardown(() => port1.close());
