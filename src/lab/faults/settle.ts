@@ -26,12 +26,17 @@ const heartbeatsToSettle = 2;
  * Like {@link settle}, with the leader that the case prefers, and with no record of earlier trials. Its error
  * also says why the case may be unable to keep a leader.
  */
-export async function settleCase(cluster: Cluster, cell: Cell, signal: AbortSignal): Promise<Settled> {
+export async function settleCase(
+  cluster: Cluster,
+  cell: Cell,
+  signal: AbortSignal,
+  preferred: NodeId | null = preferredLeader(cell),
+): Promise<Settled> {
   const heartbeats = cell.regions === undefined ? heartbeatsToSettle : heartbeatsToLearnLinks(cell);
   const forget = (limit: AbortSignal): Promise<void> =>
     forgetFailures(cluster, cluster.options.voters, limit);
   try {
-    return await settle(cluster, signal, preferredLeader(cell), heartbeats, forget);
+    return await settle(cluster, signal, preferred, heartbeats, forget);
   } catch (error) {
     const isTimeout = error instanceof ElectorateError && error.code === 'trialTimedOut' && !signal.aborted;
     throw isTimeout ? timedOut(cell, error.message) : error;

@@ -443,7 +443,7 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   lostLeaders: maybe(number),
   lastPause: maybe(oneOf(['judged'] as const)),
   pauseMethod: maybe(oneOf(['corrected'] as const)),
-  unreadMessages: maybe(oneOf(['kept'] as const)),
+  faultMethod: maybe(oneOf(['corrected'] as const)),
   loadSchedule: maybe(oneOf(['wholeRun'] as const)),
   faultTiming: maybe(oneOf(['spread', 'afterFirstPause'] as const)),
   droppedTrials: maybe(number),

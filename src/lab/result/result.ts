@@ -133,10 +133,10 @@ export interface CellResult {
    */
   readonly pauseMethod?: 'corrected' | undefined;
   /**
-   * Says that each fault left the followers the heartbeats that they had not read yet. Only loaded cases with a fault on
-   * threads have it. In results of 1.3.0 and earlier, such a fault discarded them, which shortened the failover.
+   * Says that each fault left the followers their unread heartbeats, and that a benchmark's load on `@follower` never sat
+   * on the leader. Absent if neither can matter, and in results of 1.3.0 and earlier, whose failovers were too short.
    */
-  readonly unreadMessages?: 'kept' | undefined;
+  readonly faultMethod?: 'corrected' | undefined;
   /** Says that effects of a pause counted even after the run. Only loaded stress tests after 1.1.0 have it. */
   readonly lastPause?: 'judged' | undefined;
   /**

@@ -6,7 +6,7 @@ import type { AbsolutePaths } from '../../base/options/paths.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import type { ElectorateError } from '../../base/errors.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import { meetsUnreadHeartbeats } from '../model/unread-heartbeats.js';
+import { keepsFollowerLoaded, meetsUnreadHeartbeats } from '../result/fault-methods.js';
 import { faultTimingOf } from '../faults/fault-moments.js';
 import { isFaultInduced, type Election, type Timeline } from '../result/election.js';
 import { isLoadedBench, isStressCase, type Cell } from '../model/cell.js';
@@ -262,6 +262,7 @@ export class CellLog {
     const [runs, throughput] = [[...this.runs], [...this.throughput]];
     const stability = isFinal || isStressCase(this.cell) ? this.stability?.() : undefined;
     const faultTiming = faultTimingOf(this.cell);
+    const hasFaultMethod = meetsUnreadHeartbeats(this.cell) || keepsFollowerLoaded(this.cell);
     const { clientCommands, contention, engine, system, cluster } = this.cell;
     const found = {
       cell: this.recordedCell,
@@ -276,7 +277,7 @@ export class CellLog {
       ...(((contention ?? 'none') !== 'none' || cluster.rules?.pauseWhileWriting === true) && {
         pauseMethod: 'corrected' as const,
       }),
-      ...(meetsUnreadHeartbeats(this.cell) && { unreadMessages: 'kept' as const }),
+      ...(hasFaultMethod && { faultMethod: 'corrected' as const }),
       ...(faultTiming && { faultTiming }),
       ...(this.droppedTrials > 0 && { droppedTrials: this.droppedTrials }),
       ...(this.#suspensionsMs.length > 0 && { suspensionsMs: [...this.#suspensionsMs] }),

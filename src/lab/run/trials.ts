@@ -27,6 +27,8 @@ import { InjectedSettings } from '../faults/injected-settings.js';
 import { heartbeatsToLearnLinks } from '../model/network.js';
 import { settleCase, statusOf, targetOf, type Settled } from '../faults/settle.js';
 import { electionLimitMs, pause, within } from '../watch/waiting.js';
+import { chosenNodes } from '../contention/level.js';
+import { keepsFollowerLoaded } from '../result/fault-methods.js';
 import type { Cell } from '../model/cell.js';
 import { beyondSlack, toMicrosecond } from '../result/election.js';
 import type { Task } from './cell-log.js';
@@ -55,6 +57,8 @@ export interface MeasuredCluster {
     readonly interrupted: AbortSignal;
     /** Called before each trial, and again near the end of a wait for its moment. */
     readonly beforeTrial: () => Promise<void>;
+    /** The leader when the loads began, relative to which they chose their nodes. */
+    readonly firstLeader: NodeId;
   };
 }
 
@@ -93,7 +97,11 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
   const restAndSettle = async (): Promise<Settled> => {
     const restMs = drawPhaseWaitMs(cell.cluster, random);
     if (restMs > 0) await pause(restMs, signal);
-    return await settleCase(cluster, cell, signal);
+    const settled = await settleCase(cluster, cell, signal);
+    if (load === undefined || !keepsFollowerLoaded(cell)) return settled;
+    // A fault of the loaded node would leave no follower with the load, which a simulated trial always has.
+    const isLoaded = chosenNodes('follower', load.firstLeader, cell.cluster.voters).includes(settled.leader);
+    return isLoaded ? await settleCase(cluster, cell, signal, load.firstLeader) : settled;
   };
   const settleAfter = async (leader: Leader | null): Promise<Settled> => {
     const report = (): void => reportFalseElections(recording.recorder, task, measured, leader);

@@ -64,14 +64,22 @@ for (const [options, isExcused] of [
   [{ fault: 'crash', cluster: { routing: 'supervisor' } }, false],
 ] as const)
   test(`a baseline of 1.3.0 with ${JSON.stringify(options)} excuses ${isExcused ? 'its discarded heartbeats' : 'nothing'}`, (t) => {
-    const loaded = { engine: 'threads', contention: 'hog:240/400@follower', ...options } as const;
+    const loaded = { engine: 'threads', contention: 'hog:240/400@n2', ...options } as const;
     const older = { ...caseOf(loaded, 300, 0), pauseMethod: 'corrected' } as const;
     const newer = (latencyMs: number) =>
-      ({ ...caseOf(loaded, latencyMs, 0), unreadMessages: 'kept' }) as const;
+      ({ ...caseOf(loaded, latencyMs, 0), faultMethod: 'corrected' }) as const;
     t.is(passes(older, newer(420)), isExcused);
     t.false(passes(older, newer(500)));
-    t.false(passes({ ...older, unreadMessages: 'kept' }, newer(420)));
+    t.false(passes({ ...older, faultMethod: 'corrected' }, newer(420)));
   });
+
+test('a benchmark of 1.3.0 under a load on a follower is not judged', (t) => {
+  const options = { engine: 'threads', fault: 'hang', contention: 'hog:240/400@follower' } as const;
+  const older = { ...caseOf(options, 100, 0), pauseMethod: 'corrected' } as const;
+  const slower = { ...caseOf(options, 400, 0), faultMethod: 'corrected' } as const;
+  t.true(passes(older, slower));
+  t.false(passes({ ...older, faultMethod: 'corrected' }, slower));
+});
 
 function passes(a: CellResult, b: CellResult): boolean {
   return hasPassed(compareCases([resultWith(a)], [resultWith({ ...b, pauseMethod: 'corrected' })], 0));

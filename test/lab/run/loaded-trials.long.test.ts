@@ -27,6 +27,18 @@ for (const row of rows)
     t.is(measured?.summary.unelected, 0);
   });
 
+test.serial('regression: no fault of twenty hits the node of a load on a follower', async (t) => {
+  const { cells } = await runExperiment('bench', [
+    { contention: 'hog:20/100@follower', elections: 20, cluster: { nodes: 3, seed: 1 } },
+  ]);
+  const { runs = [], elections = [], faultMethod } = cells[0] ?? {};
+  const loaded = runs[0]?.loads?.[0]?.nodes ?? [];
+  const faults = elections.filter(isFaultInduced);
+  t.true(faults.some(({ winner }) => loaded.includes(String(winner))));
+  t.false(faults.some(({ leader }) => loaded.includes(String(leader))));
+  t.is(faultMethod, 'corrected');
+});
+
 test.serial('a cluster that never settles is a result, and fails a gate', async (t) => {
   const line =
     'bench --nodes 3 --election-timeout 30 --election-jitter 30 --contention none,hog:8000/8001@follower --elections 2 --fail-above 1h';
