@@ -127,7 +127,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       csv: csvOption,
     },
     first:
-      '--elections --fault --nodes --design --election-timeout --contention --engine --duration --seed --link-delay --link-loss --writes --system --fail-above --json --csv --report --svg'.split(
+      '--elections --fault --nodes --design --election-timeout --contention --engine --duration --seed --link-delay --writes --clients --system --fail-above --json --csv --report --svg'.split(
         ' ',
       ),
     defaultTexts: {
@@ -171,7 +171,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     },
     takesLists: true,
     first:
-      '--contention --engine --duration --seed --runs --fault --nodes --design --election-timeout --system --fail-above --json --csv --report'.split(
+      '--contention --engine --duration --seed --runs --fault --nodes --design --election-timeout --clients --system --fail-above --json --csv --report'.split(
         ' ',
       ),
     measure: measureStress,

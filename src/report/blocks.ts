@@ -29,6 +29,8 @@ export type Block = { readonly pageOnly?: boolean; readonly needsRoom?: true } &
       readonly type: 'sentence';
       readonly text: string;
       readonly tone: 'answer' | 'plain' | 'quiet' | 'warning' | 'good' | 'bad';
+      /** Replaces `text` on the page, which has room for a fuller wording. */
+      readonly pageText?: string;
       /** Replaces `text` at the end of the command that measured, which has said the rest before it began. */
       readonly reminder?: string;
       /** Set if the text is the user's, so that a page does not take its backticks for code. */
@@ -44,6 +46,8 @@ export type Block = { readonly pageOnly?: boolean; readonly needsRoom?: true } &
       readonly type: 'table';
       /** What the table shows, if the head of its first column does not say so. */
       readonly caption?: string;
+      /** A load that several rows name. The page names it only once, and so does a terminal on which it would wrap. */
+      readonly sharedLoad?: string;
       /** How many leading columns identify a row. The default is 1. */
       readonly keyColumns?: number;
       readonly head: readonly string[];
@@ -235,6 +239,11 @@ export function say(
 /** Marks blocks as HTML-only, so that terminal output omits them. */
 export function onPage(...blocks: readonly Block[]): Block[] {
   return blocks.map((block) => ({ ...block, pageOnly: true }));
+}
+
+/** Marks blocks that a terminal shows only if its screen has room for them. */
+export function ifRoom(...blocks: readonly Block[]): Block[] {
+  return blocks.map((block) => ({ ...block, needsRoom: true }));
 }
 
 /** Marks the charts among these blocks as showing only some cases, unless a chart names its own. */

@@ -80,25 +80,38 @@ export function formatRunLengths(cells: readonly Watched[]): string {
   return formatRange(cells.map(hoursOf), (hours) => formatDuration(60 * hours));
 }
 
+/** Whether a run without a false election is so short that its bound on their rate would only confuse. */
+export function isTooShortForBound(measured: CellResult): boolean {
+  return falseElectionsOf(measured).observedMs < 60_000;
+}
+
+/** Words what a terminal says in place of such a bound. The page keeps the bound. */
+export function describeShortRun(minutes: number, noun: string = 'false election'): string {
+  return `A run of ${formatDuration(minutes)} is too short to show rare ${noun}s; raise \`--duration\`.`;
+}
+
 /** Returns the sentences below a table of rates: the length of the runs, and the rate that a 0 bounds. */
-export function describeRateRuns(cells: readonly CellResult[]): string[] {
+export function describeRateRuns(cells: readonly CellResult[]): { note: string[]; pageOnly: string[] } {
   const rated = cells.filter(hasRate);
-  if (rated.length === 0) return [];
-  const zeros = cells.filter(isWatched).filter((each) => rateOf(each) === 0 && !isUntestedZero(each));
-  const bounds = [
-    ...boundOf(zeros.filter(hasRate), ''),
-    ...boundOf(
-      zeros.filter((each) => !hasRate(each)),
-      ' in the brief run without a load',
-    ),
-  ];
+  if (rated.length === 0) return { note: [], pageOnly: [] };
+  const zeros = cells
+    .filter(isWatched)
+    .filter((each) => rateOf(each) === 0 && !isUntestedZero(each) && !replaysFile(each.cell));
+  const ratedZeros = zeros.filter(hasRate);
+  const briefZeros = zeros.filter((each) => !hasRate(each));
+  const bounds = [...boundOf(ratedZeros, ''), ...boundOf(briefZeros, ' in the brief run without a load')];
   const zero = rated.some(({ cell }) => replaysFile(cell)) ? '0 without a file' : '0';
   const subject = rated.some(isUntestedZero) ? `Unless its load had no effect, a ${zero}` : `A ${zero}`;
-  return [
-    `False elections were counted for ${formatRunLengths(rated)} per case, without a fault.`,
-    ...(bounds.length === 0 ? [] : [`${subject} means a rate ${bounds.join(', or ')} (95 % confidence).`]),
-    ...describeRecordedTime(cells),
-  ];
+  const bound =
+    bounds.length === 0 ? [] : [`${subject} means a rate ${bounds.join(', or ')} (95 % confidence).`];
+  const length = `False elections were counted for ${formatRunLengths(rated)} per case, without a fault.`;
+  const [shortest] = ratedZeros.filter(isTooShortForBound).toSorted((a, b) => hoursOf(a) - hoursOf(b));
+  if (shortest === undefined)
+    return { note: [length, ...bound, ...describeRecordedTime(cells)], pageOnly: [] };
+  return {
+    note: [describeShortRun(60 * hoursOf(shortest)), ...describeRecordedTime(cells)],
+    pageOnly: [length, ...bound],
+  };
 }
 
 function boundOf(zeros: readonly Watched[], scope: string): string[] {

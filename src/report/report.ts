@@ -6,8 +6,8 @@ import { describeCoverage } from '../lab/verdict/coverage.js';
 import { ablationReport } from './experiments/ablate.js';
 import { adviceReport } from './experiments/advise.js';
 import { benchReport } from './bench/bench.js';
-import { aboutCases, isChart, onPage, say, type Block, type Report } from './blocks.js';
-import { findingNotes, isAlert, withFindingsFirst } from './findings/findings.js';
+import { aboutCases, isChart, say, type Block, type Report } from './blocks.js';
+import { findingNotes, withFindingsFirst } from './findings/findings.js';
 import { endedEarly, failedCases, isMeasured } from './setup/conditions.js';
 import { dynatuneReport } from './experiments/dynatune.js';
 import { figure16Report } from './experiments/figure-16.js';
@@ -15,7 +15,8 @@ import { memberExits } from './findings/member-exits.js';
 import { modelCaveat } from './setup/model-caveat.js';
 import { describeOlderHosts } from './setup/older-hosts.js';
 import { simulationLimits } from './setup/simulation-limits.js';
-import { renderText } from './render/text.js';
+import { fitToScreen } from './screen.js';
+import { markSharedLoad } from './shared-load.js';
 import { stressReport } from './stress/stress.js';
 import { sweepReport } from './sweep/sweep.js';
 import { throughputReport } from './bench/throughput.js';
@@ -47,18 +48,7 @@ export function reportOf(given: Result): Report {
     ...blocks.toSpliced(setup === -1 ? blocks.length : setup, 0, ...findingNotes(result), ...limits),
     ...memberExits(result),
   ]);
-  return { title, cells, result, blocks: fitToScreen(all) };
-}
-
-/** Of a screen of 24 lines, four are left for the paths. Warnings do not count. */
-const maxLines = 20;
-
-/** Leaves blocks with `needsRoom` to the page, from the first one on, until the rest fits a screen. */
-function fitToScreen(blocks: readonly Block[]): readonly Block[] {
-  const spare = blocks.find(({ needsRoom, pageOnly }) => needsRoom && !pageOnly);
-  const text = spare && renderText({ blocks: blocks.filter((block) => !isAlert(block)) });
-  if (text === undefined || text.split('\n').length <= maxLines) return blocks;
-  return fitToScreen(blocks.flatMap((block) => (block === spare ? onPage(block) : block)));
+  return { title, cells, result, blocks: fitToScreen(markSharedLoad(all, cells), cells) };
 }
 
 /** Reports the cases that have data. Those of another kind than the rest get a section of their own. */

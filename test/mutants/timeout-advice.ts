@@ -11,7 +11,7 @@ export const timeoutAdvice: MutantsByFile = {
     ],
     ['combined loads get an exact timeout', 'loads.length === 1', 'loads.length >= 1'],
   ],
-  'report/stress/cases.ts': [
+  'report/stress/margin.ts': [
     [
       'the seed decides the margin under a file',
       ', worstReplayedGapShare(cell))',

@@ -102,13 +102,17 @@ test('the report states whether exit notices were sent', (t) => {
   t.notRegex(told, /by timeout/u);
 });
 
-test('the report also states whether exit notices were sent for mixed faults and for write gaps', (t) => {
+test('the report also says how followers detect a crash, for mixed faults and for write gaps', (t) => {
   const cells = (['crash', 'hang'] as const).map((fault) =>
     cellOf({ name: fault, fault }, [electionOf(140)]),
   );
   const writes = cellOf({ writes: true, fault: 'crash' }, [], [], [throughputOf(100, 150)]);
   for (const result of [resultOf('bench', cells), resultOf('bench', [writes])])
-    t.true(blocksOf(reportOf(result), 'sentence').some(({ text }) => /no exit notice/u.test(text)));
+    t.true(
+      blocksOf(reportOf(result), 'sentence').some(({ text }) =>
+        /Followers detect .* by timeout\./u.test(text),
+      ),
+    );
 });
 
 test('in the phase chart each bar is one election, and the slowest is included', (t) => {

@@ -37,7 +37,7 @@ for (const [kind, caseOf] of Object.entries(kinds)) {
       renderText(reportOf(resultOf('bench', [caseOf('a', 50, 2), ...others])), { columns: 1000 });
     t.regex(textOf(caseOf('b', 100, 0), caseOf('c', 200, 0)), /with "a".*; 2 false elections in \d/u);
     t.regex(textOf(caseOf('b', 100, 0)), /with "b".*; 2 false elections/u);
-    t.regex(textOf(caseOf('b', 100, 1)), /than with .*; 3 false elections/u);
+    t.regex(textOf(caseOf('b', 100, 1)), /than with .*; 2 false elections .*in the worst case/u);
   });
 }
 

@@ -81,9 +81,13 @@ function sweep(system: string, ...sketches: Sketch[]): CellResult[] {
 test('the headline and the table tell an exact count from a lower bound and from none', (t) => {
   for (const [sketch, headline, row] of [
     [exact(0), /^No interruptions under/u, '0 10 20 0 12 30'],
-    [{ ...exact(2), failed: 4 }, /^6 interruptions in 60 s, under/mu, '6 10 20 12 12 30'],
+    [
+      { ...exact(2), failed: 4 },
+      /^etcd did not hold under \S+ 6 interruptions in 60 s/mu,
+      '6 10 20 12 12 30',
+    ],
     [polled(0), /^No interruptions seen in 60 s under/u, '≥0 10 20 0 12 30'],
-    [polled(1), /^At least 3 interruptions/u, '≥3 10 20 0 12 30'],
+    [polled(1), /^etcd did not hold under \S+ at least 3 interruptions/u, '≥3 10 20 0 12 30'],
     [unknown, /^Inconclusive/mu, '– 10 20 0 –'],
     [stopped, /no write was acknowledged.*^etcd stopped serving under/msu, '0 10 20 0 12 30'],
   ] as const) {
@@ -101,7 +105,7 @@ test('the headline and the table tell an exact count from a lower bound and from
 test('a timeout is confirmed only if its system kept serving, and was seen to keep its leader', (t) => {
   for (const bad of [exact(1), polled(1), unknown, stopped]) {
     t.regex(textOf(...sweep('etcd', bad, {})), /^The shortest stable timeout .* is 200 ms/mu);
-    t.regex(textOf(...sweep('etcd', {}, bad)), /^No timeout is confirmed/mu);
+    t.regex(textOf(...sweep('etcd', {}, bad)), /^No timeout (?:was stable|is confirmed)/mu);
     t.regex(
       textOf(...sweep('a', {}, {}), ...sweep('b', bad, {}), ...sweep('c', bad, bad)),
       /^Shortest stable timeout: 100 ms for a, 200 ms for b, none confirmed for c\./mu,
@@ -132,11 +136,11 @@ test("regression: a system's threshold blames the timeout only for lost leaders,
 test('several systems are ranked by their clients, and each gets its own verdict', (t) => {
   t.regex(
     textOf(...pair({ ...exact(1), p99Ms: 900 }, {})),
-    /^Clients did be.* with etcd .*\n\nelectorate: 3 interruptions.*\netcd: No interruptions/u,
+    /^Under .*, etcd held, and electorate did not hold\.\nClients did better with etcd .*\n\nelectorate .* 3 interruptions.*\netcd: No interruptions/u,
   );
   t.regex(
     textOf(...pair({ p99Ms: 30 }, {})),
-    /^Write p99 .* 30.0 ms for electorate and 20.0 ms for etcd, .* no clear winner/u,
+    /etcd held\.\nWrite p99 .* 30.0 ms for electorate and 20.0 ms for etcd, .* no clear winner/u,
   );
   t.regex(textOf(...pair({ p99Ms: 900 }, stopped)), /^etcd stopped serving/mu);
   t.regex(textOf(...pair({ p99Ms: 900 }, unknown)), /^Inconclusive/mu);

@@ -5,7 +5,7 @@ import { renderPictures } from '../../src/report/render/pictures.js';
 import { reportOf } from '../../src/report/report.js';
 import { resultOf } from './fixture.js';
 import { broke, caseOf, gap, idle, skipped, sweep, writes, type Sketch } from './stress-cases.js';
-import { textOf } from './sweep-cases.js';
+import { pageTextOf, textOf } from './sweep-cases.js';
 
 function ladder(loads: Readonly<Record<string, Sketch>>): Result {
   return resultOf(
@@ -43,7 +43,7 @@ for (const [what, loads, headline] of [
   [
     'no failure',
     { 'disk:5': {}, 'disk:20': {} },
-    /^No false elections up to disk:20, the heaviest load tested\.\n.*below 9 per minute/u,
+    /^No false elections up to disk:20, the heaviest load tested\.\nA run of 20 s is too short/u,
   ],
   ['only failures', { 'disk:5': broke, 'disk:20': broke }, /failed even under disk:5, the lightest/u],
   [
@@ -77,6 +77,23 @@ for (const [what, loads, headline] of [
     /^The 150 ms timeout held/mu,
   ],
   [
+    'quotas in mixed units',
+    { 'quota:100m@all': broke, 'quota:20@all': {}, 'quota:50%@all': {} },
+    /^The 150 ms timeout held up to quota:20@all, and failed under quota:100m@all/u,
+  ],
+  ['two outcomes of one load', { 'burners:1': {}, 'burners:4': {}, 'burners:2x': broke }, /^No threshold/u],
+  [
+    'two kinds',
+    { 'disk:5': {}, 'pool:20': broke },
+    /^The cluster did not hold under pool:20: 1 false election in 20 s/u,
+  ],
+] as const)
+  test(`regression: the threshold of a stress test with ${what}`, (t) => {
+    t.regex(textOf(ladder(loads)), headline);
+  });
+
+for (const [what, loads, evidence] of [
+  [
     'loads of different durations',
     { 'disk:1': {}, 'disk:5': { durationMs: 60_000 }, 'disk:20': broke },
     /no false election in 60 s under disk:5, the rate is below 3 per minute/u,
@@ -87,20 +104,13 @@ for (const [what, loads, headline] of [
     /20 s under stop:5\/500 rules out no rate .* paused all nodes together/u,
   ],
   [
-    'quotas in mixed units',
-    { 'quota:100m@all': broke, 'quota:20@all': {}, 'quota:50%@all': {} },
-    /^The 150 ms timeout held up to quota:20@all, and failed under quota:100m@all/u,
-  ],
-  ['two outcomes of one load', { 'burners:1': {}, 'burners:4': {}, 'burners:2x': broke }, /^No threshold/u],
-  [
     'a heavier load outside the ladder',
     { 'main:5/500': {}, 'main:9/500': {}, 'main:900/1000': broke },
     /below 9 per minute.*No false elections up to main:9\/500\./su,
   ],
-  ['two kinds', { 'disk:5': {}, 'pool:20': broke }, /^1 false election in 20 s, under pool:20/u],
 ] as const)
-  test(`regression: the threshold of a stress test with ${what}`, (t) => {
-    t.regex(textOf(ladder(loads)), headline);
+  test(`regression: the page has the evidence for the threshold of a stress test with ${what}`, (t) => {
+    t.regex(pageTextOf(ladder(loads)), evidence);
   });
 
 test('regression: a multiple of the CPUs takes its place in the ladder and the chart by the recorded CPUs', (t) => {
@@ -121,7 +131,7 @@ test('regression: a multiple of the CPUs takes its place in the ladder and the c
 
 test('regression: a stable timeout has its evidence although a shorter one failed', (t) => {
   t.regex(
-    textOf(resultOf('stress', sweep({ 'disk:5': [broke, {}] }))),
+    pageTextOf(resultOf('stress', sweep({ 'disk:5': [broke, {}] }))),
     /in 20 s under disk:5, the rate is below 9 per minute/u,
   );
 });

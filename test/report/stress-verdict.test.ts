@@ -33,8 +33,10 @@ function textOf(cells: readonly CellResult[], changes: Partial<Result> = {}): st
   return [...sentences.slice(headline), ...sentences.slice(0, headline)].map(({ text }) => text).join('\n');
 }
 
-const stable = (ms: number): RegExp => new RegExp(`^The shortest stable timeout.* is ${ms} ms`, 'u');
-const better = (ms: number): RegExp => new RegExp(`^Clients did (?:better|best)[^(]* with ${ms} ms`, 'u');
+const stable = (ms: number): RegExp =>
+  new RegExp(`^The shortest stable timeout.* is ${ms} ms.*(?:$|\\n(?!Clients did))`, 'u');
+const better = (ms: number): RegExp =>
+  new RegExp(`^.*timeout.*\\nClients did (?:better|best)[^(]* with ${ms} ms`, 'u');
 
 test('regression: a load that left the leader confirms no timeout, and a met limit says so', (t) => {
   for (const [load, remedy] of [
@@ -68,7 +70,9 @@ test('a load that only followers had confirms no timeout', (t) => {
       textOf(sweep({ [load]: [spared, spared] })),
       /^No timeout .* spared the leader.*@current-leader/su,
     );
-    t.notRegex(textOf([caseOf(load, spared)]), /current-leader/u);
+    t.regex(textOf([caseOf(load, spared)]), /confirms no timeout.*@current-leader/u);
+    const amongOthers = reportOf(resultOf('stress', [caseOf(load, spared), caseOf('disk:5')]));
+    t.notRegex(renderText(amongOthers), /current-leader/u);
   }
 });
 
@@ -148,19 +152,19 @@ const sweeps: readonly (readonly [title: string, loads: Record<string, Sketch[]>
   ['all longer timeouts must have held too', { [pause]: [{}, broke, {}] }, stable(300)],
   ['a skipped timeout confirms no shorter one', { [pause]: [{}, skipped, {}] }, stable(300)],
   ['a timeout with a failed run confirms no shorter one', { [pause]: [{}, halfFailed, {}] }, stable(300)],
-  ['the longest timeout is named if none held', { [pause]: [{}, broke] }, /^No timeout is confirmed under .*: a timeout of 200 ms still had 1 false election/u],
+  ['the longest timeout is named if none held', { [pause]: [{}, broke] }, /^No timeout was stable under .*: a timeout of 200 ms still had 1 false election/u],
   ['the longest timeout may have been untested', { [pause]: [broke, {}, idle] }, /^No timeout is confirmed under .*: a timeout of 300 ms was not fully tested/u],
-  ['the longest timeout may have had no margin', { [pause]: [broke, {}, gap(0.9)] }, /^No timeout is confirmed.*300 ms had no margin/u],
+  ['the longest timeout may have had no margin', { [pause]: [broke, {}, gap(0.9)] }, /^No timeout was stable.*300 ms had no margin/u],
   ['loads that were skipped or had no effect show nothing', { none: [{}, {}], [pause]: [skipped, idle] }, /^Inconclusive; not fully tested: /u],
   ['a shorter timeout without a margin is explained', { 'disk:5': [gap(0.99), gap(0.5), {}], [pause]: [broke, gap(0.85), {}] }, /is 300 ms .*\nA timeout of 200 ms had no margin, .* 85 % /u],
-  ['a quota that was never used up counts as tested', { 'quota:50': [idle, idle] }, /under quota:50 is 100 ms.*in 2 of 2 runs.*--contention quota:50@all\+burners:1@all/su],
-  ['false elections in the controls are named', { none: [broke, broke], [pause]: [{}, {}] }, /^No timeout is confirmed.*control had 2 false elections/su],
+  ['a quota that was never used up counts as tested', { 'quota:50': [idle, idle] }, /under quota:50 is 100 ms.*did not take effect.*--contention quota:50@all\+burners:1@all/su],
+  ['false elections in the controls are named', { none: [broke, broke], [pause]: [{}, {}] }, /^No timeout was stable.*control had 1 false election in 20 s per case/su],
   ['a false election in a recovery rules a timeout out', { [pause]: [{ ...broke, relievedMs: 500 }, {}] }, /is 200 ms.*\n.*100 ms had false elections in the recovery/u],
-  ['both sides of the choice have their figures', { 'disk:5': [{ ...broke, ...writes(120, 980) }, writes(2873, 140)] }, /with 100 ms \(1 false election in 20 s, .* 120 ms, 98 % .*\) than with 200 ms \(0, 2,?873 ms, 14 %\)/u],
+  ['both sides of the choice have their figures', { 'disk:5': [{ ...broke, ...writes(120, 980) }, writes(2873, 140)] }, /with 100 ms \(write p99 120 ms, 98 % .*\) than with 200 ms \(write p99 2,?873 ms, 14 % .*\), despite 1 false election/u],
   ['slow writes qualify the stable timeout', { [pause]: [{ ...broke, ...writes(70, 500) }, writes(400)] }, /is 200 ms, but writes were slow/u],
   ['failed writes qualify the stable timeout', { 'disk:5': [{ ...idle, ...writes(5) }, writes(900, 50)] }, /is 200 ms, but writes failed .* 5 % acknowledged/u],
   ['one failed write is not rounded away', { 'disk:5': [{ ...broke, ...writes(20) }, writes(60, 999)] }, /is 200 ms \(0 false elections in 20 s, .* 60.0 ms, 99.9 %/u],
-  ['an unstable longest timeout has its figures', { 'disk:5': [{ ...broke, ...writes(300, 900) }, { ...broke, ...writes(400, 900) }] }, /^No timeout is confirmed.* 400 ms, 90 %/u],
+  ['an unstable longest timeout has its figures', { 'disk:5': [{ ...broke, ...writes(300, 900) }, { ...broke, ...writes(400, 900) }] }, /^No timeout was stable.* 400 ms, 90 %/u],
 ];
 
 for (const [title, loads, expected] of sweeps)
@@ -253,7 +257,7 @@ test('a rule can win by taking the leadership from a loaded node, with a note on
   const load = 'disk:50@leader';
   const off = caseOf(load, { ...writes(900), ...led(load, 10, 0) }, { slowLeaderHandover: false });
   const on = caseOf(load, { ...writes(20), ...led(load, 1, 9), ...gap(0.9) }, { slowLeaderHandover: true });
-  t.regex(textOf([off, on]), /^Clients did[^(]*handover=on.*\nThe margin was small.*left the leader/su);
+  t.regex(textOf([off, on]), /\nClients did[^(]*handover=on.*The margin was small.*left the leader/su);
 });
 
 test('settings are no tie if one was not tested or had no writes', (t) => {
@@ -275,16 +279,19 @@ test('without a sweep, the headline counts the false elections or qualifies thei
   for (const [cells, expected] of [
     [
       [caseOf('none', broke), caseOf('disk:5', twice)],
-      /^3 false elections in 40 s, 2 of them under disk:5\./u,
+      /^The cluster did not hold in any of 2 cases, and did worst under disk:5: 2 false elections in 20 s\./u,
     ],
-    [[caseOf('none', broke), caseOf('disk:5')], /^1 false election in 20 s, with no load injected\./u],
+    [
+      [caseOf('none', broke), caseOf('disk:5')],
+      /^The cluster did not hold with no load injected: 1 false election in 20 s\./u,
+    ],
     [[caseOf(pause, { missing: { type: 'skipped', reason: 'Windows' } })], /^Nothing was measured/u],
     [
       [caseOf('disk:5', twice), caseOf(pause, broke)],
-      /^3 false elections in 40 s, 2 of them under disk:5\./u,
+      /^The cluster did not hold in any of 2 cases, and did worst under disk:5: 2 false elections in 20 s\./u,
     ],
     [[failed], /^Inconclusive/u],
-    [[caseOf('disk:5', gap(0.98))], /^No false elections under disk:5\.\nThe margin .* 98 %/u],
+    [[caseOf('disk:5', gap(0.98))], /^No false elections under disk:5\..*\nThe margin .* 98 %/u],
     ...[idle, skipped, halfFailed].flatMap((untested) => [
       [[caseOf('none'), caseOf('disk:5', untested)], /^Inconclusive; not fully tested: disk:5\./u] as const,
       [
@@ -406,12 +413,12 @@ function twoSweeps(...sketches: Sketch[]): CellResult[] {
 
 // prettier-ignore
 for (const [title, cells, expected] of [
-  ['designs', [...designs('none', {}, {}), ...designs(pause, broke, broke)], /^2 false elections in 40 s, 1 in each of 2 cases under stop/u],
-  ['loads', [caseOf('none'), caseOf('disk:5', broke), caseOf('pool:4', broke)], /^2 false elections in 40 s, 1 each under disk:5 and under pool:4/u],
+  ['designs', [...designs('none', {}, {}), ...designs(pause, broke, broke)], /^The cluster did not hold in any of 2 cases: 1 false election in 20 s per case/u],
+  ['loads', [caseOf('none'), caseOf('disk:5', broke), caseOf('pool:4', broke)], /^The cluster did not hold in any of 2 cases: 1 false election in 20 s per case/u],
   ['stable variants', twoSweeps(broke, {}), /^The shortest stable timeout.* is 200 ms \(/u],
-  ['unstable variants', twoSweeps(broke, broke), /a timeout of 200 ms still had 2 false elections in 40 s/u],
-  ['winners', designs(pause, writes(20), writes(20), writes(900)), /^Clients did [^(]*standard and [^(]*vanilla/u],
-  ['losers', designs(pause, writes(20), writes(900), writes(900)), /^Clients did best [^(]*standard \([^)]*\)\./u],
+  ['unstable variants', twoSweeps(broke, broke), /a timeout of 200 ms still had 1 false election in 20 s per case/u],
+  ['winners', designs(pause, writes(20), writes(20), writes(900)), /\nClients did [^(]*standard and [^(]*vanilla/u],
+  ['losers', designs(pause, writes(20), writes(900), writes(900)), /\nClients did best [^(]*standard \([^)]*\)\./u],
   ['causes', [caseOf(pause, { elections: [needlessOf('suspended'), needlessOf('throttled')] })], /Main causes .* and .* \(1 of 2 each\)/u],
 ] as const)
   test(`regression: the report singles out none of two equal ${title}`, (t) => {

@@ -74,6 +74,11 @@ export function textOf(result: Result, columns = 1000): string {
 
 /** Returns the sentences and tables of the page as text. */
 export function pageTextOf(result: Result, columns = 1000): string {
-  const blocks = reportOf(result).blocks.map((block) => ({ ...block, pageOnly: false, pageOnlyParts: [] }));
+  const blocks = reportOf(result).blocks.map((block) => ({
+    ...block,
+    ...(block.type === 'sentence' && { text: block.pageText ?? block.text }),
+    pageOnly: false,
+    pageOnlyParts: [],
+  }));
   return renderText({ blocks }, { columns });
 }

@@ -111,13 +111,7 @@ test('regression: false elections stand beside the difference, whichever case ha
         ...(unstable.includes(nodes) ? [needlessOf('link')] : []),
       ]),
     );
-    t.regex(
-      text,
-      new RegExp(
-        `^Election latency: .* 6\\.0 ms .* with nodes=9 .*; ${unstable.length} false election`,
-        'mu',
-      ),
-    );
+    t.regex(text, /^Election latency: .* 6\.0 ms .* with nodes=9 .*; 1 false election/mu);
     t.is(/^ +9 .* \+6 \(.*\) +1$/mu.test(text), unstable.includes(9), text);
   }
 });

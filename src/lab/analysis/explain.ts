@@ -162,8 +162,13 @@ function triggerOf({ fault, leader, marks }: Election, timeline: Timeline | null
     const { node, atMs } = suspicion;
     if (leader === null) return [`${node} waited ${inMs(wallSilenceMs(suspicion))} for a leader`];
     if (failure !== '') return [`${failure}${node} timed out`];
-    const early = atMs < 0 ? `, ${inMs(-atMs)} before the fault` : '';
-    return [`${node} timed out on leader ${leader} after ${describeSilence(suspicion)}${early}`];
+    const timeout = `${node} timed out on leader ${leader} after ${describeSilence(suspicion)}`;
+    if (atMs < 0) return [`${timeout}, ${inMs(-atMs)} before the fault`];
+    // The election counts from the fault, but the timeout from the last heartbeat.
+    const earlierMs = wallSilenceMs(suspicion) - atMs;
+    return [
+      fault !== null && earlierMs >= 1 ? `${timeout}, ${inMs(earlierMs)} of them before the fault` : timeout,
+    ];
   }
   const [first] = rounds;
   return leader === null && first !== undefined

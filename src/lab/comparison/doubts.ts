@@ -1,13 +1,11 @@
 /** Finds the reasons to doubt a case in which no figure has regressed. */
-import { latencyNoiseMs } from '../result/difference.js';
-import { isHigherBetter } from '../result/quality.js';
 import type { CellResult } from '../result/result.js';
 import { problemOf, type CaseProblem } from './case-problems.js';
-import { listFigures, specOf } from './figures.js';
+import { listFigures } from './figures.js';
 import type { ComparedCells, ComparedFigure } from './compared.js';
-import { judgeRow, suspiciousRatio } from './judge.js';
+import { isFarWorse, isUndecided, judgeRow, suspiciousRatio } from './judge.js';
 import type { Table } from './sample-table.js';
-import { allowanceOfMethods, noiseOfMethods, olderMethodsIn } from './older-methods.js';
+import { noiseOfMethods, olderMethodsIn } from './older-methods.js';
 
 export function suspicionOf(
   table: Table,
@@ -15,13 +13,8 @@ export function suspicionOf(
   maxRegression: number,
 ): CaseProblem[] {
   const isSuspicious = (compared: ComparedFigure, at: number): boolean => {
-    const { figure, statistic, decides, interval, a, b } = compared;
-    const isStressLatency = side.cell.contention !== null && specOf(figure).decides === 'writing';
-    const noise = isStressLatency ? latencyNoiseMs : noiseOfMethods(table, table.rows[at]?.turns ?? []);
-    const isFarWorse = isHigherBetter(specOf(figure).decides)
-      ? b < a * Math.min(1 / suspiciousRatio, 1 - maxRegression)
-      : b - noise - allowanceOfMethods(table, compared) > a * Math.max(suspiciousRatio, 1 + maxRegression);
-    return decides && statistic === 'mean' && interval === null && isFarWorse;
+    const turns = table.rows[at]?.turns ?? [];
+    return isUndecided(compared) && isFarWorse(table, compared, turns, maxRegression);
   };
   const suspicious = figures.filter(isSuspicious);
   const flag = side.cell.runs === null ? '--elections' : '--runs';
@@ -46,10 +39,10 @@ export function hiddenByDrift(
     return decides && turns.length > 1 && turns.every(regresses);
   });
   if (hidden.length === 0) return [];
-  const isFarWorse = hidden.some(({ a, b }) => Math.max(a, b) > implausibleDrift * Math.min(a, b));
+  const exceedsDrift = hidden.some(({ a, b }) => Math.max(a, b) > implausibleDrift * Math.min(a, b));
   const what =
     'is worse in every round, but the rounds differ too much to rule out drift: measure more rounds';
-  return [problemOf(side.cell, isFarWorse ? 'weak' : 'note', what)];
+  return [problemOf(side.cell, exceedsDrift ? 'weak' : 'note', what)];
 }
 
 /** Names a case that passes only because of the allowance for different clients, which can also hide a regression. */

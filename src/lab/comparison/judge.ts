@@ -72,12 +72,12 @@ export function judgeRow(
   const judged = judge({ figure, statistic, ...difference, interval }, maxRegression);
   // Such a case ended early, so its figures are no samples. `caseProblems` judges it.
   if ([...a, ...b].some(hasKeptLeader)) return { ...judged, shown: 'none', decides: false, regressed: false };
-  // A simulated stress test has one run, so more runs cannot give its other figures an interval.
-  if (
-    interval === null &&
-    [...a, ...b].some(({ cell }) => cell.engine === 'simulation' && isStressCase(cell))
-  )
-    return { ...judged, decides: false };
+  // A simulated stress test has one run, so more runs cannot give its other figures an interval. Only doubling counts.
+  const isSimulatedRun = [...a, ...b].some(({ cell }) => cell.engine === 'simulation' && isStressCase(cell));
+  if (interval === null && isSimulatedRun) {
+    const regressed = judged.decides && isFarWorse({ a, b }, judged, turns, maxRegression);
+    return { ...judged, decides: regressed, regressed };
+  }
   const allowance = allowanceOfMethods({ a, b }, judged);
   if (allowance === Infinity)
     return {
@@ -92,9 +92,30 @@ export function judgeRow(
   return isFailover && hasDoubled(turns, maxRegression) ? { ...judged, regressed: true } : judged;
 }
 
+/** Whether a figure looks more than twice as bad, beyond the noise and the allowance of older methods. */
+export function isFarWorse(
+  sides: Pick<Table, 'a' | 'b'>,
+  compared: ComparedFigure,
+  turns: Table['rows'][number]['turns'],
+  maxRegression: number,
+): boolean {
+  const { decides } = specOf(compared.figure);
+  if (isHigherBetter(decides))
+    return compared.b < compared.a * Math.min(1 / suspiciousRatio, 1 - maxRegression);
+  const isStressLatency = decides === 'writing' && sides.b.some(({ cell }) => cell.contention !== null);
+  const noise = isStressLatency ? latencyNoiseMs : noiseOfMethods(sides, turns);
+  const excused = noise + allowanceOfMethods(sides, compared);
+  return compared.b - excused > compared.a * Math.max(suspiciousRatio, 1 + maxRegression);
+}
+
 /** Whether a figure of {@link judgeRow} would have regressed if both sides had timed their faults alike. */
 export function isExcusedByTiming(compared: ComparedFigure, maxRegression: number): boolean {
   return compared.shown === 'worse' && !compared.regressed && judge(compared, maxRegression).regressed;
+}
+
+/** Whether a deciding figure has too few samples. A percentile needs more, so the mean stands in for it until then. */
+export function isUndecided({ decides, statistic, interval, regressed }: ComparedFigure): boolean {
+  return decides && statistic === 'mean' && interval === null && !regressed;
 }
 
 /** With fewer elections in each result, `suspicionOf` asks for more. */

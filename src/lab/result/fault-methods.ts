@@ -7,12 +7,12 @@ import { isLoadedBench, type Cell } from '../model/cell.js';
 import type { FaultName } from '../model/faults.js';
 import { preferredLeader } from '../model/network.js';
 
-const silencingFaults: readonly (FaultName | null)[] = ['crash', 'isolate', 'cut-out'];
+const silencingFaults = new Set<FaultName | null>(['crash', 'isolate', 'cut-out']);
 
 /** Whether the fault closes the leader's direct channels while a load can keep a follower from reading them. */
 export function meetsUnreadHeartbeats(cell: Cell): boolean {
   const { fault, cluster } = cell;
-  if (!isLoadedCluster(cell) || !silencingFaults.includes(fault)) return false;
+  if (!isLoadedCluster(cell) || !silencingFaults.has(fault)) return false;
   return cluster?.placement === 'threads' && cluster.routing === 'direct';
 }
 

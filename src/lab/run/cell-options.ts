@@ -136,7 +136,7 @@ const table = {
     max: 10_000,
     defaultText: '0; 64 with writes',
     flag: '--clients <count>',
-    about: 'number of clients that write during the elections; with writes: concurrent clients',
+    about: 'number of clients that write while it measures',
   },
   /**
    * The interval between two writes of one client during elections, in ms. Needs `clients`; cannot be

@@ -2,6 +2,7 @@
 import { checkNiceness } from '../../runtime/supervision/priority.js';
 import { checkNodes, needsProcesses, readContention, type Contention } from '../contention/contentions.js';
 import { fixedDelay, resolveDelay, type Delay } from '../../base/options/delay.js';
+import { shellWord } from '../../base/text/shell-word.js';
 import { refuseOption } from '../../base/options/option-table.js';
 import {
   checkPlace,
@@ -186,6 +187,7 @@ function checkWrites(
 
 /** Refuses the first option that is set but would have no effect in this cell. */
 function checkApplicable(given: GivenOptions, fault: Cell['fault'], contention: Contention | null): void {
+  if (given.writes && contention !== null) refuseLoadedThroughput(given, contention);
   const isSimulated = given.engine === 'simulation';
   const isContended = contention !== null;
   const isCounted = given.elections !== undefined || isSimulated;
@@ -193,7 +195,7 @@ function checkApplicable(given: GivenOptions, fault: Cell['fault'], contention: 
   const preparing = faultNames.filter((name) => faults[name].takesPreparedLogs);
   const injected = ['linkDelay', 'linkLoss', 'regions', 'storeDelay'] as const;
   const rules: [applies: boolean, where: string, options: readonly (keyof GivenOptions)[]][] = [
-    [given.writes, 'with `writes`', ['contention', 'elections', 'clientIntervalMs', 'recovery']],
+    [given.writes, 'with `writes`', ['elections', 'clientIntervalMs', 'recovery']],
     [given.writes && given.logs === 'different', 'with `writes`', ['logs']],
     [given.writes && isStart, 'with `writes`', ['fault']],
     [!given.writes, 'without `writes`', ['valueBytes', 'rate']],
@@ -227,6 +229,16 @@ function checkApplicable(given: GivenOptions, fault: Cell['fault'], contention: 
     const option = applies ? options.find((name) => isGiven(given[name])) : undefined;
     if (option !== undefined) refuseOption(option, given[option], `to be omitted ${where}`);
   }
+}
+
+function refuseLoadedThroughput({ contention: given, clients }: GivenOptions, { text }: Contention): never {
+  const count = clients || caseDefaults.writes.clients;
+  const command = `electorate stress --contention ${shellWord(text)} --clients ${count}`;
+  return refuseOption(
+    'contention',
+    given,
+    `to be omitted with \`writes\` (to measure writes under that load, use \`${command}\`)`,
+  );
 }
 
 function isGiven(value: unknown): boolean {

@@ -20,12 +20,13 @@ import { summarize, median } from '../../lab/result/statistics.js';
 import { idealInput } from '../../lab/result/summary.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
 import { inMs } from '../../base/text/format.js';
-import { onPage, say, type Block, type Line, type Report } from '../blocks.js';
+import { ifRoom, onPage, say, type Block, type Line, type Report } from '../blocks.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, describeFault, titleOf, unelectedAlert } from '../setup/conditions.js';
 import { loadWarnings } from '../findings/load-warnings.js';
 import { pauseDescriptions } from '../setup/pauses.js';
-import { closestCall, judge } from '../stress/cases.js';
+import { judge } from '../stress/cases.js';
+import { describeMargin } from '../stress/margin.js';
 import { loadEvidence } from '../stress/runs.js';
 import {
   timedInOrder,
@@ -42,7 +43,15 @@ import {
 import { counted, digits, markWords, percent, phaseName, phaseWords } from '../words.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
 import { faults } from '../../lab/model/faults.js';
-import { describeRate, hasRate, describeRecordedTime, type Watched } from '../false-election-rate.js';
+import {
+  describeRate,
+  hasRate,
+  describeRecordedTime,
+  describeShortRun,
+  isTooShortForBound,
+  isUntestedZero,
+  type Watched,
+} from '../false-election-rate.js';
 import { replaysFile } from '../../lab/contention/loads.js';
 import { describeAdvice, describeConditions, timeoutAdvice } from '../stress/timeout-advice.js';
 
@@ -62,7 +71,7 @@ export function benchReport(result: Result, measured: CellResult): Report {
       say(headline(measured), 'answer'),
       say(describeFault([measured]), 'quiet'),
       ...onPage(...latencyParts(measured)),
-      ...(hasRate(measured) ? [say(describeRunWithoutFault(measured))] : []),
+      ...(hasRate(measured) ? [runWithoutFault(measured)] : []),
       ...pausesOfBenchmark([measured]),
       ...loadWarnings(result),
       ...caseDetails(measured, won, [
@@ -81,20 +90,27 @@ export function benchReport(result: Result, measured: CellResult): Report {
 }
 
 /** Gives the rate of false elections, and qualifies it as `stress` does. */
-function describeRunWithoutFault(measured: Watched): string {
+function runWithoutFault(measured: Watched): Block {
   const judged = judge(measured);
-  const sentences = [`Without a fault: ${describeRate(measured)}.`];
-  const call = judged.falseElections === 0 ? closestCall([judged]) : null;
-  if (call !== null) sentences.push(`The margin was small: ${call.text}.`);
+  const isQuiet = judged.falseElections === 0;
   const advice = replaysFile(measured.cell) ? timeoutAdvice([judged], true) : [];
-  sentences.push(...describeAdvice(advice, [judged]), ...describeConditions(advice));
-  return [...sentences, ...describeRecordedTime([measured])].join(' ');
+  const remarks = [
+    ...describeMargin(isQuiet ? [judged] : []),
+    ...describeAdvice(advice, [judged]),
+    ...describeConditions(advice),
+    ...describeRecordedTime([measured]),
+  ];
+  const pageText = [`Without a fault: ${describeRate(measured)}.`, ...remarks].join(' ');
+  const hasBound = isQuiet && !isUntestedZero(measured) && !replaysFile(measured.cell);
+  if (!hasBound || !isTooShortForBound(measured)) return say(pageText);
+  const text = [describeShortRun(judged.minutes), ...remarks].join(' ');
+  return { ...say(text), pageText };
 }
 
 /** Words the pauses of benchmarks. A simulation counts false elections under them, so a terminal always gets its own. */
 export function pausesOfBenchmark(cells: readonly CellResult[]): Block[] {
   const blocks = pauseDescriptions(cells);
-  return cells.some(hasRate) ? blocks : blocks.map((block) => ({ ...block, needsRoom: true }));
+  return cells.some(hasRate) ? blocks : ifRoom(...blocks);
 }
 
 /** Returns a sentence for the page, which a terminal also gets if it is notable and has room. */

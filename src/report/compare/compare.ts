@@ -2,7 +2,7 @@
 import { comparisonLevel, hasPassed, type Comparison } from '../../lab/comparison/compare.js';
 import type { ComparedCells, ComparedFigure } from '../../lab/comparison/compared.js';
 import { listFigures, specOf } from '../../lab/comparison/figures.js';
-import { isExcusedByTiming } from '../../lab/comparison/judge.js';
+import { isExcusedByTiming, isUndecided } from '../../lab/comparison/judge.js';
 import type { Table } from '../../lab/comparison/sample-table.js';
 import type { Quality } from '../../lab/result/quality.js';
 import { inMs, listed } from '../../base/text/format.js';
@@ -14,7 +14,7 @@ import { clientMethodLabel, type SetupDifference } from './setup-differences.js'
 import { distributionCharts } from './page.js';
 import { describePossibleRegression } from './possible-regression.js';
 import { tooFewFalseElections, unitOf } from './rates.js';
-import { caseTable, isOnlyDoubled, isUndecided, overviewTable, stallEffect } from './tables.js';
+import { caseTable, isOnlyDoubled, overviewTable, stallEffect } from './tables.js';
 import { modelCaveat } from '../setup/model-caveat.js';
 import { counted, percent } from '../words.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
@@ -198,7 +198,9 @@ function describeFiles({ first, second }: ComparedFiles): Block {
 function doubled(cells: readonly ComparedCells[]): Block[] {
   const hit = cells.filter(({ figures }) => figures.some(isOnlyDoubled));
   const names = listFigures(hit.flatMap(({ figures }) => figures.filter(isOnlyDoubled)));
-  const text = `Both the mean and the p50 more than doubled${namesOf(hit)}: ${names}. That fails a comparison, although the elections are too few for a narrow interval.`;
+  const text = hit.every(({ sampled }) => sampled === 'election')
+    ? `Both the mean and the p50 more than doubled${namesOf(hit)}: ${names}. That fails a comparison, although the elections are too few for a narrow interval.`
+    : `More than doubled${namesOf(hit)}: ${names}. That fails a comparison even without a confidence interval.`;
   return hit.length === 0 ? [] : [say(text)];
 }
 

@@ -1,4 +1,5 @@
 /** The tables of a comparison: all figures of one case, and the main figures of several. */
+import { isUndecided } from '../../lab/comparison/judge.js';
 import type { Comparison } from '../../lab/comparison/compare.js';
 import type { ComparedCells, ComparedFigure } from '../../lab/comparison/compared.js';
 import { specOf } from '../../lab/comparison/figures.js';
@@ -85,11 +86,6 @@ function needsAttention(compared: ComparedFigure): boolean {
 /** Whether a figure has regressed although its confidence interval includes 0. */
 export function isOnlyDoubled({ regressed, shown }: ComparedFigure): boolean {
   return regressed && shown !== 'worse';
-}
-
-/** Whether a deciding figure has too few samples. A percentile needs more, so the mean stands in for it until then. */
-export function isUndecided({ decides, statistic, interval }: ComparedFigure): boolean {
-  return decides && statistic === 'mean' && interval === null;
 }
 
 function describeSamples({ a, b, sampled, turns }: ComparedCells): string {

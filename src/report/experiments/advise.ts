@@ -182,6 +182,6 @@ function reasonsOf(advice: NonNullable<Result['advice']>): Facts {
   return Object.entries({
     'election timeout': timeout.join('; '),
     heartbeat: `tolerates ${wishes.lostHeartbeats} lost in a row: a heartbeat can be ${inMs(electionTimeoutMs - heartbeatMs)} late without causing an election`,
-    'election latency': `mean ${inMs(predicted.meanMs)}, p99 ${inMs(predicted.p99Ms)}, when followers detect a crash by timeout (no exit notice)`,
+    'election latency': `mean ${inMs(predicted.meanMs)}, p99 ${inMs(predicted.p99Ms)}, when followers detect a crash by timeout`,
   });
 }

@@ -9,13 +9,7 @@ import { hasFinding } from '../../lab/verdict/findings.js';
 import { caseAlert } from './alerts.js';
 import type { Block } from '../blocks.js';
 import { brieflyListed, judge, type Contended } from '../stress/cases.js';
-import {
-  followersOnlyNote,
-  leftLeaderNote,
-  missedLeaderNote,
-  missedLongestPauseNote,
-  sharedPauseNotes,
-} from '../stress/loads.js';
+import { reachNotes } from '../stress/loads.js';
 import { counted } from '../words.js';
 
 /** The number of different reasons for missing runs that a warning names. */
@@ -32,11 +26,7 @@ export function loadWarnings({ cells, complete }: Result): Block[] {
     ...stoppedWarnings(cases.filter(({ of }) => of.failure === undefined)),
     ...untestedWarnings(cases, complete),
     ...idleSimulationWarning(simulated, complete),
-    ...leftLeaderNote([...cases, ...simulated]),
-    ...sharedPauseNotes(simulated),
-    ...followersOnlyNote(simulated),
-    ...missedLeaderNote(simulated),
-    ...missedLongestPauseNote(simulated, complete),
+    ...reachNotes([...cases, ...simulated], simulated, complete),
   ];
 }
 
@@ -72,19 +62,14 @@ export function untestedWarnings(cells: readonly Contended[], isComplete: boolea
     ([group, contention]) => {
       const own = cells.filter((each) => groupOf(each) === group);
       const runs = own.flatMap(({ of }) => of.runs);
-      const name = own.length === 1 ? own[0]?.name : group;
-      const warn = (
-        types: readonly CaseFindingType[],
-        what: string,
-        reasons: readonly string[],
-        remedy = '',
-      ): Block[] =>
+      const name = own.length === 1 ? (own[0] as Contended).name : group;
+      const warn = (types: readonly CaseFindingType[], what: string, reasons: readonly string[]): Block[] =>
         reasons.length === 0
           ? []
           : caseAlert(
               own,
               types,
-              `${name}: ${what} in ${reasons.length} of ${counted(runs.length, 'run')}: ${reasons[0]}.${remedy}`,
+              `${name}: ${what} in ${reasons.length} of ${counted(runs.length, 'run')}: ${reasons[0]}.`,
             );
       const missing = runs.flatMap((run) => run.missing?.reason ?? []);
       const hasElections = own.some(({ of }) =>
@@ -112,13 +97,10 @@ export function untestedWarnings(cells: readonly Contended[], isComplete: boolea
           `the ${own[0]?.system === null ? 'cluster' : 'system'} was not tested`,
           runs.flatMap((run) => whyNotTested(run) ?? []),
         ),
-        ...warn(
-          ['idleRun', 'unusedQuota'],
-          own.some(({ loads }) => loads.some(({ length }) => length > 1))
-            ? 'at least one part of the contention did not take effect'
-            : 'the contention stayed below its target level',
-          idle.filter((run) => !cutShort.includes(run)).map(({ evidence }) => evidence),
-          unusedQuotaRemedy(own) + shortRunRemedy(own),
+        ...idleWarning(
+          own,
+          name,
+          idle.filter((run) => !cutShort.includes(run)),
         ),
         ...(cutShort.length === 0
           ? []
@@ -130,6 +112,36 @@ export function untestedWarnings(cells: readonly Contended[], isComplete: boolea
       ];
     },
   );
+}
+
+/** Says that a load did not reach the nodes in these runs, and what to try. Only the page has the measured effect. */
+function idleWarning(cases: readonly Contended[], name: string, idle: readonly Run[]): Block[] {
+  const [first] = idle;
+  if (first === undefined) return [];
+  const runs = cases.flatMap(({ of }) => of.runs);
+  const scope = idle.length < runs.length ? ` in ${idle.length} of ${counted(runs.length, 'run')}` : '';
+  const subject = (first.loads?.length ?? 0) > 1 ? `A part of ${name}` : name;
+  const target = cases[0]?.system === null ? 'cluster' : 'system';
+  const longerRun = shortRunRemedy(cases);
+  const isTooLight = longerRun === '' && unusedQuotaRemedy(cases) === '';
+  const outcome = isTooLight ? `was too light to slow the ${target}` : 'did not take effect';
+  const fact = `${subject} ${outcome}${scope}`;
+  const remedy = longerRun || unusedQuotaRemedy(cases) || heavierLoadRemedy(first);
+  const pageText = `${fact}: ${first.evidence}.${remedy}`;
+  return caseAlert(cases, ['idleRun', 'unusedQuota'], `${fact}.${remedy}`).map((alert) => ({
+    ...alert,
+    pageText,
+  }));
+}
+
+function heavierLoadRemedy({ loads = [] }: Run): string {
+  const [load, ...others] = loads;
+  const example = `${load?.kind}:4x`;
+  const hasExample =
+    others.length === 0 && load?.selector === null && ['burners', 'processes'].includes(load.kind);
+  return hasExample && load.text !== example
+    ? ` Try a heavier load, such as \`${example}\`.`
+    : ' Try a heavier load.';
 }
 
 /** Whether a run ended before its duration or, in a benchmark, before its first election. */

@@ -11,8 +11,10 @@ function markdownOf(block: Block): string[] {
   switch (block.type) {
     case 'heading':
       return [`### ${plain(block.text)}`];
-    case 'sentence':
-      return [block.tone === 'plain' || block.tone === 'quiet' ? plain(block.text) : `**${plain(block.text)}**`]; // prettier-ignore
+    case 'sentence': {
+      const text = plain(block.pageText ?? block.text);
+      return [block.tone === 'plain' || block.tone === 'quiet' ? text : `**${text}**`];
+    }
     case 'table':
       return [
         ...(block.caption ? [plain(block.caption)] : []),

@@ -4,6 +4,7 @@ import { deflateSync } from 'node:zlib';
 import type { Election } from '../../lab/result/election.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { isChart, unfolded, type Block, type Chart, type Report } from '../blocks.js';
+import { withLoadInCaption } from '../shared-load.js';
 import type { PageData } from '../browser/data.js';
 import type { Drawn } from '../draw/draw.js';
 import { drawTimeline, signDefs } from '../draw/timeline.js';
@@ -92,12 +93,13 @@ function blockMarkup(block: Block, { drawn, numbers }: Context): Markup {
   switch (block.type) {
     case 'heading':
       return markup`<h2>${block.text}</h2>`;
-    case 'sentence':
-      return block.tone === 'answer'
-        ? markup`<h1>${textMarkup(block.text)}</h1>`
-        : markup`<p class="${block.tone}">${block.isLiteral ? block.text : textMarkup(block.text)}</p>`;
+    case 'sentence': {
+      const text = block.pageText ?? block.text;
+      if (block.tone === 'answer') return markup`<h1>${textMarkup(text)}</h1>`;
+      return markup`<p class="${block.tone}">${block.isLiteral ? text : textMarkup(text)}</p>`;
+    }
     case 'table':
-      return tableMarkup(block, numbers);
+      return tableMarkup(withLoadInCaption(block), numbers);
     case 'facts': {
       const isLong = block.facts.some(([, value]) => value.length > 40);
       return markup`<dl class="facts ${isLong ? 'long' : ''}">${block.facts.map(([name, value]) => markup`<div><dt>${name}</dt><dd>${textMarkup(value)}</dd></div>`)}</dl>`;

@@ -50,14 +50,14 @@ th, td { text-align: left; padding: 5px 14px 5px 0; border-bottom: 1px solid var
 .figure { text-align: right; }
 @media (min-width: 561px) { td.figure { white-space: nowrap; } }
 .interval { white-space: nowrap; }
-caption { text-align: left; font-size: 1.05rem; font-weight: 700; }
+caption { text-align: left; font-size: 1.05rem; font-weight: 700; overflow-wrap: anywhere; }
 .scroll .quiet { margin-top: 8px; }
 thead th { color: var(--muted); font-weight: 600; border-bottom-color: var(--muted); vertical-align: bottom; }
 tbody th { font-weight: 600; overflow-wrap: break-word; }
 code { font: .9em ui-monospace, monospace; white-space: nowrap; }
 @media (max-width: 560px) { p code { display: inline-block; white-space: normal; } }
-@media (max-width: 560px) { table { font-size: .78rem; line-height: 1.35; } th, td { padding-right: 6px; } td.text { overflow-wrap: break-word; } thead th { font-size: .73rem; } table button { white-space: normal; overflow-wrap: normal; padding: 2px 6px; } th:last-child, td:last-child { padding-right: 0; } }
-@media (max-width: 560px) { table:has(.secondary) { display: grid; grid-template-columns: repeat(32, auto); justify-content: start; & :is(thead, tbody) { display: contents; } & :is(caption, tr) { grid-column: 1 / -1; } & tr { display: grid; grid-template-columns: subgrid; } & thead th { align-content: end; } & :is(th, td):last-child { padding-right: 6px; } & .secondary { order: 1; } } }
+@media (max-width: 560px) { table { font-size: .78rem; line-height: 1.35; } th, td { padding-right: 12px; } td.text { overflow-wrap: break-word; } thead th { font-size: .73rem; } table button { white-space: normal; overflow-wrap: normal; padding: 2px 6px; } th:last-child, td:last-child { padding-right: 0; } }
+@media (max-width: 560px) { table:has(.secondary) { display: grid; grid-template-columns: repeat(32, auto); justify-content: start; & :is(thead, tbody) { display: contents; } & :is(caption, tr) { grid-column: 1 / -1; } & tr { display: grid; grid-template-columns: subgrid; } & thead th { align-content: end; } & :is(th, td):last-child { padding-right: 12px; } & .secondary { order: 1; } } }
 dl.facts { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 290px), 1fr)); gap: 0 32px; margin: 0; font-size: .9rem; }
 dl.facts div { display: flex; justify-content: space-between; gap: 12px; border-bottom: 1px solid var(--grid); padding: 3px 0; }
 dl.long { grid-template-columns: minmax(0, 75ch); } dl.long div { justify-content: start; } dl.long dt { flex: 0 0 11em; } dl.long dd { text-align: left; }

@@ -5,8 +5,10 @@
 import { styleText } from 'node:util';
 import { inMs } from '../../base/text/format.js';
 import type { Block, Report } from '../blocks.js';
+import { withLoadInCaption } from '../shared-load.js';
 import { withUnits, wordsOf, wrap } from './wrap.js';
 
+type Table = Extract<Block, { type: 'table' }>;
 type Format = Parameters<typeof styleText>[0];
 
 const formats: Readonly<Record<Extract<Block, { type: 'sentence' }>['tone'], Format | null>> = {
@@ -34,7 +36,11 @@ export function renderText(
   let before: Block | null = null;
   for (const block of blocks) {
     if (block.pageOnly === true) continue;
-    const lines = linesOf(block.type === 'table' ? withoutPageParts(block) : block, columns || 80, paint);
+    const lines = linesOf(
+      block.type === 'table' ? forTerminal(block, columns || 80) : block,
+      columns || 80,
+      paint,
+    );
     if (lines.length === 0) continue;
     // A quiet sentence after the headline is its subtitle.
     const isSubtitle =
@@ -100,7 +106,15 @@ function linesOf(
   }
 }
 
-function withoutPageParts(table: Extract<Block, { type: 'table' }>): Block {
+/** A load stays in its rows as long as each of them fits one line. */
+function forTerminal(table: Table, columns: number): Table {
+  const shown = withoutPageParts(table);
+  if (shown.sharedLoad === undefined) return shown;
+  const [, ...rows] = layTable([shown.head, ...shown.rows], columns);
+  return rows.some((lines) => lines.length > 1) ? withLoadInCaption(shown) : shown;
+}
+
+function withoutPageParts(table: Table): Table {
   const { head, rows, pageOnlyParts = [] } = table;
   const shown = (row: readonly string[]): string[] =>
     row.filter((_, at) => !pageOnlyParts.includes(head[at] ?? ''));

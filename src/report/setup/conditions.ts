@@ -132,7 +132,7 @@ export function describeExitNotice(cells: readonly CellResult[]): string {
   if (ended.length === 0 || areExternal(cells)) return '';
   const { length } = ended.filter(({ cell }) => cell.cluster.rules.exitNotice);
   if (length === ended.length) return 'Followers get an exit notice, which a failed machine would not send.';
-  return `Followers detect ${ended.length === cells.length ? 'that' : 'a crash'} by timeout${length === 0 ? ' (no exit notice)' : ', unless they get an exit notice'}.`;
+  return `Followers detect ${ended.length === cells.length ? 'that' : 'a crash'} by timeout${length === 0 ? '' : ', unless they get an exit notice'}.`;
 }
 
 /**

@@ -5,7 +5,6 @@ import { pausesOf, type Load } from '../../lab/contention/loads.js';
 import { loadsByRun } from '../../lab/result/loads.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { say, type Block } from '../blocks.js';
-import { formatRange } from '../words.js';
 import { dayMs, hourMs } from '../../base/options/units.js';
 import { describePauseFile } from '../../lab/contention/pause-file/pause-file.js';
 import { pauseCharts } from './pause-chart.js';
@@ -86,17 +85,16 @@ function describeHits({ text, kind }: Load, cells: readonly CellResult[]): strin
     )
     .filter(({ length }) => length > 0);
   if (cases.length === 0) return '';
-  const [all = [], hits = []] = (['all', 'onLeader'] as const).map((field) =>
-    cases.map((runs) => runs.reduce((sum, counts) => sum + counts[field], 0)),
-  );
+  const totalsOf = (field: 'all' | 'onLeader'): number[] =>
+    cases.map((runs) => runs.reduce((sum, counts) => sum + counts[field], 0));
+  const totals = totalsOf('all');
+  const hits = totalsOf('onLeader');
   const noun = kind === 'disk' ? 'stall' : 'pause';
-  const most = Math.max(...all);
-  if (most === 0) return `; no ${noun} began in the run`;
-  const total = Math.min(...all) === most ? counted(most, noun) : `${formatCounts(all)} ${noun}s`;
-  const share = hits.every((count, at) => count === all[at]) ? total : `${formatCounts(hits)} of ${total}`;
-  return `; ${share}${cases.length > 1 && share !== counted(most, noun) ? ' per case' : ''} hit a leader`;
-}
-
-function formatCounts(counts: readonly number[]): string {
-  return formatRange(counts, (count) => count.toLocaleString('en'));
+  const total = Math.max(...totals);
+  const fewestHits = Math.min(...hits);
+  if (total === 0) return `; no ${noun} began in the run`;
+  if (new Set(totals).size > 1 || new Set(hits).size > 1)
+    return `; at least ${counted(fewestHits, noun)} hit a leader in each case`;
+  const share = fewestHits === total ? '' : `${fewestHits.toLocaleString('en')} of `;
+  return `; ${share}${counted(total, noun)} hit a leader`;
 }

@@ -41,7 +41,7 @@ export function shortSetup(cells: readonly CellResult[], machine: Machine): { li
   const line = (): string =>
     setupLine(
       all.filter((setting) => !omitted.has(setting)),
-      omitted.size > 0,
+      [...omitted].some((setting) => rank(setting) >= importances.indexOf('chosen')),
     );
   for (const setting of all.toSorted((a, b) => rank(a) - rank(b) || b.text.length - a.text.length))
     if (setting.importance !== 'essential' && wrap(line(), 80).length > 2) omitted.add(setting);
@@ -60,8 +60,9 @@ function rank({ importance }: Setting): number {
   return importances.indexOf(importance);
 }
 
-function setupLine(settings: readonly Setting[], isPartial = false): string {
-  return `Setup${isPartial ? ' (in part)' : ''}: ${settings.map(({ text }) => text).join(', ')}.`;
+/** @param lacksChoice Whether the line leaves out a setting that is not a default. */
+function setupLine(settings: readonly Setting[], lacksChoice = false): string {
+  return `Setup${lacksChoice ? ' (more in the HTML report)' : ''}: ${settings.map(({ text }) => text).join(', ')}.`;
 }
 
 function sharedSettings(cells: readonly CellResult[], machine: Machine): Setting[] {

@@ -12,8 +12,6 @@ import { caseFindings, hasFinding, stressOutcomeOf, type MatchedRule } from '../
 import { lossNoun } from '../../lab/verdict/words.js';
 import { counted, outcomeWords } from '../words.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
-import { isNearMiss, worstReplayedGapShare } from '../../lab/result/margin.js';
-import { toleratedShare } from '../../lab/result/tolerance.js';
 
 /** One benchmark case with its completed runs. */
 export interface Contended {
@@ -106,7 +104,7 @@ export function brieflyListed(names: readonly string[]): string {
   return all.length <= 40 || words.length === 1 ? all : `${words[0]} and ${words.length - 1} more`;
 }
 
-/** Adds up the false elections of these cases. */
+/** Adds up the false elections of these cases, to rank them. No report prints that sum. */
 export function totalFalseElections(cases: readonly Contended[]): number {
   return cases.reduce((sum, { falseElections }) => sum + falseElections, 0);
 }
@@ -126,13 +124,21 @@ export function isExact(cases: readonly Contended[]): boolean {
   return cases.every((each) => each.counting === 'exact' || !hasRun(each));
 }
 
+/** Returns the case with the most false elections, and of equals the one that ran for the shortest time. */
+export function worstOf(cases: readonly Contended[]): Contended | undefined {
+  return cases
+    .filter(hasRun)
+    .toSorted((a, b) => b.falseElections - a.falseElections || a.minutes - b.minutes)[0];
+}
+
 /**
- * Words the count of these cases, such as `2 false elections in 20 s` or `at least 1 interruption in 10 s`.
- * @param observed The cases whose time is given, if the sentence attributes the whole count to them.
+ * Words the count of the worst of these cases, such as `2 false elections in 20 s` or `at least 1 interruption in 10 s`.
+ * Cases are alternatives, so their counts and times are never added up.
  */
-export function describeCount(cases: readonly Contended[], observed: readonly Contended[] = cases): string {
-  const count = totalFalseElections(cases);
-  const time = inObservedTime(observed.map(({ of }) => of));
+export function describeCount(cases: readonly Contended[]): string {
+  const worst = worstOf(cases);
+  const count = worst?.falseElections ?? 0;
+  const time = worst === undefined ? '' : inObservedTime([worst.of]) + scopeOf(cases, count);
   const text = `${counted(count, eventOf(cases))}${time}`;
   if (isExact(cases)) return text;
   if (count > 0) return `at least ${text}`;
@@ -141,17 +147,24 @@ export function describeCount(cases: readonly Contended[], observed: readonly Co
     : 'interruptions unknown';
 }
 
+function scopeOf(cases: readonly Contended[], mostFalseElections: number): string {
+  if (cases.filter(hasRun).length < 2) return '';
+  return cases.every(({ falseElections }) => falseElections === mostFalseElections)
+    ? ' per case'
+    : ' in the worst case';
+}
+
 /** Like {@link describeCount}, and names the exit of a member, which is an interruption at any timeout. */
 export function describeLosses(cases: readonly Contended[]): string {
   const hasExit = cases.some(({ of }) => hasFinding(of, 'memberExited'));
   return `${describeCount(cases)}${hasExit ? ', and a member exited' : ''}`;
 }
 
-/** Formats the count of these cases for a table: `2`, `≥2` for a lower bound, or a dash if nothing is known. */
-export function formatCount(cases: readonly Contended[]): string {
-  const count = totalFalseElections(cases);
-  if (isExact(cases)) return String(count);
-  return count === 0 && cases.every(({ counting }) => counting === 'unknown') ? '–' : `≥${count}`;
+/** Formats the count of a case for a table: `2`, `≥2` for a lower bound, or a dash if nothing is known. */
+export function formatCount(judged: Contended): string {
+  const { falseElections, counting } = judged;
+  if (isExact([judged])) return String(falseElections);
+  return falseElections === 0 && counting === 'unknown' ? '–' : `≥${falseElections}`;
 }
 
 /** Returns the longest gap that exceeded the timeout without counting, because the follower was stalled, or 0. */
@@ -172,23 +185,4 @@ export function worstFirst(a: Election, b: Election): number {
 
 function rankOf({ outcome, blame }: Election): number {
   return 1e9 * Object.keys(outcomeWords).indexOf(outcome) - (blame?.forMs ?? 0);
-}
-
-/**
- * Finds the case whose longest heartbeat gap came closest to its election timeout, or to an earlier quorum check. Under a
- * file of pauses, that is the gap at the file's worst moment, unless a measured one was longer.
- * @returns The case and a clause that describes the gap, or null if no gap was a near miss.
- */
-export function closestCall(cases: readonly Contended[]): { of: Contended; text: string } | null {
-  const calls = cases.map((judged) => {
-    const { cell } = judged.of;
-    const share = Math.max(judged.gapShare ?? 0, worstReplayedGapShare(cell));
-    return { judged, share, limit: toleratedShare(cell.cluster) };
-  });
-  const [closest] = calls.toSorted((a, b) => b.share / b.limit - a.share / a.limit);
-  if (closest === undefined || !isNearMiss(closest.share, closest.judged.of.cell.cluster)) return null;
-  const { judged, share, limit } = closest;
-  const verb = share === judged.gapShare ? 'reached' : 'can reach';
-  const check = limit < 1 ? `, and a leader can step down at ${Math.round(100 * limit)} %` : '';
-  return { of: judged, text: `a heartbeat gap ${verb} ${Math.round(100 * share)} % of the timeout${check}` };
 }

@@ -92,7 +92,18 @@ export function formatShare({ share }: Service): string {
   return String(value < 1 ? Math.ceil(10 * value) / 10 : Math.round(value));
 }
 
-/** Names both figures for a headline. */
-export function describeService(service: Service): string {
-  return `write p99 ${inMs(service.delayMs)}, ${formatShare(service)} % acknowledged`;
+/** Names what the clients of these cases got, or returns null. It names the acknowledged share only if a write failed. */
+export function describeService(cases: readonly Contended[]): string | null {
+  const service = serviceOf(cases);
+  if (service === null) return null;
+  const isOfSeveral = cases.filter((each) => serviceOf([each]) !== null).length > 1;
+  const latency = `write p99 ${isOfSeveral ? 'up to ' : ''}${inMs(service.delayMs)}`;
+  if (service.share === 1) return latency;
+  return `${latency}, ${isOfSeveral ? 'as few as ' : ''}${formatShare(service)} % acknowledged`;
+}
+
+/** Returns {@link describeService} as a remark in parentheses, or nothing. */
+export function serviceRemark(cases: readonly Contended[]): string {
+  const text = describeService(cases);
+  return text === null ? '' : ` (${text})`;
 }

@@ -83,13 +83,10 @@ function commandsFor(loaded: readonly CellResult[]): Block[] {
     const contentions = real.filter((each) => each.flags.includes(flags)).map(({ text }) => text);
     return commandOf([...new Set(contentions)], flags);
   });
-  const [unsupported] = cells.flatMap(pausesOf).flatMap((pause) => unsupportedPart(pause) ?? []);
-  const text =
-    unsupported === undefined
-      ? 'Virtual time knows nothing of the CPU. Confirm this on threads:'
-      : real.some(({ isHarsher }) => isHarsher)
-        ? `Threads take no ${unsupported}. A harsher test repeats the longest on a leader:`
-        : `Threads take no ${unsupported}. Confirm this with the leader's longest pause:`;
+  const isHarsher = real.some((each) => each.isHarsher);
+  const text = !cells.flatMap(pausesOf).some(needsSimulation)
+    ? 'Virtual time knows nothing of the CPU. Confirm this on threads:'
+    : `To confirm this on threads, repeat the longest pause${isHarsher ? ' (a harsher test)' : ''}:`;
   return [
     { ...say(text), isAttached: true },
     { type: 'paste', text: commands.join('\n'), isAttached: true },
@@ -106,11 +103,9 @@ function commandOf(contentions: readonly string[], flags: string): string {
   return `npx electorate stress --contention ${shellWord(contentions.join(','))} ${flags}${duration}`;
 }
 
-/** Names what only a simulation can do of a load, or returns null. */
-function unsupportedPart({ cycle }: Load): string | null {
-  if (cycle === null) return 'file of pauses';
-  if (cycle.hasRandomLength) return 'random lengths';
-  return cycle.everyMs > maxBurdenMs ? 'period above a minute' : null;
+/** Whether threads refuse a load, because it has a file, random lengths or too long a period. */
+function needsSimulation({ cycle }: Load): boolean {
+  return cycle === null || cycle.hasRandomLength === true || cycle.everyMs > maxBurdenMs;
 }
 
 /** A contention that threads accept. */
@@ -131,9 +126,7 @@ function onThreads(contention: string, cells: readonly CellResult[]): RealConten
       .flatMap((each) => loadsByRun(each).flat())
       .flatMap(({ text, pauseCounts }) => (text === pause.text ? (pauseCounts ?? []) : [])),
   }));
-  const kinds = new Set(
-    pauses.filter((pause) => unsupportedPart(pause) !== null).map((each) => each.targetedKind),
-  );
+  const kinds = new Set(pauses.filter(needsSimulation).map((each) => each.targetedKind));
   if (kinds.size === 0) return { text: contention, repeatedMs: 0, isHarsher: false };
   // A load on the current leader allows no other of its kind, so the longest stands for them all.
   const replaced = pauses.filter(({ targetedKind }) => kinds.has(targetedKind));

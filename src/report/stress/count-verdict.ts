@@ -10,9 +10,10 @@ import {
   isTested,
   loadPhrase,
   withoutControls,
+  worstOf,
   type Contended,
 } from './cases.js';
-import { describeService, serviceOf } from './clients.js';
+import { serviceRemark } from './clients.js';
 import { describeEvidence } from './evidence.js';
 import { loadCaveat } from './loads.js';
 import type { Setting } from './settings.js';
@@ -26,6 +27,8 @@ export interface Verdict {
   readonly held?: readonly Contended[];
   /** The cases that a threshold or a stable timeout rests on. */
   readonly claimed?: readonly Contended[];
+  /** Which setting clients preferred. It follows the headline. */
+  readonly preference?: string | undefined;
   /** Sentences that explain the choice. */
   readonly notes?: readonly string[];
   /** One line for each ladder or system that has an answer of its own. */
@@ -47,25 +50,19 @@ export function countVerdict(cases: readonly Contended[]): Verdict {
   const word = (...claims: string[]): string[] =>
     claims.flatMap((claim) => caveats.map((caveat) => `${claim}${caveat}.`));
   const hit = cases.filter(({ falseElections }) => falseElections > 0);
-  if (hit.length > 0) {
-    const total = describeCount(cases, hit).replace(/^at/u, 'At');
-    const clients = clientsOf(cases, withoutControls(cases).length > 1 ? 'worst of all cases: ' : '');
-    return {
-      wordings: word(
-        ...worstPlaces(hit).map((place) => `${total}, ${place}${clients}`),
-        `${total}${clients}`,
-      ),
-    };
-  }
+  if (hit.length > 0) return { wordings: word(...lossClaims(hit, cases)) };
   // The evidence below the headline gives the time, unless the cases bound no rate.
-  const timed = describeEvidence(cases, []).length > 0 ? [] : withoutControls(cases).filter(isTested);
-  const none = `No ${eventOf(cases)}s${isExact(cases) ? '' : ' seen'}${inObservedTime(timed.map(({ of }) => of))}`;
+  const timed = describeEvidence(cases, []).page.length > 0 ? [] : withoutControls(cases).filter(isTested);
+  const shortest = worstOf(timed);
+  const time =
+    shortest === undefined ? '' : `${inObservedTime([shortest.of])}${timed.length > 1 ? ' per case' : ''}`;
+  const none = `No ${eventOf(cases)}s${isExact(cases) ? '' : ' seen'}${time}`;
   const quiet = cases.filter((each) => each.contention !== 'none' && isTested(each));
   if (quiet.length === 0)
     return untested.length > 0
       ? { wordings: word('Inconclusive') }
       : {
-          wordings: word(`${none} ${loadPhrase('none')}${loadCaveat(cases)}${clientsOf(cases)}`),
+          wordings: word(`${none} ${loadPhrase('none')}${loadCaveat(cases)}${serviceRemark(cases)}`),
           held: cases,
         };
   const loads = contentionsOf(quiet);
@@ -74,14 +71,9 @@ export function countVerdict(cases: readonly Contended[]): Verdict {
       ? `under ${counted(loads.length, 'load')}`
       : `in ${quiet.length} cases with contention`;
   const names = namesOf(quiet, '');
-  const rest = `${loadCaveat(quiet)}${clientsOf(quiet)}`;
+  const rest = `${loadCaveat(quiet)}${serviceRemark(quiet)}`;
   const places = [...(names === '' ? [] : [` under ${names}`]), ` ${summary}`, ''];
   return { wordings: word(...places.map((place) => `${none}${place}${rest}`)), held: quiet };
-}
-
-export function clientsOf(cases: readonly Contended[], scope = ''): string {
-  const service = serviceOf(cases);
-  return service === null ? '' : ` (${scope}${describeService(service)})`;
 }
 
 /** Lists the names of a few cases, and returns `summary` for more. */
@@ -106,18 +98,18 @@ export function stoppedVerdict(cases: readonly Contended[]): Verdict | null {
   };
 }
 
-/** Says which of these cases had the most false elections, in wordings from the most detailed to the shortest. */
-function worstPlaces(hit: readonly Contended[]): string[] {
-  const most = Math.max(...hit.map(({ falseElections }) => falseElections));
-  const worst = hit.filter(({ falseElections }) => falseElections === most);
-  const places = listed(
-    worst.map(({ contention, name }) =>
-      contention === 'none' ? `${loadPhrase('none')}${name === 'none' ? '' : ` (${name})`}` : `under ${name}`,
-    ),
-  );
-  if (worst.length === 1) return [hit.length === 1 ? places : `${most} of them ${places}`];
-  const number = `${most} in each of ${worst.length} cases`;
-  const [load = '', ...others] = contentionsOf(worst);
-  if (others.length === 0) return [`${number} ${loadPhrase(load)}`, number];
-  return worst.some(({ name }) => name.includes(',')) ? [number] : [`${most} each ${places}`, number];
+/** Gives the figures of the worst case, in wordings from the most detailed to the shortest. */
+function lossClaims(hit: readonly Contended[], all: readonly Contended[]): string[] {
+  const worst = worstOf(hit) as Contended;
+  const { contention, name, system } = worst;
+  const subject =
+    areSystems(hit) && hit.some((each) => each.system !== system) ? 'The systems' : (system ?? 'The cluster');
+  const control = name === 'none' ? '' : ` (${name})`;
+  const place = contention === 'none' ? `${loadPhrase('none')}${control}` : `under ${name}`;
+  const { length } = hit.some((each) => each.contention === 'none') ? all : withoutControls(all);
+  const share = `in ${hit.length === length && length > 1 ? 'any' : hit.length} of ${counted(length, 'case')}`;
+  const summary = `${subject} did not hold ${share}: ${describeCount(hit)}`;
+  if (hit.some((each) => each !== worst && each.falseElections === worst.falseElections)) return [summary];
+  const named = `${subject} did not hold ${hit.length === 1 ? place : `${share}, and did worst ${place}`}: ${describeCount([worst])}`;
+  return [`${named}${serviceRemark([worst])}`, named, summary];
 }

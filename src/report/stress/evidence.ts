@@ -3,6 +3,7 @@ import { formatDuration, formatRate } from '../../base/text/format.js';
 import { replaysFile } from '../../lab/contention/loads.js';
 import { rateUnitOf } from '../../lab/result/observed-time.js';
 import { describeLimitation } from '../../lab/verdict/words.js';
+import { describeShortRun, isTooShortForBound } from '../false-election-rate.js';
 import { contentionsOf, eventOf, isExact, withoutControls, type Contended } from './cases.js';
 import { hasMissedLeader } from './loads.js';
 
@@ -10,11 +11,14 @@ import { hasMissedLeader } from './loads.js';
  * Returns no sentence if no case held, and none for a file of pauses, which bounds no rate.
  * @param claimed The cases that a threshold or a stable timeout rests on. Without any, all cases that held count.
  */
-export function describeEvidence(all: readonly Contended[], claimed: readonly Contended[]): string[] {
+export function describeEvidence(
+  all: readonly Contended[],
+  claimed: readonly Contended[],
+): { terminal: string[]; page: string[] } {
   const held = withoutControls(all).filter((each) => each.verdict === 'held' && whyNoBound(each) === null);
   const cases = (claimed.length > 0 ? claimed : held).filter(({ of }) => !replaysFile(of.cell));
   const unit = rateUnitOf(all.map(({ of }) => of));
-  return [...new Set(cases.map(whyNoBound))].map((obstacle) => {
+  const sentences = [...new Set(cases.map(whyNoBound))].map((obstacle) => {
     const own = cases.filter((each) => whyNoBound(each) === obstacle);
     const minutes = Math.min(...own.map((each) => each.minutes));
     const [load = '', ...others] = contentionsOf(own);
@@ -24,10 +28,15 @@ export function describeEvidence(all: readonly Contended[], claimed: readonly Co
     const time = `${formatDuration(minutes)}${isNamed ? ` under ${name}` : own.length > 1 ? ' per case' : ''}`;
     // By the rule of three, an event that did not occur in a time T has a rate below 3/T, with 95 % confidence.
     const bound = `${formatRate((3 * unit.minutes) / minutes)} per ${unit.name}`;
-    return obstacle === null
-      ? `With no ${eventOf(own)} in ${time}, the rate is below ${bound} with 95 % confidence.`
-      : `A test of ${time} rules out no rate of ${eventOf(own)}s, because ${obstacle}.`;
+    if (obstacle !== null) {
+      const text = `A test of ${time} rules out no rate of ${eventOf(own)}s, because ${obstacle}.`;
+      return { terminal: text, page: text };
+    }
+    const page = `With no ${eventOf(own)} in ${time}, the rate is below ${bound} with 95 % confidence.`;
+    const isShort = own.some(({ of }) => isTooShortForBound(of));
+    return { terminal: isShort ? describeShortRun(minutes, eventOf(own)) : page, page };
   });
+  return { terminal: sentences.map(({ terminal }) => terminal), page: sentences.map(({ page }) => page) };
 }
 
 /** Says why a case without a false election bounds no rate from above, or returns null. */

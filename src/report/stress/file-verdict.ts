@@ -2,10 +2,10 @@
 import { counted } from '../../base/text/format.js';
 import { replaysFile } from '../../lab/contention/loads.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
-import { contentionsOf, totalFalseElections, withoutControls, type Contended } from './cases.js';
+import { contentionsOf, totalFalseElections, withoutControls, worstOf, type Contended } from './cases.js';
 import type { Verdict } from './count-verdict.js';
-import { failureOf, instabilityOf, missingMarginOf, type Setting } from './settings.js';
-import { isTooShort, type TimeoutAdvice } from './timeout-advice.js';
+import { failureOf, instabilityOf, isTooShort, missingMarginOf, type Setting } from './settings.js';
+import type { TimeoutAdvice } from './timeout-advice.js';
 
 /** Says how the tested timeouts did. Returns null if a case has another load, or was not fully tested. */
 export function fileVerdict(all: readonly Contended[], advice: readonly TimeoutAdvice[]): Verdict | null {
@@ -18,8 +18,7 @@ export function fileVerdict(all: readonly Contended[], advice: readonly TimeoutA
   const [worst] = choices.toSorted((a, b) => worstFirst(a.choice, b.choice));
   if (worst === undefined) return null;
   const { choice, tested, stable, variant } = worst;
-  const [worstCase] = choice.cases.toSorted((a, b) => b.falseElections - a.falseElections);
-  const { falseElections, contention, of } = worstCase as Contended;
+  const { falseElections, contention, of } = worstOf(choice.cases) as Contended;
   const setting = variant === '' ? '' : ` with ${variant}`;
   const load = judgedLoads.length > 1 && falseElections > 0 ? ` under ${contention}` : '';
   const losses = `lost ${falseElections === 0 ? 'no leader' : counted(falseElections, 'leader')}${inObservedTime([of])}`;

@@ -39,8 +39,26 @@ function perNodeFlag(cases: readonly Contended[]): string {
   return `\`--contention ${shellWord(all.length <= 64 ? all : perNodeForms(cases.slice(0, 1)))}\``;
 }
 
+/**
+ * Says why the loads of these cases test less than they seem to, for `stress` and `bench` alike.
+ * @param testing Those of the cases that count false elections without a fault, and so test the election timeout.
+ */
+export function reachNotes(
+  cases: readonly Contended[],
+  testing: readonly Contended[],
+  isComplete: boolean,
+): Block[] {
+  return [
+    ...sharedPauseNotes(testing),
+    ...leftLeaderNote(cases),
+    ...followersOnlyNote(testing),
+    ...missedLeaderNote(testing),
+    ...missedLongestPauseNote(testing, isComplete),
+  ];
+}
+
 /** Says that a shared pause proves nothing about the timeout, and names the load that does. */
-export function sharedPauseNotes(cases: readonly Contended[]): Block[] {
+function sharedPauseNotes(cases: readonly Contended[]): Block[] {
   const paused = cases.filter(({ of }) => hasFinding(of, 'sharedPause'));
   const hasSelector = paused.some(({ loads }) =>
     loads.flat().some(({ pauses, selector }) => pauses === 'together' && selector !== null),
@@ -74,7 +92,7 @@ function pauseScope(cases: readonly Contended[]): string {
 }
 
 /** Says that a load stayed on a former leader, and names the load that reaches every leader. */
-export function leftLeaderNote(cases: readonly Contended[]): Block[] {
+function leftLeaderNote(cases: readonly Contended[]): Block[] {
   const left = cases.filter(({ of }) => hasFinding(of, 'leftLeader'));
   if (left.length === 0) return [];
   const shares = left
@@ -84,22 +102,26 @@ export function leftLeaderNote(cases: readonly Contended[]): Block[] {
   return caseAlert(left, ['leftLeader'], text);
 }
 
-/** Says why a sweep of timeouts does not judge by a load on followers. */
-export function followersOnlyNote(cases: readonly Contended[]): Block[] {
+/** Says why a load on followers confirms no timeout. Among other loads at a single timeout, only the page does. */
+function followersOnlyNote(cases: readonly Contended[]): Block[] {
   const spared = cases.filter((each) => each.limitation === 'followersOnly' && !hasMissedLeader(each));
-  const text = `A load on followers (${brieflyListed(contentionsOf(spared))}) confirms no timeout, because a loaded node can become the leader. To test that, use ${perNodeFlag(spared)}.`;
-  return spared.length === 0 ? [] : [say(text)];
+  if (spared.length === 0) return [];
+  const note = say(
+    `A load on followers (${brieflyListed(contentionsOf(spared))}) confirms no timeout, because a loaded node can become the leader. To test that, use ${perNodeFlag(spared)}.`,
+  );
+  const timeouts = new Set(cases.map(({ of }) => of.cell.cluster.electionTimeoutMs));
+  return timeouts.size === 1 && spared.length < withoutControls(cases).length ? onPage(note) : [note];
 }
 
 /** Says that a run was too short for a random pause to hit the leader. */
-export function missedLeaderNote(cases: readonly Contended[]): Block[] {
+function missedLeaderNote(cases: readonly Contended[]): Block[] {
   const spared = cases.filter(hasMissedLeader);
   const text = `No pause hit a leader in a run of ${brieflyListed(contentionsOf(spared))}, so it confirms no timeout. Use a longer \`--duration\`, or \`@current-leader\`.`;
   return spared.length === 0 ? [] : [say(text)];
 }
 
 /** Says that the longest pause of a file hit no leader, and how to make it hit one. */
-export function missedLongestPauseNote(cases: readonly Contended[], isComplete: boolean): Block[] {
+function missedLongestPauseNote(cases: readonly Contended[], isComplete: boolean): Block[] {
   const spared = cases.filter(({ of }) => hasFinding(of, 'missedLongestPause'));
   const names = new Set(spared.flatMap(({ of }) => filesThatMissedLeader(of)).map(({ name }) => name));
   const isShort = spared.some(({ of }) =>

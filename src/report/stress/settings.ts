@@ -1,6 +1,5 @@
 /** Groups the cases of a `stress` sweep by the setting of the nodes, and finds what speaks against each setting. */
 import {
-  closestCall,
   describeLosses,
   eventOf,
   totalFalseElections,
@@ -10,6 +9,7 @@ import {
 } from './cases.js';
 import { serviceOf, type Service } from './clients.js';
 import { describeValue, timeoutOption, type Grid } from './grid.js';
+import { closestCall } from './margin.js';
 import { listed } from '../../base/text/format.js';
 
 /** One combination of the swept cluster options. */
@@ -107,6 +107,11 @@ export function instabilityOf(setting: Setting): string | null {
   );
 }
 
+/** Whether a longer timeout could cure what speaks against a setting. */
+export function isTooShort(setting: Setting): boolean {
+  return totalFalseElections(setting.cases) > 0 || missingMarginOf(setting) !== null;
+}
+
 /** Says what rules a setting out whatever its clients got, or returns null. */
 export function failureOf({ cases, others, isComplete }: Setting): string | null {
   const failed = [...cases, ...others].find(({ failures }) => failures.length > 0);
@@ -124,7 +129,7 @@ export function missingMarginOf({ cases, others }: Setting): string | null {
   const where = (each: Contended): string => (cases.includes(each) ? '' : ` ${placeOf(each)}`);
   const quiet = [...cases, ...others].filter(({ verdict }) => verdict !== 'broke');
   const call = closestCall(quiet);
-  if (call !== null) return `had no margin${where(call.of)}, as ${call.text}`;
+  if (call !== null) return `had no margin${where(call.judged)}, as ${call.text}`;
   const averted = quiet.find(({ of }) => of.summary.saved > 0);
   return averted === undefined ? null : `had no margin${where(averted)}, as a follower timed out`;
 }

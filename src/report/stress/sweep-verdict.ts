@@ -1,30 +1,31 @@
 /** The verdict on a sweep. It judges a setting by its false elections and by what its clients got. */
 import { minOutageMs } from '../../lab/watch/outages.js';
 import { describeLimitation } from '../../lab/verdict/words.js';
-import { inMs, listed } from '../../base/text/format.js';
+import { listed } from '../../base/text/format.js';
+import { inTwoLines } from '../../base/text/two-lines.js';
 import {
   contentionsOf,
   describeCount,
   totalFalseElections,
-  formatCount,
   isExact,
   isTested,
   loadPhrase,
   withoutControls,
   type Contended,
 } from './cases.js';
-import { describeService, formatShare, servesBetter, serviceOf } from './clients.js';
+import { describeService, servesBetter, serviceOf, serviceRemark } from './clients.js';
 import { timeoutOption, type Grid } from './grid.js';
 import {
   failureOf,
   instabilityOf,
+  isTooShort,
   missingMarginOf,
   settingsOf,
   stableAmong,
   withEquals,
   type Setting,
 } from './settings.js';
-import { clientsOf, countVerdict, type Verdict } from './count-verdict.js';
+import { countVerdict, type Verdict } from './count-verdict.js';
 
 /** A smaller share of acknowledged writes is an outage, however short each wait was. */
 const minShare = 0.9;
@@ -54,19 +55,16 @@ export function sweepVerdict(all: readonly Contended[], grid: Grid, isComplete: 
   const stable = stableAmong(fixed);
   // The setting that stability alone would select is the one that another has to beat.
   const choice = stable[0] ?? fixed.at(-1);
-  if (choice === undefined)
-    return clientVerdict(settings, settings, places) ?? { ...countVerdict(all), notes: tieNote(settings) };
-  const verdict = clientVerdict(settings, [choice], places) ?? {
-    wordings: timeoutWordings(withEquals(choice, fixed, stable), places),
-    notes:
-      stable.length === 0
-        ? []
-        : [
-            ...marginNotes(choice, fixed.slice(0, fixed.indexOf(choice))),
-            ...tieNote(stable.filter(({ timeoutMs }) => timeoutMs === choice.timeoutMs)),
-          ],
-  };
-  return { ...verdict, stable: stable[0] };
+  if (choice === undefined) {
+    const preference = describePreference(settings, settings);
+    return { ...countVerdict(all), preference, notes: preference === undefined ? tieNote(settings) : [] };
+  }
+  const preference = describePreference(settings, [choice]);
+  const notes = stable.length === 0 ? [] : marginNotes(choice, fixed.slice(0, fixed.indexOf(choice)));
+  if (preference === undefined)
+    notes.push(...tieNote(stable.filter(({ timeoutMs }) => timeoutMs === choice.timeoutMs)));
+  const wordings = timeoutWordings(withEquals(choice, fixed, stable), places);
+  return { wordings, preference, notes, stable: stable[0] };
 }
 
 /** Says why no load could confirm a timeout. Returns null if no case was limited. */
@@ -89,9 +87,9 @@ function timeoutWordings(choice: Setting, places: readonly string[]): string[] {
   const claim = (name: string, place: string): string =>
     instability === null
       ? `The shortest stable timeout${place} is ${name}${complaint === null ? '' : `, but ${complaint}`}`
-      : `No timeout is confirmed${place}: a timeout of ${name} ${instability}`;
+      : `No timeout ${isTooShort(choice) ? 'was stable' : 'is confirmed'}${place}: a timeout of ${name} ${instability}`;
   const figures =
-    (instability ?? complaint) === null ? ` (${figuresOf(choice.cases)})` : clientsOf(choice.cases);
+    (instability ?? complaint) === null ? ` (${figuresOf(choice.cases)})` : serviceRemark(choice.cases);
   const names = [choice.name, `${choice.timeoutMs} ms${choice.variant === '' ? '' : ' in some variants'}`];
   return [figures, ''].flatMap((end) =>
     names.flatMap((name) => places.map((place) => `${claim(name, place)}${end}.`)),
@@ -131,12 +129,11 @@ function tieNote(settings: readonly Setting[]): string[] {
   return isTie ? [`For clients, it is a tie between ${names}.`] : [];
 }
 
-/** Sets the setting that served clients best against a rival, if it clearly beat one. */
-export function clientVerdict(
+/** Names the setting that served clients best, if it clearly beat a rival. */
+export function describePreference(
   settings: readonly Setting[],
   rivals: readonly Setting[],
-  places: readonly string[],
-): Verdict | null {
+): string | undefined {
   const beatenBy = ({ service }: Setting): Setting | undefined =>
     rivals.findLast((rival) => rival.isComplete && servesBetter(service, rival.service));
   const better = settings
@@ -146,26 +143,25 @@ export function clientVerdict(
   const best =
     better.find((each) => !better.some(({ service }) => servesBetter(service, each.service))) ?? better[0];
   const rival = best && beatenBy(best);
-  if (best === undefined || rival === undefined || rival.service === null) return null;
+  if (best === undefined || rival === undefined || rival.service === null) return undefined;
   const winners = better.filter((each) => areEqual(each, best) && servesBetter(each.service, rival.service));
-  const [name, cases] = [listed(winners.map((each) => each.name)), winners.flatMap((each) => each.cases)];
+  const cases = winners.flatMap((each) => each.cases);
   const isOnlyLoser = !rivals.some(
     (each) =>
       each !== rival && each.isComplete && areEqual(each, rival) && servesBetter(best.service, each.service),
   );
-  const figures = figuresOf(cases);
-  const others = `${formatCount(rival.cases)}, ${inMs(rival.service.delayMs)}, ${formatShare(rival.service)} %`;
-  return {
-    wordings: [
-      ...(isOnlyLoser ? places : []).map(
-        (place) =>
-          `Clients did better${place} with ${name} (${figures}) than with ${rival.name} (${others}).`,
-      ),
-      ...places.map((place) => `Clients did best${place} with ${name} (${figures}).`),
-      `Clients did best with ${winners.length === 1 ? 'one' : winners.length} of ${settings.length} settings (${figures}).`,
-    ],
-    held: totalFalseElections(cases) === 0 ? cases : [],
-  };
+  const names = listed(winners.map(({ name }) => name));
+  const figures = serviceRemark(cases);
+  const cost = totalFalseElections(cases) === 0 ? '' : `, despite ${describeCount(cases)}`;
+  const wordings = [
+    `Clients did best with ${names}${figures}${cost}.`,
+    `Clients did best with ${winners.length} of ${settings.length} settings${figures}${cost}.`,
+  ];
+  if (isOnlyLoser)
+    wordings.unshift(
+      `Clients did better with ${names}${figures} than with ${rival.name}${serviceRemark(rival.cases)}${cost}.`,
+    );
+  return inTwoLines(...wordings);
 }
 
 /** Whether two settings had equally many false elections, and neither served clients clearly better. */
@@ -178,6 +174,6 @@ function areEqual(a: Setting, b: Setting): boolean {
 }
 
 function figuresOf(cases: readonly Contended[]): string {
-  const service = serviceOf(cases);
-  return `${describeCount(cases)}${service === null ? '' : `, ${describeService(service)}`}`;
+  const service = describeService(cases);
+  return service === null ? describeCount(cases) : `${describeCount(cases)}, ${service}`;
 }

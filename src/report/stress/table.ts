@@ -151,7 +151,7 @@ function longestGap({ runs, gapShare }: Contended): string {
 }
 
 function countOf(each: Contended): string {
-  return isTested(each) ? formatCount([each]) : '–';
+  return isTested(each) ? formatCount(each) : '–';
 }
 
 /** An external system has a column of failed writes instead. */

@@ -13,7 +13,7 @@ import {
   withoutControls,
   type Contended,
 } from './cases.js';
-import { describeService, serviceOf } from './clients.js';
+import { serviceRemark } from './clients.js';
 import type { Ladder } from './ladder.js';
 import { loadCaveat } from './loads.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
@@ -67,11 +67,7 @@ export function thresholdOf({ cases, scale, hasAllLoads }: Ladder): Threshold | 
   const rank = (end: string): string => (hasAllLoads ? `, the ${end} load tested` : '');
   if (lightest === undefined) {
     const claim = `No ${eventOf(cases)}s up to ${heaviest?.contention}${rank('heaviest')}${caveat}`;
-    const service = serviceOf(held);
-    return word(
-      [...(service === null ? [] : [`${claim} (${describeService(service)}).`]), `${claim}.`],
-      brief,
-    );
+    return word([`${claim}${serviceRemark(held.slice(-1))}.`, `${claim}.`], brief);
   }
   // Two spellings of one load have the same intensity, so neither is the lighter one.
   const intensityOf = ({ contention }: Contended): number | undefined => scale.intensities.get(contention);

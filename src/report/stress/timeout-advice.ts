@@ -1,7 +1,7 @@
-/** Names the election timeout to use under pauses of the leader: for every file, and if no tested timeout was stable. */
+/** Names the election timeout to use: for every file of pauses, and if no tested timeout was stable. */
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import { listed } from '../../base/text/format.js';
-import { pausesOf } from '../../lab/contention/loads.js';
+import { replaysFile } from '../../lab/contention/loads.js';
 import type { Cell } from '../../lab/model/cell.js';
 import { designDefaults } from '../../lab/result/case-design.js';
 import { dependsOnLongestPauseOnly, leaderPausesOf, withTimeoutFor } from '../../lab/result/margin.js';
@@ -9,7 +9,7 @@ import { independentOptions, sampleOptions, sweptOptions } from '../sweep/swept-
 import { nameOf } from '../sweep/trade.js';
 import { hasRun, isTested, totalFalseElections, type Contended } from './cases.js';
 import { timeoutOption } from './grid.js';
-import { missingMarginOf, stableAmong, type Setting } from './settings.js';
+import { isTooShort, stableAmong, type Setting } from './settings.js';
 
 /** The advice for the cases that differ only in their load and their timeout. */
 export interface TimeoutAdvice {
@@ -20,7 +20,7 @@ export interface TimeoutAdvice {
   readonly tested: readonly Setting[];
   /** The shortest of those that is stable. */
   readonly stable: Setting | undefined;
-  /** Null for disk stalls and random lengths, and if a timeout as long as the rule's has failed. */
+  /** Null for loads other than pauses of a known length, and if a timeout as long as the rule's has failed. */
   readonly recommended: {
     readonly cluster: ResolvedClusterOptions;
     /** The longest pause. */
@@ -52,13 +52,7 @@ export function describeAdvice(advice: readonly TimeoutAdvice[], all: readonly C
   const failed = advice.filter(({ recommended, stable }) => recommended === null && stable === undefined);
   const sentences: string[] = [];
   if (named.length > 0) sentences.push(describeTimeouts(named, isOfAll(named)));
-  if (failed.length > 0) {
-    const hasLosses = failed.every(({ tested }) => tested.every(lostLeaders));
-    const outcome = hasLosses ? 'held' : 'kept a margin';
-    sentences.push(
-      `No tested timeout ${outcome}${isOfAll(failed) ? '' : withVariants(failed)}, so use a longer one.`,
-    );
-  }
+  if (failed.length > 0) sentences.push(describeNeed(failed, isOfAll(failed) ? '' : withVariants(failed)));
   return sentences;
 }
 
@@ -83,11 +77,6 @@ export function describeConditions(advice: readonly TimeoutAdvice[]): string[] {
   return sentences;
 }
 
-/** Whether a longer timeout could cure what speaks against a setting. */
-export function isTooShort(setting: Setting): boolean {
-  return lostLeaders(setting) || missingMarginOf(setting) !== null;
-}
-
 function adviceFor(variant: string, cases: readonly Contended[], isComplete: boolean): TimeoutAdvice | null {
   const tested = settingsByTimeout(cases);
   const longest = tested.at(-1);
@@ -98,36 +87,34 @@ function adviceFor(variant: string, cases: readonly Contended[], isComplete: boo
   const failed = longest.cases.filter((each) => isTooShort({ ...longest, cases: [each], others: [] }));
   const isNeeded = hasFile || (isComplete && longest.timeoutMs !== null && failed.length > 0);
   if (!isNeeded) return null;
+  const causes = hasFile ? longest.cases : failed;
+  const hasRule = causes.some(({ of }) => longestPausesMs(of.cell).length > 0);
   // No timeout outlasts every pause of a random length.
   const isUnbounded = failed.some(({ of }) => longestPausesMs(of.cell).includes(Infinity));
-  const recommended = isUnbounded ? null : recommend(tested, longest);
+  const recommended = hasRule && !isUnbounded ? recommend(tested, longest, failed) : null;
   return { variant, cases, tested, stable: stableAmong(tested)[0], recommended };
 }
 
-/** Groups the cases whose loads pause a leader, or replay its disk stalls. The other cases can only rule a timeout out. */
+/** The loaded cases of a cluster decide, and its controls can only rule a timeout out. The rules of a system are unknown. */
 function settingsByTimeout(all: readonly Contended[]): Setting[] {
-  const paused = all.filter(({ of }) => leaderPausesOf(of.cell).length > 0 || replaysDiskStalls(of.cell));
-  const fixedMs = [...new Set(paused.flatMap((each) => fixedTimeoutOf(each) ?? []))].toSorted(
+  const loaded = all.filter(({ contention, system }) => contention !== 'none' && system === null);
+  const fixedMs = [...new Set(loaded.flatMap((each) => fixedTimeoutOf(each) ?? []))].toSorted(
     (a, b) => a - b,
   );
-  const timeoutsMs = fixedMs.length === 0 && paused.length > 0 ? [null] : fixedMs;
+  const timeoutsMs = fixedMs.length === 0 && loaded.length > 0 ? [null] : fixedMs;
   return timeoutsMs.map((timeoutMs) => {
     const own = all.filter((each) => fixedTimeoutOf(each) === timeoutMs);
-    const cases = own.filter((each) => paused.includes(each));
+    const cases = own.filter((each) => loaded.includes(each));
     return {
       name: timeoutMs === null ? 'adaptive' : inWholeMs(timeoutMs),
       variant: '',
       timeoutMs,
       cases,
-      others: own.filter((each) => !paused.includes(each)),
+      others: own.filter((each) => !loaded.includes(each)),
       isComplete: cases.every(isTested),
       service: null,
     };
   });
-}
-
-function replaysDiskStalls(cell: Cell): boolean {
-  return pausesOf(cell).some(({ kind, file }) => kind === 'disk' && file !== undefined);
 }
 
 function fixedTimeoutOf({ of }: Contended): number | null {
@@ -135,15 +122,22 @@ function fixedTimeoutOf({ of }: Contended): number | null {
   return adaptiveTimeout ? null : electionTimeoutMs;
 }
 
-function recommend(tested: readonly Setting[], longest: Setting): TimeoutAdvice['recommended'] {
+function recommend(
+  tested: readonly Setting[],
+  longest: Setting,
+  failed: readonly Contended[],
+): TimeoutAdvice['recommended'] {
   const cells = longest.cases.map(({ of }) => of.cell);
   const pauseMs = Math.max(0, ...cells.flatMap(longestPausesMs).filter(Number.isFinite));
   const cluster = pauseMs === 0 ? null : withTimeoutFor(pauseMs, chosenOptions(tested));
   const failedMs = tested.findLast(isTooShort)?.timeoutMs ?? 0;
   if (cluster === null || cluster.electionTimeoutMs <= failedMs) return null;
-  const hasOtherLoads = longest.others.some(({ contention }) => contention !== 'none');
-  const isBelowTested = cluster.electionTimeoutMs < (longest.timeoutMs ?? Infinity);
-  const isLowerBound = !cells.every(dependsOnLongestPauseOnly) || (hasOtherLoads && isBelowTested);
+  // A load that held at the longest timeout says nothing against a still longer one.
+  const isAboveTested = cluster.electionTimeoutMs > (longest.timeoutMs ?? Infinity);
+  const open = longest.cases.filter(
+    (each) => !isAboveTested || failed.includes(each) || replaysFile(each.of.cell),
+  );
+  const isLowerBound = !open.every(({ of }) => dependsOnLongestPauseOnly(of.cell));
   return { cluster, pauseMs, isLowerBound };
 }
 
@@ -162,8 +156,14 @@ function clustersOf(tested: readonly Setting[]): ResolvedClusterOptions[] {
   return tested.flatMap(({ cases }) => cases).map(({ of }) => of.cell.cluster);
 }
 
-function lostLeaders({ cases }: Setting): boolean {
-  return totalFalseElections(cases) > 0;
+function describeNeed(advice: readonly TimeoutAdvice[], scope: string): string {
+  const settings = advice.flatMap(({ tested }) => tested);
+  const names = new Set(settings.map(({ name }) => name));
+  const [first] = settings;
+  const hasLosses = settings.every(({ cases }) => totalFalseElections(cases) > 0);
+  if (names.size === 1 && typeof first?.timeoutMs === 'number')
+    return `${hasLosses ? 'Use' : 'For a margin, use'} an election timeout above ${first.name}${scope}.`;
+  return `No tested timeout ${hasLosses ? 'held' : 'kept a margin'}${scope}, so use a longer one.`;
 }
 
 /** @param isOfAll Whether every variant has a timeout. The commonest one then needs no list of its variants. */
@@ -182,7 +182,9 @@ function describeTimeouts(advice: readonly TimeoutAdvice[], isOfAll: boolean): s
   const fixedNoun = isLowerBound ? 'a timeout' : 'an election timeout';
   const claim = isAdaptive ? 'a fixed timeout needs' : `use ${fixedNoun} of`;
   const pause = inWholeMs(Math.max(...recommended.map(({ pauseMs }) => pauseMs)));
-  return `The longest pause lasted ${pause}, so ${claim} ${isLowerBound ? 'at least ' : ''}${timeouts.join(', or ')}.`;
+  const hasFile = advice.some(({ cases }) => cases.some(({ of }) => replaysFile(of.cell)));
+  const cause = hasFile ? `The longest pause lasted ${pause}` : `A leader pauses for ${pause}`;
+  return `${cause}, so ${claim} ${isLowerBound ? 'at least ' : ''}${timeouts.join(', or ')}.`;
 }
 
 function withVariants(advice: readonly TimeoutAdvice[]): string {

@@ -3,10 +3,9 @@ import type { Result } from '../../lab/result/result.js';
 import { caseRules } from '../../lab/verdict/finding-table.js';
 import { inMs, listed } from '../../base/text/format.js';
 import { inTwoLines } from '../../base/text/two-lines.js';
-import { say, type Block } from '../blocks.js';
+import { onPage, say, type Block } from '../blocks.js';
 import {
   areSystems,
-  closestCall,
   contentionsOf,
   totalFalseElections,
   isExact,
@@ -20,11 +19,12 @@ import { describeAdvice, describeConditions, type TimeoutAdvice } from './timeou
 import { describeRecordedTime } from '../false-election-rate.js';
 import { gridOf, timeoutOption, type Grid } from './grid.js';
 import { laddersOf, type Ladder } from './ladder.js';
+import { describeMargin } from './margin.js';
 import { systemSetting, type Setting } from './settings.js';
 import { thresholdOf } from './threshold.js';
 import { counted } from '../words.js';
 import { countVerdict, stoppedVerdict, type Verdict } from './count-verdict.js';
-import { clientVerdict, pollingCaveat, sweepVerdict, unknownMargin } from './sweep-verdict.js';
+import { describePreference, pollingCaveat, sweepVerdict, unknownMargin } from './sweep-verdict.js';
 
 /** Returns the headline with the timeout to use, notes on the margin and on ties, and the evidence for what held. */
 export function verdictBlocks(
@@ -39,28 +39,29 @@ export function verdictBlocks(
     systems.length > 1 && cases.some(({ runs }) => runs.length > 0)
       ? systemsVerdict(systems, cases, sweepsTimeout, result)
       : verdictOf(cases, grid, result, advice);
-  const { wordings, held = [], claimed = [], notes = [], parts = [] } = verdict;
-  const call = closestCall(held);
-  const margin = call === null ? [] : [`The margin was small: ${call.text}.`];
-  const evidence = describeEvidence(cases, claimed);
+  const { wordings, held = [], claimed = [], preference, notes = [], parts = [] } = verdict;
   // No timeout cures a defect.
   const given = defectVerdict(cases) === null ? advice : [];
+  const remarks = [...describeConditions(given), ...notes, ...describeMargin(held)];
+  if (preference !== undefined) remarks.unshift(preference);
+  remarks.push(...describeRecordedTime(cases.map(({ of }) => of)));
+  const evidence = describeEvidence(cases, claimed);
   // A headline that only counts false elections, or asks for another timeout, promises nothing that needs evidence.
   const isPromise = given.length === 0 && (claimed.length > 0 || totalFalseElections(cases) === 0);
-  const method = isPromise ? [] : [...evidence];
-  if (evidence.length > 0 && isExact(cases) && cases.some(isShortRealRun))
+  const method: string[] = [];
+  if (evidence.page.length > 0 && isExact(cases) && cases.some(isShortRealRun))
     method.push('`--duration 1h --runs 3` can show a rate below 1 per hour.');
   if (sweepsTimeout && claimed.length > 0 && !areSystems(cases))
     method.push('`advise` allows for rarer stalls, so it may recommend a longer timeout.');
-  const remarks = [...describeConditions(given), ...notes, ...margin];
-  if (isPromise) remarks.push(...evidence);
-  remarks.push(...describeRecordedTime(cases.map(({ of }) => of)));
-  return [
+  const subtitle = [...remarks, ...(isPromise ? evidence.terminal : [])].join(' ');
+  const pageText = [...remarks, ...evidence.page, ...method].join(' ');
+  const blocks: Block[] = [
     say([inTwoLines(...wordings), ...describeAdvice(given, cases)].join(' '), 'answer'),
-    say(remarks.join(' '), 'quiet'),
-    say(parts.join('\n')),
-    { ...say(method.join(' '), 'quiet'), pageOnly: true },
-  ].filter(({ text }) => text !== '');
+  ];
+  if (subtitle !== '') blocks.push({ ...say(subtitle, 'quiet'), pageText });
+  else if (pageText !== '') blocks.push(...onPage(say(pageText, 'quiet')));
+  if (parts.length > 0) blocks.push(say(parts.join('\n')));
+  return blocks;
 }
 
 /** No timeout and no ranking matters beside this. Returns null if no system had several leaders. */
@@ -132,23 +133,31 @@ function systemsVerdict(
   );
   const polled = verdicts.filter(({ stable }) => stable && !isExact(stable.cases)).map(({ name }) => name);
   const caveat = (scope: string): string => (polled.length === 0 ? '' : `, but ${pollingCaveat}${scope}`);
-  const wordings = sweepsTimeout
-    ? [
-        `Shortest stable timeout: ${timeouts.join(', ')}${caveat(` of ${listed(polled)}`)}.`,
-        `A timeout is stable for ${verdicts.filter(({ stable }) => stable).length} of ${systems.length} systems${caveat('')}.`,
-      ]
-    : (defectVerdict(all) ?? stoppedVerdict(all) ?? rankSystems(systems, all)).wordings;
+  const headline: Verdict = sweepsTimeout
+    ? {
+        wordings: [
+          `Shortest stable timeout: ${timeouts.join(', ')}${caveat(` of ${listed(polled)}`)}.`,
+          `A timeout is stable for ${verdicts.filter(({ stable }) => stable).length} of ${systems.length} systems${caveat('')}.`,
+        ],
+      }
+    : (defectVerdict(all) ?? stoppedVerdict(all) ?? compareSystems(systems, all));
   const common = verdicts.some(({ notes }) => notes?.includes(unknownMargin)) ? [unknownMargin] : [];
-  const lines = verdicts.map(({ name, wordings: [text = ''], notes = [], parts = [] }) =>
-    [text.startsWith(`${name} `) ? text : `${name}: ${text}`, ...notes, ...parts]
+  const lines = verdicts.map(({ name, wordings: [text = ''], preference = [], notes = [], parts = [] }) =>
+    [text.startsWith(`${name} `) ? text : `${name}: ${text}`, preference, notes, parts]
+      .flat()
       .filter((sentence) => sentence !== unknownMargin)
       .join(' '),
   );
-  return { wordings, notes: common, parts: lines, claimed: verdicts.flatMap(({ claimed = [] }) => claimed) };
+  return {
+    ...headline,
+    notes: common,
+    parts: lines,
+    claimed: verdicts.flatMap(({ claimed = [] }) => claimed),
+  };
 }
 
-/** Ranks the systems by what their clients got under the loads that all of them completed. */
-function rankSystems(systems: readonly string[], all: readonly Contended[]): Verdict {
+/** Says which systems held under the loads that all of them completed, and ranks them by what their clients got. */
+function compareSystems(systems: readonly string[], all: readonly Contended[]): Verdict {
   const under = (name: string, loads: readonly string[]): Setting =>
     systemSetting(
       name,
@@ -159,21 +168,31 @@ function rankSystems(systems: readonly string[], all: readonly Contended[]): Ver
   );
   if (loads.length === 0) return { wordings: ['Inconclusive: no load was fully tested on every system.'] };
   const settings = systems.map((name) => under(name, loads));
-  const places =
-    loads[0] === 'none'
-      ? [` ${loadPhrase('none')}`]
-      : [` under ${listed(loads)}`, ` under ${counted(loads.length, 'load')}`];
+  const held = settings.filter(({ cases }) => totalFalseElections(cases) === 0);
+  const outcomes: string[] = [];
+  if (held.length > 0) {
+    const isCertain = held.every(({ cases }) => isExact(cases));
+    outcomes.push(
+      `${listed(held.map(({ name }) => name))} ${isCertain ? 'held' : 'held as far as polling shows'}`,
+    );
+  }
+  const broken = settings.filter((each) => !held.includes(each));
+  if (broken.length > 0) outcomes.push(`${listed(broken.map(({ name }) => name))} did not hold`);
+  const places = [loadPhrase(listed(loads)), `under ${counted(loads.length, 'load')}`];
   const delays = settings.flatMap(({ name, service }) =>
     service === null ? [] : `${inMs(service.delayMs)} for ${name}`,
   );
-  const figures = places.map(
-    (place) => `Write p99${place} was ${listed(delays)}, but these runs show no clear winner.`,
-  );
-  const wordings = [
-    ...(delays.length === 0 ? [] : figures),
-    'These runs show no clear winner among the systems.',
-  ];
-  return clientVerdict(settings, settings, places) ?? { wordings };
+  const tie =
+    delays.length === 0 ? undefined : `Write p99 was ${listed(delays)}, but these runs show no clear winner.`;
+  return {
+    wordings: [
+      ...places.map(
+        (place) => `${place.charAt(0).toUpperCase()}${place.slice(1)}, ${outcomes.join(', and ')}.`,
+      ),
+      `${held.length} of ${systems.length} systems held.`,
+    ],
+    preference: describePreference(settings, settings) ?? tie,
+  };
 }
 
 /** No count and no threshold matters beside a defect of the nodes themselves. Returns null if no case has one. */

@@ -7,7 +7,7 @@ import { inObservedTime } from '../../lab/result/observed-time.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';
 import { lossNoun } from '../../lab/verdict/words.js';
-import { onPage, say, type Block } from '../blocks.js';
+import { say, type Block } from '../blocks.js';
 import { isComparable, isExcluded } from './exclusions.js';
 import { formatRatio, tieShare } from './medians.js';
 import {
@@ -42,16 +42,18 @@ export function sweepHeadline(sweep: ComparedSweep): Block[] {
     const defects = describeDefects(sweep);
     const headlines = [...wordings, unnamed].map((text) => `${sweep.figure.name}: ${text}${defects}.`);
     const headline = say(inTwoLines(...headlines), 'answer');
-    if (headline.text === headlines[0]) return headline;
-    return [headline, ...(hasCaveats && headline.text === headlines.at(-1) ? [sentence] : onPage(sentence))];
+    if (hasCaveats && headline.text === headlines.at(-1)) return [headline, sentence];
+    return { ...headline, pageText: headlines[0] as string };
   });
 }
 
 /** Returns the clauses on false elections and on excluded cases. The table says which cases had false elections. */
 export function describeDefects({ cells }: ComparedSweep): string {
-  // The time of the stable cases would dilute the rate.
   const unstable = cells.filter((each) => falseElectionsOf(each).count > 0);
-  const elections = unstable.reduce((sum, each) => sum + falseElectionsOf(each).count, 0);
+  const [worst] = unstable.toSorted((a, b) => falseElectionsOf(b).count - falseElectionsOf(a).count);
+  const elections = worst === undefined ? 0 : falseElectionsOf(worst).count;
+  const areEqual = cells.every((each) => falseElectionsOf(each).count === elections);
+  const scope = unstable.length < 2 ? '' : areEqual ? ' per case' : ' in the worst case';
   // Polling can miss a system's change of leader.
   const bound = cells.some(({ cell }) => cell.system) ? 'at least ' : '';
   const kept = cells.filter(hasKeptLeader).length;
@@ -62,7 +64,7 @@ export function describeDefects({ cells }: ComparedSweep): string {
         rated.map((each) => falseElectionsOf(each).count),
         String,
       )} false elections in ${formatRunLengths(rated)}`
-    : `${bound}${counted(elections, lossNoun(cells))}${inObservedTime(unstable)}`;
+    : `${bound}${counted(elections, lossNoun(cells))}${inObservedTime(worst === undefined ? [] : [worst])}${scope}`;
   return (
     (elections === 0 ? '' : `; ${losses}`) +
     (kept === 0 ? '' : `; the leader stays in ${counted(kept, 'case')}`) +

@@ -79,16 +79,18 @@ export function latencyTable(sweep: ComparedSweep): Block[] {
   const largest = leadingEffectOf(comparison);
   const spare = ['max', 'p50 CI'].filter((head) => head !== tail);
   const expendable = largest && isOfCampaign(largest) ? [...spare, 'campaign'] : ['campaign', ...spare];
+  const rateRuns = describeRateRuns(cells);
   const table = sweepTable(sweep, columns, expendable, {
     caption: 'Election latency, ms',
     minorColumns: spare,
     pageOnlyParts: ['ratio', 'p90', 'mean', 'expected', 'wait'].filter((head) => head !== tail),
-    glossary: `CI: the 95 % confidence interval of the p50, from six elections on. Ratio: to the p50 with ${comparison.reference}.${wait && ` Wait: the ${wait} before the campaign (p50).`}`,
+    glossary:
+      `CI: the 95 % confidence interval of the p50, from six elections on. Ratio: to the p50 with ${comparison.reference}.${wait && ` Wait: the ${wait} before the campaign (p50).`} ${rateRuns.pageOnly.join(' ')}`.trim(),
   });
   const hasCampaign = wait !== '' && !table.pageOnlyParts?.includes('campaign');
   const note = [
     ...(hasCampaign ? [`Campaign: the part of an election after the ${wait} (p50).`] : []),
-    ...describeRateRuns(cells),
+    ...rateRuns.note,
   ].join(' ');
   return noteOmittedFaults([note === '' ? table : { ...table, note }], cells, 'outageMs');
 }

@@ -41,10 +41,10 @@ export function simulatedVerdict(
   const cases = [...judged.values()];
   const ladders = laddersOf(cases, result.machine.cores);
   const thresholds = thresholdLines(ladders).map(({ text }) => text);
-  // A shortened headline is followed by its full wording, which is enough here.
+  // Below another headline, the one on latency needs no shortening.
   const [first, ...others] = latency
     .slice(-comparisons.length)
-    .map((block) => (block.type === 'sentence' ? say(block.text) : block));
+    .map((block) => (block.type === 'sentence' ? say(block.pageText ?? block.text) : block));
   const rest = [
     ...(first === undefined ? [] : [{ ...first, needsRoom: true } as const]),
     ...onPage(...others),

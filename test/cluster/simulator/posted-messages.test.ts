@@ -48,11 +48,12 @@ for (const [name, inject] of Object.entries(faults)) {
   });
 }
 
+async function crashAndRestart(cluster: Cluster, leader: string): Promise<void> {
+  await cluster.crash(leader);
+  await cluster.restart(leader);
+}
+
 test.serial('in a benchmark, a new channel discards no heartbeat of the previous one', async (t) => {
-  const crashAndRestart: Inject = async (cluster, leader) => {
-    await cluster.crash(leader);
-    await cluster.restart(leader);
-  };
   t.true((await failoverMs(crashAndRestart, true)) >= 1000);
 });
 

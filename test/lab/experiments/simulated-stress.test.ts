@@ -37,7 +37,7 @@ test('regression: a simulated stress test names the timeout that threads name, o
   const result = await simulate(...timeouts(50, 100, 300));
   const text = textOf(result, 80);
   t.regex(textOf(result), /^The shortest stable timeout under stop:90\/100@current-leader is 300 ms/u);
-  t.regex(textOf(result), /100 ms had no margin, as a heartbeat gap reached 90 % .* per hour/u);
+  t.regex(textOf(result), /100 ms had no margin, as a heartbeat gap reached 90 % .* too short to show rare/u);
   t.regex(text, /^The current leader pauses every 100 ms, for 90 ms; 10 pauses hit a leader\.$/mu);
   t.regex(
     text,
@@ -201,7 +201,7 @@ test('for pauses of random length, the command repeats the longest on the curren
     cell?.contention ?? '',
     new RegExp(`^stop:${frozen}/\\d+@current-leader\\+hog:${blocked}/\\d+@current-leader$`, 'u'),
   );
-  t.regex(textOf(result), /A harsher test repeats the longest/u);
+  t.regex(textOf(result), /repeat the longest pause \(a harsher test\)/u);
 });
 
 test('regression: the confirming command leaves a fixed pause of a follower there, and repeats a pause that a leader had', async (t) => {
@@ -216,7 +216,7 @@ test('regression: the confirming command leaves a fixed pause of a follower ther
   const [, pauseMs] =
     /^hog:(\d+)\/\d+@current-leader\+stop:1000\/5000@follower$/u.exec(cell?.contention ?? '') ?? [];
   t.true(Number(pauseMs) <= 1000 * Number(result.cells[1]?.stability?.longestGapShare));
-  t.regex(textOf(result), /Confirm this with the leader's longest pause/u);
+  t.regex(textOf(result), /repeat the longest pause:/u);
 });
 
 test('regression: a gap counts against the adaptive timeout that was running, so none exceeds it unnoticed', async (t) => {
