@@ -4,12 +4,15 @@ import type { Block } from './blocks.js';
 
 type Table = Extract<Block, { type: 'table' }>;
 
+/** A load with a shorter name is as easy to read in each row. */
+const minLength = 20;
+
 /** Marks the tables that name the only load of these cases in several rows. */
 export function markSharedLoad(blocks: readonly Block[], cells: readonly CellResult[]): readonly Block[] {
   const loads = new Set(cells.flatMap(({ cell }) => cell.contention ?? []));
   loads.delete('none');
   const [sharedLoad] = loads;
-  if (sharedLoad === undefined || loads.size > 1) return blocks;
+  if (sharedLoad === undefined || loads.size > 1 || sharedLoad.length < minLength) return blocks;
   return blocks.map((block) => {
     if (block.type !== 'table') return block;
     const naming = block.rows.filter((row) => row.some((text) => namesLoad(text, sharedLoad)));

@@ -73,11 +73,11 @@ const setupOf = (options: CellOptions): string | undefined =>
 test('regression: a long setup drops defaults before choices', (t) => {
   t.is(
     setupOf({ cluster: { profile: 'vanilla', routing: 'supervisor', heartbeatMs: 20 } }),
-    'Setup (in part): 5 nodes, election timeout 150 to 300 ms, heartbeat every 20 ms, design vanilla (plain Raft), messages routed by the supervisor, seed 7.',
+    'Setup: 5 nodes, election timeout 150 to 300 ms, heartbeat every 20 ms, design vanilla (plain Raft), messages routed by the supervisor, seed 7.',
   );
   t.is(
     setupOf({ engine: 'simulation', storeDelay: 3, cluster: { successorSlotMs: 7, heartbeatMs: 20 } }),
-    'Setup (in part): 5 nodes, ranked successors 7 ms apart, heartbeat every 20 ms, design standard, writes taking 3 ms, virtual time, seed 7.',
+    'Setup: 5 nodes, election timeout 150 ms, ranked successors 7 ms apart, heartbeat every 20 ms, design standard, writes taking 3 ms, virtual time, seed 7.',
   );
 });
 

@@ -55,8 +55,8 @@ test('one case names its load, and blames no stall on the machine', (t) => {
 test('a load that was skipped, had no effect or left the leader is named, and gated as in stress', (t) => {
   for (const [of, warning, passes] of [
     [loaded('quota:50', null, skipped), /nothing was measured in 1 of 1 run: no cgroup/u, false],
-    [loaded('burners:1', 150, { exerted: false }), /stayed below its target level/u, false],
-    [loaded('quota:50', 150, { exerted: false }), /stayed below its target level/u, true],
+    [loaded('burners:1', 150, { exerted: false }), /too light to slow|did not take effect/u, false],
+    [loaded('quota:50', 150, { exerted: false }), /too light to slow|did not take effect/u, true],
     [loaded('disk:5@leader', 150, led('disk:5@leader', 1, 9)), /The load left the leader/u, true],
     [loaded('burners:1', 150, { violations: 1 }), /SAFETY VIOLATION/u, false],
   ] as const)
@@ -161,7 +161,7 @@ test("regression: a script's result gets the layout of its cases, whatever its l
 test('regression: a load is not blamed for a benchmark that was interrupted before its first fault', (t) => {
   const text = textOf({ ...bench(loaded('hog:500/5000@all', null, { exerted: false })), complete: false });
   t.regex(text, /interrupted before/u);
-  t.notRegex(text, /below its target/u);
+  t.notRegex(text, /too light|did not take effect/u);
 });
 
 test('regression: the headline covers the heaviest load, even if that load caused a false election', (t) => {

@@ -5,7 +5,7 @@ import { parseLimits } from '../../src/lab/verdict/limits.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';
 import { seedCount } from '../support/seeded.js';
-import { needlessOf, resultOf } from './fixture.js';
+import { electionOf, needlessOf, resultOf } from './fixture.js';
 import {
   averted,
   broke,
@@ -355,7 +355,7 @@ test('regression: a load is not blamed for a run that was interrupted or too sho
   const short = { ...idle, durationMs: 1000 };
   const interrupted = textOf([caseOf('disk:3000', short)], { complete: false });
   t.regex(interrupted, /interrupted before/u);
-  t.notRegex(interrupted, /below its target/u);
+  t.notRegex(interrupted, /too light|did not take effect/u);
   for (const load of ['stop:400/2000', 'stop:400/2000@follower', 'main:400/2000'])
     t.regex(textOf([caseOf(load, short)]), /`--duration 6s`/u);
   t.notRegex(textOf([caseOf('stop:1/2', short)]), /too short/u);
@@ -424,3 +424,11 @@ for (const [title, cells, expected] of [
   test(`regression: the report singles out none of two equal ${title}`, (t) => {
     t.regex(textOf(cells), expected);
   });
+
+test('regression: only a test with faults and without a violation says that safety held', (t) => {
+  const withFault = (sketch: Sketch): CellResult =>
+    caseOf('disk:5', { ...sketch, cell: { fault: 'crash' }, elections: [electionOf(140)] });
+  t.regex(textOf([withFault({})]), /Safety held in what was checked: no term had two leaders\./u);
+  for (const other of [withFault({ violations: 1 }), caseOf('disk:5')])
+    t.notRegex(textOf([other]), /Safety held/u);
+});

@@ -98,7 +98,7 @@ test('unstable cases show the cost of a load or a profile, with their false elec
   for (const lists of [{ contention }, { profile }])
     t.regex(
       headlineOf(sweepOver({ ...lists, electionTimeoutMs }, unstable)),
-      /takes 30\.0 ms to 60\.0 ms longer .*; 4 false elections in \d+ s$/u,
+      /takes 30\.0 ms to 60\.0 ms longer .*; 1 false election in [\d.]+ s per case$/u,
     );
 });
 
@@ -194,7 +194,7 @@ const misleading: Record<string, [...Parameters<typeof sweepOver>, RegExp]> = {
   'the first value is unstable': [
     { electionTimeoutMs: [20, 150, 300], nodes: [3, 5] },
     (values) => [...typicalElections(values), ...unstableIf(values.electionTimeoutMs === 20)],
-    /280 ms longer .* than with election-timeout=20 ms.*; 2 false elections/u,
+    /280 ms longer .* than with election-timeout=20 ms.*; 1 false election in .* in the worst case/u,
   ],
   'the only value that differs is unstable': [
     { nodes: [3, 5, 7], profile },
@@ -202,7 +202,7 @@ const misleading: Record<string, [...Parameters<typeof sweepOver>, RegExp]> = {
       ...electionsWith({ detect: nodes === 7 && name === 'vanilla' ? 900 : 136 }),
       ...unstableIf(nodes === 7),
     ],
-    /764 ms .* given nodes=7.*; 2 false elections/u,
+    /764 ms .* given nodes=7.*; 1 false election in .* in the worst case/u,
   ],
   'the reference lies between two systems': [
     { system: [...system, 'slow'], nodes: [3, 5] },

@@ -123,12 +123,13 @@ test('a narrow table keeps a column for the tail, and drops the campaign first u
   t.regex(withLongNames(30, {}, { detect: 134, vote: 5 }), /^case .* p90 +campaign /mu);
 });
 
-test('on the page of a sweep, the distributions follow the first table', (t) => {
+test('on the page of a sweep, the distributions precede the first table and its glossary', (t) => {
   const { blocks } = reportOf(sweepOver({ nodes: [3, 5] }, () => electionsOf({})));
   const titles = blocks.flatMap((block) => {
     if (isChart(block)) return block.title;
     return block.type === 'table' ? block.caption : [];
   });
-  t.deepEqual(titles.slice(0, 2), ['Election latency, ms', 'Election latency distribution']);
+  t.is(titles[0], 'Election latency distribution');
+  t.true(titles.includes('Election latency, ms'));
   t.true(titles.includes('Difference, ms'));
 });

@@ -127,7 +127,7 @@ export function isExact(cases: readonly Contended[]): boolean {
 /** Returns the case with the most false elections, and of equals the one that ran for the shortest time. */
 export function worstOf(cases: readonly Contended[]): Contended | undefined {
   return cases
-    .filter(hasRun)
+    .filter((each) => hasRun(each) || each.falseElections > 0)
     .toSorted((a, b) => b.falseElections - a.falseElections || a.minutes - b.minutes)[0];
 }
 

@@ -272,3 +272,23 @@ for (const [engine, maxMs] of [
         message: new RegExp(`from 500 to ${maxMs} `, 'u'),
       });
     });
+
+test('regression: a comparison fails if the write p99 has more than doubled, although no leader was lost', async (t) => {
+  const under = (electionTimeoutMs: number): Promise<Result> =>
+    simulate({
+      contentions: ['stop:700/1000@current-leader'],
+      durationMs: 10_000,
+      cluster: { electionTimeoutMs },
+    });
+  const [short, long] = [await under(200), await under(1000)];
+  const comparison = compareCases([short], [long], 0.1);
+  t.false(hasPassed(comparison));
+  t.regex(renderText(comparisonReport(comparison, 0.1)), /more than doubled/u);
+  t.true(hasPassed(compareCases([long], [long], 0.1)));
+});
+
+test('regression: the refusal of throughput under a load names a command that measures writes under it', (t) => {
+  t.throws(() => resolveCells([{ writes: true, contention: 'burners:4x', clients: 8 }]), {
+    message: /`electorate stress --contention burners:4x --clients 8`/u,
+  });
+});

@@ -215,7 +215,10 @@ const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | 
     (of) => withCell(withElections(of, leaderless, 5), { linkDelay: fixedDelay(500) }),
     /no stable leader/u,
   ],
-  unusedQuota: [(of) => withRuns(withLoad(of, { isLimit: true }), { exerted: false }), /below its target/u],
+  unusedQuota: [
+    (of) => withRuns(withLoad(of, { isLimit: true }), { exerted: false }),
+    /To use the quota up/u,
+  ],
   retriedWrites: [
     (of) => withClients(of, { failedAttempts: 1, commonestError: { message: reason, count: 1 } }),
     /planted/u,
@@ -292,9 +295,9 @@ const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | 
   notMeasured: [(of) => ({ ...of, elections: [], runs: [], throughput: [] }), /was not measured/u],
   partial: [(of) => (of.cell.runs === null ? failed(of) : { ...of, runs: of.runs.slice(0, 1) })],
   suspended: [(of) => ({ ...of, suspensionsMs: [20_000, 7000] }), /was suspended.*2 pauses.* 27\.0 s/u],
-  noEffect: [(of) => withoutEffect(of, 0), /below its target level in 2 of 2|load had no effect/u],
+  noEffect: [(of) => withoutEffect(of, 0), /too light to slow the \w+\.|load had no effect/u],
   uncounted: [(of) => withSystemRuns(of, { interruptions: null })],
-  idleRun: [(of) => withoutEffect(of, 1), /below its target level in 1 of 2|load had no effect/u],
+  idleRun: [(of) => withoutEffect(of, 1), /too light to slow the \w+ in 1 of 2|load had no effect/u],
   sharedPause: [(of) => withLoad(of, { pauses: 'together' })],
   commandQuota: [(of) => withRuns(of, { commandQuota: { cpus: 1, throttled: 0.5 } })],
   leftLeader: [(of) => withLoad(of, { nodes: ['n1'], othersLedMs: 500 }), /left the leader/u],
