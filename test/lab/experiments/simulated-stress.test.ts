@@ -283,7 +283,7 @@ test('regression: a comparison fails if the write p99 has more than doubled, alt
   const [short, long] = [await under(200), await under(1000)];
   const comparison = compareCases([short], [long], 0.1);
   t.false(hasPassed(comparison));
-  t.regex(renderText(comparisonReport(comparison, 0.1)), /more than doubled/u);
+  t.regex(renderText(comparisonReport(comparison, 0.1)), /More than doubled .*write latency/su);
   t.true(hasPassed(compareCases([long], [long], 0.1)));
 });
 
