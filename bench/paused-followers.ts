@@ -97,7 +97,7 @@ async function trade(): Promise<void> {
     ]),
   );
   const rows: string[][] = [];
-  for (const contention of ['hog:135/405@all', 'hog:~135/~405@all']) {
+  for (const contention of ['hog:135/405@all', 'hog:135/~405@all']) {
     const dense = { ...options, contention, elections: 1, durationMs: size(450_000, 5000) };
     const cells = await measure(dense, [{ ...withoutRule, nodes: 3 }, { nodes: 3 }]);
     rows.push([contention, ...cells.map((each) => String(falseElectionsOf(each).count))]);

@@ -127,7 +127,7 @@ const answers: Readonly<Record<string, readonly string[]>> = {
     'Nothing was measured.',
     'No false elections with no load injected.',
     'No false elections under burners:4x.',
-    'The cluster did not hold in 2 of 3 cases: 1 false election in 40 s per case.',
+    'The cluster did not hold under hog:100/500@leader and under disk:20: 1 false election in 40 s per case.',
   ],
   ablate: [
     'Nothing was measured.',

@@ -35,7 +35,7 @@ const reports: readonly [string, CellResult[], RegExp][] = [
   ['a stress test of a system', [withSystemRuns(kinds.systemStress, { interruptions: { count: 1, exact: true } })], /2 interruptions in 40 s/u],
   ['a stress test with faults', [unstable(kinds.faultStress)], /1 false election in 40 s/u],
   ['one load that broke', [caseOf('none'), caseOf('disk:5', broke), caseOf(pause)], /under disk:5: 1 false election in 20 s/u],
-  ['two loads that broke', [caseOf('disk:5', broke), caseOf(pause, broke)], /any of 2 cases: 1 false election in 20 s per case/u],
+  ['two loads that broke', [caseOf('disk:5', broke), caseOf(pause, broke)], /under disk:5 and under \S+ 1 false election in 20 s per case/u],
   ['a load that bounds no rate', [caseOf('disk:5', throttled)], /No false elections in 20 s/u],
   ['a recovery', [recovering], /recovery after the load had 1 false election in 10 s/u],
   ['a quiet control', [caseOf('none')], /No false elections with no load injected.* in 20 s/su],

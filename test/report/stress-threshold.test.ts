@@ -132,7 +132,7 @@ test('regression: a multiple of the CPUs takes its place in the ladder and the c
 test('regression: a stable timeout has its evidence although a shorter one failed', (t) => {
   t.regex(
     pageTextOf(resultOf('stress', sweep({ 'disk:5': [broke, {}] }))),
-    /in 20 s under disk:5, the rate is below 9 per minute/u,
+    /in 20 s at 200 ms, the rate is below 9 per minute/u,
   );
 });
 

@@ -70,7 +70,7 @@ test('a load that only followers had confirms no timeout', (t) => {
       textOf(sweep({ [load]: [spared, spared] })),
       /^No timeout .* spared the leader.*@current-leader/su,
     );
-    t.regex(textOf([caseOf(load, spared)]), /confirms no timeout.*@current-leader/u);
+    t.regex(textOf([caseOf(load, spared)]), /does not test the election timeout.*@current-leader/u);
     const amongOthers = reportOf(resultOf('stress', [caseOf(load, spared), caseOf('disk:5')]));
     t.notRegex(renderText(amongOthers), /current-leader/u);
   }
@@ -413,8 +413,9 @@ function twoSweeps(...sketches: Sketch[]): CellResult[] {
 
 // prettier-ignore
 for (const [title, cells, expected] of [
-  ['designs', [...designs('none', {}, {}), ...designs(pause, broke, broke)], /^The cluster did not hold in any of 2 cases: 1 false election in 20 s per case/u],
-  ['loads', [caseOf('none'), caseOf('disk:5', broke), caseOf('pool:4', broke)], /^The cluster did not hold in any of 2 cases: 1 false election in 20 s per case/u],
+  ['designs', [...designs('none', {}, {}), ...designs(pause, broke, broke)], /^The cluster did not hold under stop\S+ 1 false election in 20 s per case/u],
+  ['loads', [caseOf('none'), caseOf('disk:5', broke), caseOf('pool:4', broke)], /^The cluster did not hold under disk:5 and under pool:4: 1 false election in 20 s per case/u],
+  ['designs beside one that held', designs(pause, broke, broke, {}), /^The cluster did not hold in 2 of 3 cases: 1 false/u],
   ['stable variants', twoSweeps(broke, {}), /^The shortest stable timeout.* is 200 ms \(/u],
   ['unstable variants', twoSweeps(broke, broke), /a timeout of 200 ms still had 1 false election in 20 s per case/u],
   ['winners', designs(pause, writes(20), writes(20), writes(900)), /\nClients did [^(]*standard and [^(]*vanilla/u],
@@ -425,10 +426,23 @@ for (const [title, cells, expected] of [
     t.regex(textOf(cells), expected);
   });
 
+const withFault = (sketch: Sketch): CellResult =>
+  caseOf('disk:5', { ...sketch, cell: { fault: 'crash' }, elections: [electionOf(140)] });
+
 test('regression: only a test with faults and without a violation says that safety held', (t) => {
-  const withFault = (sketch: Sketch): CellResult =>
-    caseOf('disk:5', { ...sketch, cell: { fault: 'crash' }, elections: [electionOf(140)] });
   t.regex(textOf([withFault({})]), /Safety held in what was checked: no term had two leaders\./u);
   for (const other of [withFault({ violations: 1 }), caseOf('disk:5')])
     t.notRegex(textOf([other]), /Safety held/u);
+});
+
+test('regression: only a setting with more false elections serves clients better despite them', (t) => {
+  const [fast, slow] = [20, 900].map((ms) => ({ ...broke, ...writes(ms) })) as [Sketch, Sketch];
+  t.regex(textOf(sweep({ [pause]: [fast, slow] })), /than with 200 ms \(write p99 900 ms\)\./u);
+});
+
+test('regression: a longer timeout for a cluster that held is advised for its margin', (t) => {
+  t.regex(
+    textOf([caseOf(pause, gap(1))]),
+    /^No false elections .*, so for a margin use an election timeout/u,
+  );
 });

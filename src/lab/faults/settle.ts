@@ -26,17 +26,12 @@ const heartbeatsToSettle = 2;
  * Like {@link settle}, with the leader that the case prefers, and with no record of earlier trials. Its error
  * also says why the case may be unable to keep a leader.
  */
-export async function settleCase(
-  cluster: Cluster,
-  cell: Cell,
-  signal: AbortSignal,
-  preferred: NodeId | null = preferredLeader(cell),
-): Promise<Settled> {
+export async function settleCase(cluster: Cluster, cell: Cell, signal: AbortSignal): Promise<Settled> {
   const heartbeats = cell.regions === undefined ? heartbeatsToSettle : heartbeatsToLearnLinks(cell);
   const forget = (limit: AbortSignal): Promise<void> =>
     forgetFailures(cluster, cluster.options.voters, limit);
   try {
-    return await settle(cluster, signal, preferred, heartbeats, forget);
+    return await settle(cluster, signal, preferredLeader(cell), heartbeats, forget);
   } catch (error) {
     const isTimeout = error instanceof ElectorateError && error.code === 'trialTimedOut' && !signal.aborted;
     throw isTimeout ? timedOut(cell, error.message) : error;
@@ -89,11 +84,8 @@ export function settleLimitMs(options: CoreOptions): number {
   return 10_000 + 2.5 * electionLimitMs(options, 0);
 }
 
-/**
- * Moves leadership to the preferred node now. The leader would do so itself, but only after ten election
- * timeouts. The caller repeats a transfer that failed.
- */
-async function tryTransfer(cluster: Cluster, to: NodeId, signal: AbortSignal): Promise<void> {
+/** Moves leadership now, where priorities would take ten election timeouts. The caller repeats a transfer that failed. */
+export async function tryTransfer(cluster: Cluster, to: NodeId, signal: AbortSignal): Promise<void> {
   try {
     await cluster.transferLeadership(to, { signal });
   } catch (error) {

@@ -233,11 +233,12 @@ function checkApplicable(given: GivenOptions, fault: Cell['fault'], contention: 
 
 function refuseLoadedThroughput({ contention: given, clients }: GivenOptions, { text }: Contention): never {
   const count = clients || caseDefaults.writes.clients;
-  const command = `electorate stress --contention ${shellWord(text)} --clients ${count}`;
+  const load = text === 'none' ? 'LOAD' : shellWord(text);
+  const command = `electorate stress --contention ${load} --clients ${count}`;
   return refuseOption(
     'contention',
     given,
-    `to be omitted with \`writes\` (to measure writes under that load, use \`${command}\`)`,
+    `to be omitted with \`writes\` (to measure writes under a load, use \`${command}\`)`,
   );
 }
 

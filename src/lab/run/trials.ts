@@ -27,8 +27,7 @@ import { InjectedSettings } from '../faults/injected-settings.js';
 import { heartbeatsToLearnLinks } from '../model/network.js';
 import { settleCase, statusOf, targetOf, type Settled } from '../faults/settle.js';
 import { electionLimitMs, pause, within } from '../watch/waiting.js';
-import { chosenNodes } from '../contention/level.js';
-import { keepsFollowerLoaded } from '../result/fault-methods.js';
+import { settleUnderLoad } from '../faults/loaded-follower.js';
 import type { Cell } from '../model/cell.js';
 import { beyondSlack, toMicrosecond } from '../result/election.js';
 import type { Task } from './cell-log.js';
@@ -97,11 +96,8 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
   const restAndSettle = async (): Promise<Settled> => {
     const restMs = drawPhaseWaitMs(cell.cluster, random);
     if (restMs > 0) await pause(restMs, signal);
-    const settled = await settleCase(cluster, cell, signal);
-    if (load === undefined || !keepsFollowerLoaded(cell)) return settled;
-    // A fault of the loaded node would leave no follower with the load, which a simulated trial always has.
-    const isLoaded = chosenNodes('follower', load.firstLeader, cell.cluster.voters).includes(settled.leader);
-    return isLoaded ? await settleCase(cluster, cell, signal, load.firstLeader) : settled;
+    if (load === undefined) return await settleCase(cluster, cell, signal);
+    return await settleUnderLoad(cluster, cell, load.firstLeader, signal);
   };
   const settleAfter = async (leader: Leader | null): Promise<Settled> => {
     const report = (): void => reportFalseElections(recording.recorder, task, measured, leader);

@@ -200,7 +200,7 @@ function doubled(cells: readonly ComparedCells[]): Block[] {
   const names = listFigures(hit.flatMap(({ figures }) => figures.filter(isOnlyDoubled)));
   const text = hit.every(({ sampled }) => sampled === 'election')
     ? `Both the mean and the p50 more than doubled${namesOf(hit)}: ${names}. That fails a comparison, although the elections are too few for a narrow interval.`
-    : `More than doubled${namesOf(hit)}: ${names}. That fails a comparison even without a confidence interval.`;
+    : `More than doubled${namesOf(hit)}: ${names}. That fails a comparison even without a confidence interval. To rule out chance, measure for longer, with one \`--seed\`.`;
   return hit.length === 0 ? [] : [say(text)];
 }
 

@@ -85,6 +85,15 @@ export function unelectedAlert({ cells }: Result): Block[] {
 }
 
 /** Counts the elections that followed an injected fault. */
+/** Cases are alternatives, so their faults are not added up. */
+function describeTimes(cells: readonly CellResult[]): string {
+  const counts = cells.map((each) => countFaults([each])).filter((count) => count > 0);
+  const most = Math.max(...counts);
+  const times = most === 1 ? 'once' : counted(most, 'time');
+  if (counts.length === 1) return times;
+  return `${Math.min(...counts) < most ? 'up to ' : ''}${times} per case`;
+}
+
 function countFaults(cells: readonly CellResult[]): number {
   return cells.reduce((sum, { elections }) => sum + elections.filter(isFaultInduced).length, 0);
 }
@@ -107,7 +116,7 @@ export function describeFault(cells: readonly CellResult[]): string {
   const done =
     kinds.length > 1
       ? `Faults: ${kinds.map((kind) => `${countFaults(cells.filter(({ cell }) => cell.fault === kind))} × ${kind}`).join(', ')}.`
-      : `The leader ${verb} ${count === 1 ? 'once' : counted(count, 'time')}.`;
+      : `The leader ${verb} ${describeTimes(cells)}.`;
   const variesByDesign =
     fault === 'disk-stall' &&
     cells.some(

@@ -109,7 +109,14 @@ function lossClaims(hit: readonly Contended[], all: readonly Contended[]): strin
   const { length } = hit.some((each) => each.contention === 'none') ? all : withoutControls(all);
   const share = `in ${hit.length === length && length > 1 ? 'any' : hit.length} of ${counted(length, 'case')}`;
   const summary = `${subject} did not hold ${share}: ${describeCount(hit)}`;
-  if (hit.some((each) => each !== worst && each.falseElections === worst.falseElections)) return [summary];
+  if (hit.some((each) => each !== worst && each.falseElections === worst.falseElections)) {
+    const loads = contentionsOf(hit);
+    const areLoadsToBlame = all.every((each) => hit.includes(each) || !loads.includes(each.contention));
+    const places = listed(loads.map(loadPhrase));
+    return areLoadsToBlame
+      ? [`${subject} did not hold ${places}: ${describeCount(hit)}`, summary]
+      : [summary];
+  }
   const named = `${subject} did not hold ${hit.length === 1 ? place : `${share}, and did worst ${place}`}: ${describeCount([worst])}`;
   return [`${named}${serviceRemark([worst])}`, named, summary];
 }

@@ -25,7 +25,11 @@ export function describeEvidence(
     const isNamed = claimed.length > 0 && others.length === 0 && load !== 'none';
     const isOnly = contentionsOf(withoutControls(all)).length === 1;
     const name = load.length <= 40 ? load : isOnly ? 'this load' : 'the heaviest load that held';
-    const time = `${formatDuration(minutes)}${isNamed ? ` under ${name}` : own.length > 1 ? ' per case' : ''}`;
+    const [timeoutMs, ...otherTimeouts] = timeoutsOf(own);
+    // Among several timeouts under one load, the timeout tells the cases apart.
+    const isOfTimeout = isOnly && otherTimeouts.length === 0 && timeoutsOf(all).length > 1;
+    const place = isOfTimeout ? ` at ${timeoutMs} ms` : ` under ${name}`;
+    const time = `${formatDuration(minutes)}${isNamed ? place : own.length > 1 ? ' per case' : ''}`;
     // By the rule of three, an event that did not occur in a time T has a rate below 3/T, with 95 % confidence.
     const bound = `${formatRate((3 * unit.minutes) / minutes)} per ${unit.name}`;
     if (obstacle !== null) {
@@ -37,6 +41,10 @@ export function describeEvidence(
     return { terminal: isShort ? describeShortRun(minutes, eventOf(own)) : page, page };
   });
   return { terminal: sentences.map(({ terminal }) => terminal), page: sentences.map(({ page }) => page) };
+}
+
+function timeoutsOf(cases: readonly Contended[]): number[] {
+  return [...new Set(cases.map(({ of }) => of.cell.cluster.electionTimeoutMs))];
 }
 
 /** Says why a case without a false election bounds no rate from above, or returns null. */

@@ -107,7 +107,7 @@ function followersOnlyNote(cases: readonly Contended[]): Block[] {
   const spared = cases.filter((each) => each.limitation === 'followersOnly' && !hasMissedLeader(each));
   if (spared.length === 0) return [];
   const note = say(
-    `A load on followers (${brieflyListed(contentionsOf(spared))}) confirms no timeout, because a loaded node can become the leader. To test that, use ${perNodeFlag(spared)}.`,
+    `A load on followers (${brieflyListed(contentionsOf(spared))}) does not test the election timeout, because a loaded node can become the leader. To test that, use ${perNodeFlag(spared)}.`,
   );
   const timeouts = new Set(cases.map(({ of }) => of.cell.cluster.electionTimeoutMs));
   return timeouts.size === 1 && spared.length < withoutControls(cases).length ? onPage(note) : [note];

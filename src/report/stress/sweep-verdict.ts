@@ -152,7 +152,8 @@ export function describePreference(
   );
   const names = listed(winners.map(({ name }) => name));
   const figures = serviceRemark(cases);
-  const cost = totalFalseElections(cases) === 0 ? '' : `, despite ${describeCount(cases)}`;
+  const hasCost = totalFalseElections(best.cases) > totalFalseElections(rival.cases);
+  const cost = hasCost ? `, despite ${describeCount(cases)}` : '';
   const wordings = [
     `Clients did best with ${names}${figures}${cost}.`,
     `Clients did best with ${winners.length} of ${settings.length} settings${figures}${cost}.`,

@@ -184,7 +184,9 @@ function describeTimeouts(advice: readonly TimeoutAdvice[], isOfAll: boolean): s
   const pause = inWholeMs(Math.max(...recommended.map(({ pauseMs }) => pauseMs)));
   const hasFile = advice.some(({ cases }) => cases.some(({ of }) => replaysFile(of.cell)));
   const cause = hasFile ? `The longest pause lasted ${pause}` : `A leader pauses for ${pause}`;
-  return `${cause}, so ${claim} ${isLowerBound ? 'at least ' : ''}${timeouts.join(', or ')}.`;
+  const hasLosses = advice.some(({ cases }) => totalFalseElections(cases) > 0);
+  const purpose = hasFile || hasLosses || isAdaptive ? '' : 'for a margin ';
+  return `${cause}, so ${purpose}${claim} ${isLowerBound ? 'at least ' : ''}${timeouts.join(', or ')}.`;
 }
 
 function withVariants(advice: readonly TimeoutAdvice[]): string {

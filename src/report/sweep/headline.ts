@@ -246,7 +246,9 @@ function describeNoEffect(sweep: ComparedSweep, comparison: PairedComparison): C
     return claim(`, but no two of these cases differ only in ${option.name === 'name' ? 'load' : subject}`);
   if ([...pairs, ...extremes].some(isOpen))
     return claim(
-      `, from too few samples to show ${options.length > 1 ? `an effect of the ${subject}` : 'a difference'}`,
+      options.length > 1
+        ? ` over all cases, from too few samples to show an effect of the ${subject}`
+        : ', from too few samples to show a difference',
     );
   const possible = new Set(cells.map(settingOf)).size * (valuesOf(option, cells).length - 1);
   const tie = [...pairs, ...extremes].some((pair) => pair.isMedianTieOnly) ? 'a tie of the medians' : 'a tie';

@@ -92,7 +92,7 @@ function meanPhases(cells: readonly CellResult[]): Block[] {
 function latencyRanges(cells: readonly CellResult[]): Block[] {
   return rangesChart({
     title: 'Election latency range',
-    note: 'One row per benchmark case, over the faults that a leader followed.',
+    note: 'One row per benchmark case. A fault after which no leader was elected is left out.',
     x: 'ms',
     rows: cells.flatMap(({ cell, summary: { electedMs, ideal } }) =>
       electedMs === null ? [] : [{ label: cell.name, summary: electedMs, expected: ideal?.meanMs }],

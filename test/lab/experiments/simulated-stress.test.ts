@@ -273,14 +273,15 @@ for (const [engine, maxMs] of [
       });
     });
 
+const underLongPauses = (electionTimeoutMs: number): Promise<Result> =>
+  simulate({
+    contentions: ['stop:700/1000@current-leader'],
+    durationMs: 10_000,
+    cluster: { electionTimeoutMs },
+  });
+
 test('regression: a comparison fails if the write p99 has more than doubled, although no leader was lost', async (t) => {
-  const under = (electionTimeoutMs: number): Promise<Result> =>
-    simulate({
-      contentions: ['stop:700/1000@current-leader'],
-      durationMs: 10_000,
-      cluster: { electionTimeoutMs },
-    });
-  const [short, long] = [await under(200), await under(1000)];
+  const [short, long] = [await underLongPauses(200), await underLongPauses(1000)];
   const comparison = compareCases([short], [long], 0.1);
   t.false(hasPassed(comparison));
   t.regex(renderText(comparisonReport(comparison, 0.1)), /More than doubled .*write latency/su);

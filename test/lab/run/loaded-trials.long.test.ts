@@ -39,6 +39,15 @@ test.serial('regression: no fault of twenty hits the node of a load on a followe
   t.is(faultMethod, 'corrected');
 });
 
+for (const other of ['hog:400/500@leader', 'hog:400/500@n1', 'hog:200/1500@current-leader', 'hog:10/100@all'])
+  test.serial(`regression: a benchmark ends under a load on a follower and ${other}`, async (t) => {
+    const { cells } = await runExperiment('bench', [
+      { contention: `memory:20@follower+${other}`, elections: 8, cluster: { nodes: 3, seed: 1 } },
+    ]);
+    t.is(cells[0]?.failure, undefined);
+    t.is(cells[0]?.elections.filter(isFaultInduced).length, 8);
+  });
+
 test.serial('a cluster that never settles is a result, and fails a gate', async (t) => {
   const line =
     'bench --nodes 3 --election-timeout 30 --election-jitter 30 --contention none,hog:8000/8001@follower --elections 2 --fail-above 1h';
