@@ -105,7 +105,7 @@ test('the headline and the table tell an exact count from a lower bound and from
 test('a timeout is confirmed only if its system kept serving, and was seen to keep its leader', (t) => {
   for (const bad of [exact(1), polled(1), unknown, stopped]) {
     t.regex(textOf(...sweep('etcd', bad, {})), /^The shortest stable timeout .* is 200 ms/mu);
-    t.regex(textOf(...sweep('etcd', {}, bad)), /^No timeout (?:was stable|is confirmed)/mu);
+    t.regex(textOf(...sweep('etcd', {}, bad)), /^No (?:tested timeout was stable|timeout is confirmed)/mu);
     t.regex(
       textOf(...sweep('a', {}, {}), ...sweep('b', bad, {}), ...sweep('c', bad, bad)),
       /^Shortest stable timeout: 100 ms for a, 200 ms for b, none confirmed for c\./mu,

@@ -141,7 +141,7 @@ const sweeps: readonly (readonly [title: string, loads: Record<string, Sketch[]>
   ['each run must have had its load', { [pause]: [{ runs: [{}, { exerted: false }] }, {}] }, stable(200)],
   ['each planned run must have been made', { [pause]: [{ cell: { runs: 2 } }, {}] }, stable(200)],
   ['a load need not be planned for each timeout', { 'disk:5': [{}], [pause]: [{}, {}] }, stable(100)],
-  ['a timeout that only the control had is not stable', { none: [{}, {}], [pause]: [broke] }, /^No timeout/u],
+  ['a timeout that only the control had is not stable', { none: [{}, {}], [pause]: [broke] }, /^No tested timeout/u],
   ['two leaders count even if the load had no effect', { [pause]: [{ exerted: false }, { exerted: false, violations: 1 }] }, /^1 of \d cases had a safety violation/u],
   ['clients at the bounds were served', { [pause]: [writes(150, 900), {}] }, /is 100 ms \(0 false elections in 20 s, write p99 150 ms, 90 %/u],
   ['a further load on a follower does no harm', { [`${pause}+disk:5@follower`]: [{}, {}] }, stable(100)],
@@ -152,19 +152,19 @@ const sweeps: readonly (readonly [title: string, loads: Record<string, Sketch[]>
   ['all longer timeouts must have held too', { [pause]: [{}, broke, {}] }, stable(300)],
   ['a skipped timeout confirms no shorter one', { [pause]: [{}, skipped, {}] }, stable(300)],
   ['a timeout with a failed run confirms no shorter one', { [pause]: [{}, halfFailed, {}] }, stable(300)],
-  ['the longest timeout is named if none held', { [pause]: [{}, broke] }, /^No timeout was stable under .*: a timeout of 200 ms still had 1 false election/u],
+  ['the longest timeout is named if none held', { [pause]: [{}, broke] }, /^No tested timeout was stable under .*: a timeout of 200 ms still had 1 false election/u],
   ['the longest timeout may have been untested', { [pause]: [broke, {}, idle] }, /^No timeout is confirmed under .*: a timeout of 300 ms was not fully tested/u],
-  ['the longest timeout may have had no margin', { [pause]: [broke, {}, gap(0.9)] }, /^No timeout was stable.*300 ms had no margin/u],
+  ['the longest timeout may have had no margin', { [pause]: [broke, {}, gap(0.9)] }, /^No tested timeout was stable.*300 ms had no margin/u],
   ['loads that were skipped or had no effect show nothing', { none: [{}, {}], [pause]: [skipped, idle] }, /^Inconclusive; not fully tested: /u],
   ['a shorter timeout without a margin is explained', { 'disk:5': [gap(0.99), gap(0.5), {}], [pause]: [broke, gap(0.85), {}] }, /is 300 ms .*\nA timeout of 200 ms had no margin, .* 85 % /u],
   ['a quota that was never used up counts as tested', { 'quota:50': [idle, idle] }, /under quota:50 is 100 ms.*did not take effect.*--contention quota:50@all\+burners:1@all/su],
-  ['false elections in the controls are named', { none: [broke, broke], [pause]: [{}, {}] }, /^No timeout was stable.*control had 1 false election in 20 s per case/su],
+  ['false elections in the controls are named', { none: [broke, broke], [pause]: [{}, {}] }, /^No tested timeout was stable.*control had 1 false election in 20 s per case/su],
   ['a false election in a recovery rules a timeout out', { [pause]: [{ ...broke, relievedMs: 500 }, {}] }, /is 200 ms.*\n.*100 ms had false elections in the recovery/u],
   ['both sides of the choice have their figures', { 'disk:5': [{ ...broke, ...writes(120, 980) }, writes(2873, 140)] }, /with 100 ms \(write p99 120 ms, 98 % .*\) than with 200 ms \(write p99 2,?873 ms, 14 % .*\), despite 1 false election/u],
   ['slow writes qualify the stable timeout', { [pause]: [{ ...broke, ...writes(70, 500) }, writes(400)] }, /is 200 ms, but writes were slow/u],
   ['failed writes qualify the stable timeout', { 'disk:5': [{ ...idle, ...writes(5) }, writes(900, 50)] }, /is 200 ms, but writes failed .* 5 % acknowledged/u],
   ['one failed write is not rounded away', { 'disk:5': [{ ...broke, ...writes(20) }, writes(60, 999)] }, /is 200 ms \(0 false elections in 20 s, .* 60.0 ms, 99.9 %/u],
-  ['an unstable longest timeout has its figures', { 'disk:5': [{ ...broke, ...writes(300, 900) }, { ...broke, ...writes(400, 900) }] }, /^No timeout was stable.* 400 ms, 90 %/u],
+  ['an unstable longest timeout has its figures', { 'disk:5': [{ ...broke, ...writes(300, 900) }, { ...broke, ...writes(400, 900) }] }, /^No tested timeout was stable.* 400 ms, 90 %/u],
 ];
 
 for (const [title, loads, expected] of sweeps)
@@ -242,7 +242,7 @@ test('each variant of a sweep has its own shortest stable timeout', (t) => {
 
 test('only a fixed election timeout is named as the shortest', (t) => {
   const adaptive = caseOf(pause, {}, { electionTimeoutMs: 'adaptive' });
-  t.regex(textOf([...sweep({ [pause]: [broke] }), adaptive]), /^No timeout/u);
+  t.regex(textOf([...sweep({ [pause]: [broke] }), adaptive]), /^No tested timeout/u);
   t.regex(textOf([10, 20].map((heartbeatMs) => caseOf(pause, {}, { heartbeatMs }))), /^No false elections/u);
 });
 
@@ -430,7 +430,7 @@ const withFault = (sketch: Sketch): CellResult =>
   caseOf('disk:5', { ...sketch, cell: { fault: 'crash' }, elections: [electionOf(140)] });
 
 test('regression: only a test with faults and without a violation says that safety held', (t) => {
-  t.regex(textOf([withFault({})]), /Safety held in what was checked: no term had two leaders\./u);
+  t.regex(textOf([withFault({})]), /Safety held: no term had two leaders\./u);
   for (const other of [withFault({ violations: 1 }), caseOf('disk:5')])
     t.notRegex(textOf([other]), /Safety held/u);
 });

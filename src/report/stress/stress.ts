@@ -126,7 +126,7 @@ function describeSafety(faulted: readonly Contended[]): string[] {
     return [];
   return areSystems(faulted)
     ? ['Safety held as far as polls show: no two members kept claiming to lead.']
-    : ['Safety held in what was checked: no term had two leaders.'];
+    : ['Safety held: no term had two leaders. Stability is not tested with `--fault`.'];
 }
 
 function loadNotes(

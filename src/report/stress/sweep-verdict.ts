@@ -87,7 +87,7 @@ function timeoutWordings(choice: Setting, places: readonly string[]): string[] {
   const claim = (name: string, place: string): string =>
     instability === null
       ? `The shortest stable timeout${place} is ${name}${complaint === null ? '' : `, but ${complaint}`}`
-      : `No timeout ${isTooShort(choice) ? 'was stable' : 'is confirmed'}${place}: a timeout of ${name} ${instability}`;
+      : `No ${isTooShort(choice) ? 'tested timeout was stable' : 'timeout is confirmed'}${place}: a timeout of ${name} ${instability}`;
   const figures =
     (instability ?? complaint) === null ? ` (${figuresOf(choice.cases)})` : serviceRemark(choice.cases);
   const names = [choice.name, `${choice.timeoutMs} ms${choice.variant === '' ? '' : ' in some variants'}`];

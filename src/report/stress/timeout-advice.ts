@@ -183,7 +183,7 @@ function describeTimeouts(advice: readonly TimeoutAdvice[], isOfAll: boolean): s
   const claim = isAdaptive ? 'a fixed timeout needs' : `use ${fixedNoun} of`;
   const pause = inWholeMs(Math.max(...recommended.map(({ pauseMs }) => pauseMs)));
   const hasFile = advice.some(({ cases }) => cases.some(({ of }) => replaysFile(of.cell)));
-  const cause = hasFile ? `The longest pause lasted ${pause}` : `A leader pauses for ${pause}`;
+  const cause = hasFile ? `The longest pause lasted ${pause}` : `Pauses last up to ${pause}`;
   const hasLosses = advice.some(({ cases }) => totalFalseElections(cases) > 0);
   const purpose = hasFile || hasLosses || isAdaptive ? '' : 'for a margin ';
   return `${cause}, so ${purpose}${claim} ${isLowerBound ? 'at least ' : ''}${timeouts.join(', or ')}.`;

@@ -222,6 +222,12 @@ function describePhase(effects: readonly Effect[]): string {
   return `, mostly in ${/^(?:failure detection|failed rounds)/u.test(phases) ? '' : 'the '}${phases}`;
 }
 
+/** Returns the flag that gives a case more samples. */
+function sampleFlagOf({ cell }: CellResult): string {
+  if (cell.writes !== null) return '--runs';
+  return cell.elections === null ? '--duration' : '--elections';
+}
+
 /** Describes cases whose medians show no difference. */
 function describeNoEffect(sweep: ComparedSweep, comparison: PairedComparison): Claim {
   const { cells, figure, options } = sweep;
@@ -244,12 +250,12 @@ function describeNoEffect(sweep: ComparedSweep, comparison: PairedComparison): C
   if (comparable.length === 1) return claim(` in the case "${first.cell.name}"`);
   if (pairs.length === 0)
     return claim(`, but no two of these cases differ only in ${option.name === 'name' ? 'load' : subject}`);
-  if ([...pairs, ...extremes].some(isOpen))
-    return claim(
-      options.length > 1
-        ? ` over all cases, from too few samples to show an effect of the ${subject}`
-        : ', from too few samples to show a difference',
-    );
+  if ([...pairs, ...extremes].some(isOpen)) {
+    const scope = options.length > 1 ? ' over all cases' : '';
+    const effect = options.length > 1 ? `an effect of the ${subject}` : 'a difference';
+    const doubt = `${range}${scope}, from too few samples to show ${effect}`;
+    return { wordings: [`${doubt} (raise \`${sampleFlagOf(first)}\`)`, doubt], unnamed: range };
+  }
   const possible = new Set(cells.map(settingOf)).size * (valuesOf(option, cells).length - 1);
   const tie = [...pairs, ...extremes].some((pair) => pair.isMedianTieOnly) ? 'a tie of the medians' : 'a tie';
   if (pairs.length < possible) return claim(`, with ${tie} in ${pairs.length} of ${possible} comparisons`);
