@@ -517,3 +517,11 @@ test('an item that is alone in the mailbox counts towards the peak, and as a wai
   t.deepEqual(waitingContact(mailbox, n2, 1), arrivedAt(20));
   t.deepEqual(mailbox.takeMaxWaiting(), { control: 1, data: 2 });
 });
+
+test('only the next input carries the end of the first long stall', (t) => {
+  const mailbox = new Mailbox({ control: 10, data: 10 }, { size: 4 }, standardRules);
+  const followed = { leaderId: n2, currentTerm: asTerm(1) };
+  for (const endMs of [40, 90]) mailbox.noteLongStall(endMs);
+  t.is(mailbox.inputOf(message(heartbeat()), 1, followed).longStallEndMs, 40);
+  t.is(mailbox.inputOf(expiry, 2, followed).longStallEndMs, undefined);
+});
