@@ -361,7 +361,7 @@ test('regression: a load is not blamed for a run that was interrupted or too sho
   t.notRegex(textOf([caseOf('stop:1/2', short)]), /too short/u);
 });
 
-test('every verdict is one sentence in two lines, above one table', (t) => {
+test('every verdict is one sentence in two lines, then at most one of advice, above one table', (t) => {
   const combined = 'hog:100/500@current-leader+disk:200/1000@current-leader+memory:200@leader';
   for (const [title, loads] of sweeps.slice(0, seedCount(sweeps.length))) {
     const [sketches = []] = Object.values(loads).toReversed();
@@ -374,7 +374,9 @@ test('every verdict is one sentence in two lines, above one table', (t) => {
       const cells = sweep(Object.fromEntries(names.map((name) => [name, sketches])));
       const { blocks } = reportOf(resultOf('stress', cells));
       const answer = blocks.filter((block) => block.type === 'sentence' && block.tone === 'answer');
-      t.regex(renderText({ blocks: answer }), /^(?!.*\. ).+(?:\n.+)?$/u, title);
+      const [verdict = '', ...advice] = renderText({ blocks: answer }).split(/(?<=\.)\s(?=[A-Z])/u);
+      t.regex(verdict, /^.+(?:\n.+)?$/u, title);
+      t.regex(advice.join('|'), /^(?:[^|]*[Uu]se\s[^|]*)?$/u, title);
       t.true(blocks.filter(({ type, pageOnly }) => type === 'table' && pageOnly !== true).length <= 2, title);
     }
   }
