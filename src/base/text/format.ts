@@ -28,7 +28,7 @@ export function wallSilenceMs({ silentMs, timeoutMs, sharedSilentMs }: Silence):
 }
 
 /** Describes the time without a heartbeat, and how much of it the follower itself was stalled. */
-export function describeSilence(silence: Silence): string {
+export function describeSilence(silence: Silence, words: string = 'without a heartbeat'): string {
   const wallMs = wallSilenceMs(silence);
   const stalledMs = wallMs - silence.silentMs;
   // Times are rounded to microseconds, so a tiny difference is not a stall.
@@ -37,7 +37,7 @@ export function describeSilence(silence: Silence): string {
     ...(backdatedMs > 0.01 ? [`the last had waited ${inMs(backdatedMs)} in a stall`] : []),
     ...(stalledMs > 0.01 ? [`own stalls total ${inMs(stalledMs)}`] : []),
   ];
-  return `${inMs(wallMs)} without a heartbeat${remarks.length > 0 ? ` (${remarks.join('; ')})` : ''}`;
+  return `${inMs(wallMs)} ${words}${remarks.length > 0 ? ` (${remarks.join('; ')})` : ''}`;
 }
 
 /** Formats a count with its noun, e.g. `1 election`, `3 entries` or `2 crashes`. */

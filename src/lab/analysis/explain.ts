@@ -162,13 +162,12 @@ function triggerOf({ fault, leader, marks }: Election, timeline: Timeline | null
     const { node, atMs } = suspicion;
     if (leader === null) return [`${node} waited ${inMs(wallSilenceMs(suspicion))} for a leader`];
     if (failure !== '') return [`${failure}${node} timed out`];
-    const timeout = `${node} timed out on leader ${leader} after ${describeSilence(suspicion)}`;
-    if (atMs < 0) return [`${timeout}, ${inMs(-atMs)} before the fault`];
+    const timeout = `${node} timed out on leader ${leader} after`;
+    if (atMs < 0) return [`${timeout} ${describeSilence(suspicion)}, ${inMs(-atMs)} before the fault`];
     // The election counts from the fault, but the timeout from the last heartbeat.
-    const earlierMs = wallSilenceMs(suspicion) - atMs;
-    return [
-      fault !== null && earlierMs >= 1 ? `${timeout}, ${inMs(earlierMs)} of them before the fault` : timeout,
-    ];
+    const beganEarlier = fault !== null && wallSilenceMs(suspicion) - atMs >= 1;
+    const words = beganEarlier ? 'of silence that began before the fault' : undefined;
+    return [`${timeout} ${describeSilence(suspicion, words)}`];
   }
   const [first] = rounds;
   return leader === null && first !== undefined

@@ -115,13 +115,13 @@ function findingsOf(...given: Parameters<typeof explained>): string {
     .join('; ');
 }
 
-test('an uncontested win is explained in one sentence, and a finding says why the silence was longer', (t) => {
+test('an uncontested win is explained in one sentence', (t) => {
   const { sentence, findings } = explained({});
-  t.is(sentence, 'n3 was elected 161 ms after the fault; failure detection took 160 ms of that.');
   t.is(
-    findings[0]?.text,
-    'n3 timed out on leader n1 after 171 ms without a heartbeat, 11.0 ms of them before the fault',
+    sentence,
+    'n3 was elected 161 ms after the fault; failure detection took 160 ms of that: n3 timed out on leader n1 after 171 ms of silence that began before the fault.',
   );
+  t.true(findings.every(({ text }) => sentence.includes(text)));
 });
 
 test('the explanation names an exit notice and the wait after it', (t) => {
@@ -157,8 +157,8 @@ test('a suspicion before the fault is reported as such, unless the node heard th
   const { sentence } = explained({ suspicions: [early] }, { marks: ['suspectedBefore'] });
   t.regex(sentence, /: n3 timed out on leader n1 after 165 ms without a heartbeat, 2\.0 ms before the fault/);
   t.regex(
-    findingsOf({ suspicions: [early, ...straight.suspicions] }),
-    /^n3 timed out on leader n1 after 171 ms/,
+    explained({ suspicions: [early, ...straight.suspicions] }).sentence,
+    /: n3 timed out on leader n1 after 171 ms/,
   );
 });
 

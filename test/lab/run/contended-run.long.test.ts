@@ -89,15 +89,14 @@ test.serial('the warning about a combined contention names the part that had no 
   );
   t.false(report.run.exerted);
   const { blocks } = reportOf(resultOf('stress', [cellOf({ contention }, [], [report.run])]));
-  const sentences = blocks.flatMap((block) => (block.type === 'sentence' ? block.text : []));
-  const warning = sentences.find((text) => text.includes('at least one part')) ?? '';
-  t.regex(
-    warning,
-    /^main:50\/100\+quota:50: at least one part of the contention did not take effect in 1 of 1 run: /u,
+  const sentences = blocks.flatMap((block) =>
+    block.type === 'sentence' ? (block.pageText ?? block.text) : [],
   );
+  const warning = sentences.find((text) => text.startsWith('A part of')) ?? '';
+  t.regex(warning, /^A part of main:50\/100\+quota:50 was too light to slow the cluster: /u);
   t.regex(
     warning,
-    /run: main:50\/100: the main thread was blocked[^;]*; quota:50 had no effect: throttled in 0 of 3 periods\.$/u,
+    /: main:50\/100: the main thread was blocked[^;]*; quota:50 had no effect: throttled in 0 of 3 periods\. Try/u,
   );
 });
 
