@@ -5,7 +5,7 @@ import { StopTimeline } from './stop-timeline.js';
 import { UnreadablePauses } from './unreadable.js';
 
 /** What a file has of a GC log. */
-export interface GcLog {
+interface GcLog {
   /** The number of lines with a stop. Without any, it is the number of other lines that a collector wrote. */
   readonly lineCount: number;
   /** The stops, or the reason why the log cannot be replayed. */

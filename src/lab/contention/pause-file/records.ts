@@ -5,7 +5,7 @@ import type { Layout } from './layout.js';
 import { UnreadablePauses } from './unreadable.js';
 
 /** Receives the contents of a table in the order of the file. */
-export interface TableVisitor {
+interface TableVisitor {
   row(fields: readonly string[], offset: number): void;
   comment(line: Line): void;
 }
