@@ -27,7 +27,9 @@ for (const loops of [0, size(16, 1) * availableParallelism()])
   for (const store of ['memory', 'disk'] as const) await compare(store, loops);
 
 async function compare(store: Store, loops: number): Promise<void> {
-  const [ownMs, bareMs, workingMs]: [number[], number[], number[]] = [[], [], []];
+  const ownMs: number[] = [];
+  const bareMs: number[] = [];
+  const workingMs: number[] = [];
   for (let round = 0; round < rounds; round += 1) {
     ownMs.push(...(await measureNodes(store, loops)));
     for (const [bare, working] of await measureFloors(store, loops)) {

@@ -31,7 +31,8 @@ if (values.svg !== undefined && !parts.includes('latency')) {
   console.error(`Expected --svg to come with the part latency, got ${parts.join(', ')}`);
   process.exit(2);
 }
-const [go, java] = [findGo(), parts.includes('latency') ? findJava() : null];
+const go = findGo();
+const java = parts.includes('latency') ? findJava() : null;
 if (go === null && java === null) process.exit(0);
 printHeader(`Election designs vs. the real libraries (${[go, java].filter(Boolean).join(', ')})`);
 const goDriver = go === null ? null : buildGoDriver();
@@ -71,7 +72,8 @@ function check(comparison: Comparison): void {
   const { case: each, libraryMs, designMs } = comparison;
   const outcome = agrees(comparison) ? 'agrees' : 'DIFFERS';
   const verdict = isInScope(each) ? outcome : 'outside';
-  const [library, design] = [percentile(libraryMs, 0.5), percentile(designMs, 0.5)];
+  const library = percentile(libraryMs, 0.5);
+  const design = percentile(designMs, 0.5);
   const difference = Number.isFinite(library + design)
     ? `: ${(100 * (design / library - 1)).toFixed(1)} %`
     : '';

@@ -15,7 +15,8 @@ import { checkTarget, figure, printHeader, size } from './support/harness.js';
 
 type Measure = () => Promise<number[]>;
 
-const [rounds, elections] = [size(4, 1), size(25, 1)];
+const rounds = size(4, 1);
+const elections = size(25, 1);
 const loops = 4 * availableParallelism();
 /** A script's nodes have not warmed up, so its first elections do not count. */
 const warmUps = size(4, 0);

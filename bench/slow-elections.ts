@@ -100,7 +100,8 @@ function ratioOf({ case: { knownMs = Infinity }, samples: [ours = [], ...others]
     // A side can fail to make a distant node the leader, and the loss of another leader is another case.
     if (meanOf(theirs) === Infinity) return 0;
     const isPaired = (_: Sample, at: number): boolean => ours[at]?.leader === theirs[at]?.leader;
-    const [oursMs, theirsMs] = [meanOf(ours.filter(isPaired)), meanOf(theirs.filter(isPaired))];
+    const oursMs = meanOf(ours.filter(isPaired));
+    const theirsMs = meanOf(theirs.filter(isPaired));
     return oursMs <= theirsMs + slotMs ? Math.min(1, oursMs / theirsMs) : oursMs / theirsMs || 0;
   });
   return Math.max(meanOf(ours) / knownMs, ...ratios);

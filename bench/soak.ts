@@ -134,7 +134,8 @@ async function injectFaultsFor(ms: number): Promise<number> {
   let count = 0;
   for (const endMs = performance.now() + ms; performance.now() < endMs; count += 1) {
     await setTimeout(drawBetween(random, 300, 900));
-    const [fault, victim] = [pick(faultKinds), pick(cluster.nodeIds)];
+    const fault = pick(faultKinds);
+    const victim = pick(cluster.nodeIds);
     const inject = fault === 'bad links' ? null : injectors[fault].inject;
     using settings = new InjectedSettings(cluster);
     const target = { commands: new Commands(), cluster, leader: victim, settings };

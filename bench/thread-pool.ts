@@ -63,7 +63,8 @@ async function measure({ begin }: Side): Promise<Turn> {
   await cluster.settle({ timeoutMs: 60_000 });
   const load = await begin();
   try {
-    const [one, many] = [await writesPerSecond(1), await writesPerSecond(64)];
+    const one = await writesPerSecond(1);
+    const many = await writesPerSecond(64);
     const { id } = await cluster.waitForLeader();
     const failoverMs = await time(() => cluster.crash(id).then(() => cluster.propose(value)));
     return { one, many, failoverMs, restartMs: await time(() => cluster.restart(id)) };

@@ -27,10 +27,8 @@ for (let round = 1; round <= size(15, 1); round += 1) {
   });
   rounds.push({ realMs, virtualMs: allMs / runs });
 }
-const [onThreadsMs, inSimulationMs] = [
-  median(rounds.map(({ realMs }) => realMs)),
-  median(rounds.map(({ virtualMs }) => virtualMs)),
-];
+const onThreadsMs = median(rounds.map(({ realMs }) => realMs));
+const inSimulationMs = median(rounds.map(({ virtualMs }) => virtualMs));
 console.log(
   `three failovers, an added node and a transfer: ${figure(onThreadsMs)} ms on threads, ` +
     `${figure(inSimulationMs)} ms simulated; the first simulated run of a process ${figure(firstMs)} ms`,

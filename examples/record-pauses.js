@@ -7,7 +7,8 @@ import { isMainThread } from 'node:worker_threads';
 
 // A forked child inherits `--import`, and its pauses are not those of its parent.
 const file = resolve(process.send ? `pauses-${process.pid}.csv` : 'pauses.csv');
-const [tickMs, minPauseMs] = [2, 20];
+const tickMs = 2;
+const minPauseMs = 20;
 let dueMs = performance.now() + tickMs;
 let hasFailed = false;
 
@@ -22,7 +23,8 @@ function append(row) {
 }
 
 function check() {
-  const [startMs, lateMs] = [performance.timeOrigin + dueMs, performance.now() - dueMs];
+  const startMs = performance.timeOrigin + dueMs;
+  const lateMs = performance.now() - dueMs;
   dueMs += lateMs + tickMs;
   if (lateMs > minPauseMs) append(`${new Date(startMs).toISOString()},${lateMs.toFixed(1)}\n`);
 }

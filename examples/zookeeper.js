@@ -42,7 +42,8 @@ export default {
   async start(settings, { folder, freePort, run }) {
     const { ids } = settings;
     const { createClient } = await loadClient();
-    const [ports, servers] = [{}, {}];
+    const ports = {};
+    const servers = {};
     for (const [at, id] of ids.entries()) {
       ports[id] = await freePort();
       // A member has one port for replication and one for elections.
@@ -162,7 +163,8 @@ async function epochLedBy(port, signal) {
 function openSession(createClient, port) {
   const client = createClient(`${host}:${port}`, { sessionTimeout: sessionTimeoutMs, retries: 0 });
   const writes = new Set();
-  let [isOpen, isConnected] = [true, false];
+  let isOpen = true;
+  let isConnected = false;
   const manager = client.connectionManager;
   const close = (error = new Error('the connection to the member was refused or closed')) => {
     isOpen = false;

@@ -4,7 +4,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 
 const table = '/dev/.processes';
-const [flag, list] = [{ type: 'boolean' }, { type: 'string', multiple: true }];
+const flag = { type: 'boolean' };
+const list = { type: 'string', multiple: true };
 const { values } = parseArgs({ options: { A: flag, w: flag, p: list, o: list } });
 const columns = values.o.flatMap((names) => names.split(',')).map((name) => name.replace(/=$/u, ''));
 const pids = values.A ? readdirSync(table).filter(Number) : values.p.flatMap((ids) => ids.split(','));

@@ -36,7 +36,8 @@ function compare(): void {
   for (const shape of ['strings', 'objects'] as const)
     for (const megabytes of isSmoke ? [0.1] : [0.5, 2]) {
       const run = { shape, megabytes, commands: size(40, 2) };
-      const [plain, audited] = [peakOf({ ...run, audit: false }), peakOf({ ...run, audit: true })];
+      const plain = peakOf({ ...run, audit: false });
+      const audited = peakOf({ ...run, audit: true });
       const what = `${megabytes} MB of ${shape}, ${figure(audited)} MB against ${figure(plain)} MB`;
       checkTarget(what, audited / plain, '≤', 3, 'times');
     }

@@ -26,7 +26,8 @@ export function watchCampaigns(cluster: Cluster, samples: ThreadTimes[]): void {
     if (type === 'hung')
       setTimeout(() => (begun = { hung: node, times: read(node) }), cluster.options.electionTimeoutMs / 2);
     if (type !== 'elected' || begun === null) return;
-    const [before, after] = [begun.times, read(begun.hung)];
+    const before = begun.times;
+    const after = read(begun.hung);
     samples.push({ ranMs: after.ranMs - before.ranMs, waitedMs: after.waitedMs - before.waitedMs });
     begun = null;
   });

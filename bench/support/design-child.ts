@@ -6,7 +6,8 @@ import { createInterface } from 'node:readline';
 import type { Design } from '../../src/base/options/designs.js';
 import { Cluster } from '../../src/cluster/cluster.js';
 
-const [design, electionTimeoutMs] = [process.argv[2] as Design, Number(process.argv[3])];
+const design = process.argv[2] as Design;
+const electionTimeoutMs = Number(process.argv[3]);
 await using cluster = await Cluster.start({ nodes: 5, design, electionTimeoutMs, store: 'memory' });
 let elections = 0;
 cluster.subscribe(({ type }) => void (elections += Number(type === 'elected')));

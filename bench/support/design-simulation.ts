@@ -78,7 +78,8 @@ function stall(
     return false;
   };
   if (writeEveryMs !== undefined) run(drawBetween(world.random, timeoutMs, writeEveryMs));
-  const [beganMs, term] = [world.nowMs, leader.state.currentTerm];
+  const beganMs = world.nowMs;
+  const term = leader.state.currentTerm;
   if (fault === 'hang') world.stall(leader.id, forMs);
   else {
     const groups = { all: world.nodes, followers: world.nodes.filter((node) => node !== leader) };

@@ -64,7 +64,8 @@ export function checkMedians(
   relation: 'near' | 'atMost',
   reference: Trials['electedMs'],
 ): void {
-  const [measuredMs, referenceMs] = [medianOf(measured), medianOf(reference)];
+  const measuredMs = medianOf(measured);
+  const referenceMs = medianOf(reference);
   const excessMs = relation === 'near' ? Math.abs(measuredMs - referenceMs) : measuredMs - referenceMs;
   const isReached =
     Number.isFinite(excessMs) && excessMs <= Math.max(toleratedMs, toleratedShare * referenceMs);

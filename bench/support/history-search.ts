@@ -26,7 +26,8 @@ interface Comparison {
 /** Prints each exception and the verdict, and sets the exit code if the target is missed. */
 export function searchHistories(Engine: typeof World, seeds: readonly number[], isTraced: boolean): void {
   printHeader(`Healed against new clusters in ${seeds.length} histories from seed ${seeds[0]}`);
-  let [repeated, exceptions] = [0, 0];
+  let repeated = 0;
+  let exceptions = 0;
   for (const history of seeds.map(drawHistory)) {
     const first = compare(Engine, history, 0, isTraced);
     if (isWithinTarget(first)) continue;

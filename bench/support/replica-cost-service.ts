@@ -42,6 +42,7 @@ process.send?.({ type: 'ready' });
 
 function usage(): Usage {
   const { user, system } = process.cpuUsage();
-  const [cpuMs, megabytes] = [(user + system) / 1000, process.memoryUsage.rss() / 2 ** 20];
+  const cpuMs = (user + system) / 1000;
+  const megabytes = process.memoryUsage.rss() / 2 ** 20;
   return { cpuMs, uptimeMs: performance.now(), megabytes, isLeading };
 }

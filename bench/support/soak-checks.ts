@@ -59,7 +59,8 @@ export function growthPerMinute(samples: readonly SoakSample[]): number | null {
 export function changedCounts(samples: readonly SoakSample[]): string[] {
   return (['threads', 'ports', 'files'] as const).flatMap((name) => {
     const values = warm(samples).map((sample) => sample[name]);
-    const [min, max] = [Math.min(...values), Math.max(...values)];
+    const min = Math.min(...values);
+    const max = Math.max(...values);
     return min >= max ? [] : [`${name}: ${min} to ${max}`];
   });
 }

@@ -114,7 +114,9 @@ async function write(cluster: Nodes, { machine, megabytes }: Case): Promise<Figu
   else
     for (let key = 0; key < megabytes * 10; key += 1)
       await cluster.propose({ set: `large ${key}`, to: 'x'.repeat(100_000) });
-  let [writes, longestMs, isOver] = [0, 0, false];
+  let writes = 0;
+  let longestMs = 0;
+  let isOver = false;
   const client = async (): Promise<void> => {
     for (let lastMs = performance.now(); ; lastMs = performance.now()) {
       if (isOver) return;

@@ -33,7 +33,9 @@ interface Measured {
 }
 
 const value = 'x'.repeat(100);
-const [warmUpMs, durationMs, limitMs] = [size(1500, 50), size(3000, 100), size(20_000, 120_000)];
+const warmUpMs = size(1500, 50);
+const durationMs = size(3000, 100);
+const limitMs = size(20_000, 120_000);
 const own = fileURLToPath(new URL('../../..', import.meta.url));
 const { values, positionals } = parseArgs({
   options: { smoke: { type: 'boolean' }, case: { type: 'string' } },
@@ -49,7 +51,8 @@ async function compare(other: string | undefined): Promise<void> {
       .perSecond;
     if (capacity === undefined) throw new Error(`The ${target} did not finish the closed loop`);
     for (const times of target === 'cluster' ? [2, 10] : [10]) {
-      const [name, rate] = [`${target}, ${times} times that`, times * capacity];
+      const name = `${target}, ${times} times that`;
+      const rate = times * capacity;
       const ours = await run(name, { folder: own, target, rate });
       if (other !== undefined) await run(`${name}, other build`, { folder: other, target, rate });
       checkTarget(`${name}, committed`, (100 * (ours?.writes.perSecond ?? 0)) / capacity, '≥', 80, '%');

@@ -10,15 +10,15 @@ import { parseArgs } from 'node:util';
 
 const text = /** @type {const} */ ({ type: 'string' });
 const { values } = parseArgs({ options: { port: text, peers: text, data: text, timeout: text } });
-const [peers, data, timeoutMs] = [
-  String(values.peers).split(','),
-  String(values.data),
-  Number(values.timeout),
-];
+const peers = String(values.peers).split(',');
+const data = String(values.data);
+const timeoutMs = Number(values.timeout);
 const rank = peers.indexOf(`127.0.0.1:${values.port}`);
 mkdirSync(data, { recursive: true });
 
-let [term, leads, heardMs] = [0, false, performance.now()];
+let term = 0;
+let leads = false;
+let heardMs = performance.now();
 setInterval(() => {
   // The members take over in the order of the list, and no two of them can choose the same term.
   if (!leads && performance.now() - heardMs > timeoutMs * (1 + rank / 4))

@@ -36,7 +36,8 @@ export function siteOf(callee: AnyFunction): object {
 
 /** Returns a function like {@link siteOf}, which returns null while it is called too often. */
 export function rateLimitedSites(callee: AnyFunction): () => object | null {
-  let [left, refillAtMs] = [0, 0];
+  let left = 0;
+  let refillAtMs = 0;
   return () => {
     const nowMs = sharedNowMs();
     if (nowMs >= refillAtMs) [left, refillAtMs] = [maxSitesPerSecond, nowMs + 1_000];

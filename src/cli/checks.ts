@@ -210,7 +210,9 @@ const exploration: CommandSpec = {
     const signal = untilInterrupted();
     const beganMs = performance.now();
     const parts = exploreInParts({ ...defaultBounds, ...bounds, design });
-    let [part, depth, printedMs] = [parts.next(false), 0, beganMs];
+    let part = parts.next(false);
+    let depth = 0;
+    let printedMs = beganMs;
     while (part.done !== true) {
       if (part.value.depth > depth || performance.now() >= printedMs + maxQuietMs) {
         printedMs = performance.now();

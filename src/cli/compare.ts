@@ -64,12 +64,14 @@ export const comparison: CommandSpec = {
     if (format !== 'text' && page !== null && isStdout(page))
       refuseOption('report', page, `not to be stdout, to which \`format\` sends the ${format}`);
     const screen = reserveStreams(page);
-    const [first, second] = [files.slice(0, files.length / 2), files.slice(files.length / 2)];
+    const first = files.slice(0, files.length / 2);
+    const second = files.slice(files.length / 2);
     warnOfRepeats(first);
     warnOfRepeats(second);
     const all: Result[] = [];
     for (const file of files) all.push(await readResult(file));
-    const [ofA, ofB] = [all.slice(0, all.length / 2), all.slice(all.length / 2)];
+    const ofA = all.slice(0, all.length / 2);
+    const ofB = all.slice(all.length / 2);
     const found = compareCases(ofA, ofB, maxRegression / 100);
     const { unlabelled: cells, problems, newFindings } = found;
     const differing = setupDifferences(ofA, ofB);

@@ -86,7 +86,8 @@ function parsePriorities(flag: string, text: string): Record<string, unknown> {
 export function parseRange(text: string): { readonly minMs: number; readonly maxMs: number } | null {
   const [, low, lowUnit, high, unit] =
     /^([\d.]+?) ?([a-z]*) ?(?:[-–−‑:]|\.\.) ?([\d.]+) ?([a-z]*)$/iu.exec(text.trim()) ?? [];
-  const [minMs, maxMs] = [parseMs(`${low}${lowUnit || unit}`), parseMs(`${high}${unit}`)];
+  const minMs = parseMs(`${low}${lowUnit || unit}`);
+  const maxMs = parseMs(`${high}${unit}`);
   return minMs === null || maxMs === null || maxMs < minMs ? null : { minMs, maxMs };
 }
 

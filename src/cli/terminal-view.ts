@@ -171,7 +171,8 @@ function frameOf(
   stdout: Terminal['stdout'],
 ): string {
   // Some terminals report 0 when their size is unknown.
-  const [columns, rows] = [stdout.columns || 80, stdout.rows || 24];
+  const columns = stdout.columns || 80;
+  const rows = stdout.rows || 24;
   const shown = columns < 60 ? 3 : columns < 80 ? 6 : 8;
   const head = ['  node', 'state', 'term', 'leader', 'committed', 'applied', 'snapshot', 'restarts'];
   const cells = nodes.map((node) => {

@@ -76,7 +76,8 @@ export function schedulePauses<Target>(
   const logs: BegunPause<Target>[][] = [];
   const run = async (find: () => Target | null, turn: number, signal: AbortSignal): Promise<void> => {
     const starts = startsOf(cycle, schedule.seed, turn, targets.length);
-    let [dueMs, nextMs] = [starts.next().value, starts.next().value];
+    let dueMs = starts.next().value;
+    let nextMs = starts.next().value;
     let earliestMs = 0;
     const log: BegunPause<Target>[] = [];
     logs.push(log);

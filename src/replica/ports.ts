@@ -50,7 +50,9 @@ export class Ports {
   /** Makes the ports of a new incarnation of the local node available to the local service and to peers. */
   handOut(thread: NodeIncarnation): void {
     const { id, incarnation, controlPort, requestPort, eventPort } = thread;
-    const [control, requests, events] = [new MessageChannel(), new MessageChannel(), new MessageChannel()];
+    const control = new MessageChannel();
+    const requests = new MessageChannel();
+    const events = new MessageChannel();
     const publish = (batch: NodeEvents): void => {
       events.port2.postMessage(batch);
       this.#deps.observe(batch);
@@ -106,7 +108,9 @@ export class Ports {
   /** Gives the local service ports to a remote node, which behave like those of a local one. */
   bridge(id: NodeId, incarnation: number): void {
     this.unbridge(id);
-    const [control, requests, events] = [new MessageChannel(), new MessageChannel(), new MessageChannel()];
+    const control = new MessageChannel();
+    const requests = new MessageChannel();
+    const events = new MessageChannel();
     const ports = { control: control.port2, requests: requests.port2, events: events.port2 };
     for (const port of ['control', 'requests'] as const) {
       ports[port].on('message', (data: unknown) => {

@@ -20,7 +20,9 @@ import { digits } from './words.js';
 export function historiesReport(result: HistoriesResult, gap: string | null = null): Report {
   const rest = gap === null ? '' : ', but not all seeds ran';
   const { options, seeds, elapsedMs, steps, failedSeeds, failures } = result;
-  const [first, last, seconds] = [options.firstSeed, options.firstSeed + seeds - 1, elapsedMs / 1000];
+  const first = options.firstSeed;
+  const last = options.firstSeed + seeds - 1;
+  const seconds = elapsedMs / 1000;
   const range = seeds === 0 ? 'No seeds' : seeds === 1 ? `Seed ${first}` : `Seeds ${first} to ${last}`;
   const sizes = `${options.nodes.join(', ')} ${options.nodes.join() === '1' ? 'node' : 'nodes'}`;
   const minutes = Math.ceil(result.virtualMs / 60_000);

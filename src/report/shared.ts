@@ -168,11 +168,10 @@ export function curvesChart(
   return { type: 'lines', title, note, x: 'ms since the leader was lost', y: '% of elections', lines };
 }
 
-/**
- * With fewer elections, a curve is a coarse staircase that says less than a table. More curves would be hard
- * to tell apart.
- */
-const [minElections, maxCurves] = [20, 8];
+/** With fewer elections, a curve is a coarse staircase that says less than a table. */
+const minElections = 20;
+/** More curves would be hard to tell apart. */
+const maxCurves = 8;
 
 /**
  * Builds one chart with a curve per benchmark case. Returns nothing if there are too many cases or too few

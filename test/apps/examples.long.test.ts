@@ -188,7 +188,8 @@ async function outlive<M>(
 test.serial(
   'the counter survives the replacement of every node: each acknowledged increment counts once',
   async (t) => {
-    let [certain, perhaps] = [0, 0];
+    let certain = 0;
+    let perhaps = 0;
     const count = async (
       cluster: Cluster<Required<StateMachine<{ add: number }, number, null, number>>>,
     ): Promise<void> => {

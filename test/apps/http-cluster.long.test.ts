@@ -154,7 +154,8 @@ test('the counter keeps the latest 1,000 request ids, also across a snapshot', a
   const { default: Counter } = (await import(pathToFileURL(example).href)) as {
     default: new () => Required<StateMachine<{ requestId: string }, number>>;
   };
-  const [original, restored] = [new Counter(), new Counter()];
+  const original = new Counter();
+  const restored = new Counter();
   for (let id = 1; id <= 1000; id += 1) original.apply({ requestId: `${id}` });
   restored.restore(JSON.parse(JSON.stringify(original.snapshot())));
   t.deepEqual(

@@ -47,7 +47,8 @@ for (const [ending, code, status, signal] of [
     const folder = writeProgram(t, { 'service.mjs': service });
     const beganMs = performance.now();
     t.like(record(folder), { status, signal });
-    const [ranMs, lengthsMs] = [performance.now() - beganMs, lengthsIn(folder)];
+    const ranMs = performance.now() - beganMs;
+    const lengthsMs = lengthsIn(folder);
     t.true(lengthsMs.filter(covers(400)).length >= 2, String(lengthsMs));
     t.true(covers(800)(Number(fileIn(folder)?.longestMs)));
     t.true(lengthsMs.reduce((sum, ms) => sum + ms) < ranMs);

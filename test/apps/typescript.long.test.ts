@@ -56,7 +56,8 @@ async function expectResult(t: ExecutionContext, folder: string, command: readon
 for (const version of ['this', 26] as const) {
   for (const type of ['module', 'commonjs'])
     test.serial(`tsx runs it with path aliases in a ${type} package, on Node.js ${version}`, async (t) => {
-      const [tsx, stateMachine] = [await installed('tsx'), type === 'module' ? esm : commonJs];
+      const tsx = await installed('tsx');
+      const stateMachine = type === 'module' ? esm : commonJs;
       const files = {
         ...manifest(type),
         ...compiled,

@@ -6,7 +6,8 @@ import { folderFor, runnerOf } from '../lab/systems/run-command.js';
 import { packageRoot } from './program.js';
 import { pageTextOf } from '../report/page-text.js';
 
-const [bench, stress] = [runnerOf('bench'), runnerOf('stress')];
+const bench = runnerOf('bench');
+const stress = runnerOf('stress');
 const system = '--system examples/zookeeper.js';
 const withoutZooKeeper = testRequiring('/proc').serial;
 const withZooKeeper = testRequiring('/proc', 'zookeeper').serial;

@@ -44,7 +44,8 @@ for (const engine of ['simulation', 'threads'] as const) {
   test.serial(`every method of a cluster, a node and a recording names its caller (${engine})`, async (t) => {
     collectWarnings(t);
     await using cluster = await Cluster.start({ ...patient, engine, stateMachine });
-    const [node, recording] = [cluster.node('n1'), lab.record(cluster)];
+    const node = cluster.node('n1');
+    const recording = lab.record(cluster);
     t.true(await fails(t, 'commandFailed', () => cluster.propose('')));
     t.true(await fails(t, 'queryFailed', () => cluster.read(null as never)));
     t.true(await fails(t, 'save', () => recording.save(new URL(`${import.meta.url}/page.html`))));
@@ -120,7 +121,8 @@ test.serial(
 test.serial("a signal's own reason stays the same object with the same stack", async (t) => {
   await using cluster = await Cluster.start({ engine: 'simulation', nodes: 1 });
   for (const reason of [new Error('mine'), new ElectorateError('leadershipLost', 'lost')]) {
-    const [{ stack }, signal] = [reason, AbortSignal.abort(reason)];
+    const { stack } = reason;
+    const signal = AbortSignal.abort(reason);
     await t.throwsAsync(cluster.read(null as never, { signal }), { is: reason });
     await t.throwsAsync(cluster.waitFor('elected', { signal }), { is: reason });
     t.is(reason.stack, stack);

@@ -10,7 +10,8 @@ import { openDiskStore } from '../../src/runtime/storage/disk-store.js';
 import { downgradeStore } from '../../src/runtime/storage/downgrade.js';
 
 const [direction, original = '', results = '', disk = ''] = process.argv.slice(2);
-const [path, filler] = [join(disk, 'a'), join(disk, 'filler')];
+const path = join(disk, 'a');
+const filler = join(disk, 'filler');
 
 async function convert(): Promise<void> {
   if (direction === 'downgrade') await downgradeStore(path);

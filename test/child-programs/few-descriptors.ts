@@ -12,7 +12,7 @@ const owner = ownerOf('group', 'n1');
 // Node.js remembers an import that has failed, and starts its thread pool on first use.
 await (await lockStore(`${original}-warm-up`, false)).close();
 
-for (let [free, code] = [0, '']; code !== 'opened'; free += 1) {
+for (let free = 0, code = ''; code !== 'opened'; free += 1) {
   const path = `${original}-${free}`;
   cpSync(original, path, { recursive: true });
   const held: number[] = [];

@@ -153,7 +153,8 @@ testRequiring('posix').serial(
       [old, migrated],
       [migrated, old],
     ] as const) {
-      const [kept, read] = [`${survivor}-kept`, `${other}-read`];
+      const kept = `${survivor}-kept`;
+      const read = `${other}-read`;
       cpSync(survivor, kept, { recursive: true });
       cpSync(other, read, { recursive: true });
       t.regex((await electorate(['recover', '--force', kept, read])).stdout, /Recovered/u);

@@ -87,7 +87,8 @@ test.serial('stress names its cases after the listed values, and applies limits 
 
 test.serial('lists of values make cases, which explain names and compare shows side by side', async (t) => {
   const folder = await folderOf(t);
-  const [before, after] = [join(folder, 'before.json'), join(folder, 'after.json')];
+  const before = join(folder, 'before.json');
+  const after = join(folder, 'after.json');
   const lists = ['--nodes', '3,5', '--profile', 'standard,vanilla'];
   t.is((await inProcess([...sixty, ...lists, '--json', before])).code, 0);
   t.is((await inProcess([...sixty, ...lists, '--election-timeout', '200', '--json', after])).code, 0);

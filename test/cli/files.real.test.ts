@@ -53,7 +53,9 @@ testRequiring('/dev/full').serial(
 
 test.serial('a file that is not a result of this command is replaced only with --force', async (t) => {
   const folder = await folderOf(t);
-  const [diary, result, page] = [join(folder, 'diary'), join(folder, 'a.json'), join(folder, 'a.html')];
+  const diary = join(folder, 'diary');
+  const result = join(folder, 'a.json');
+  const page = join(folder, 'a.html');
   await writeFile(diary, 'mine');
   await writeFile(result, '{"schema":"electorate/1","experiment":"stress"}');
   await writePage(page, '<!doctype html><script>{"experiment":"bench"}</script>');

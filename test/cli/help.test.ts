@@ -24,7 +24,8 @@ function printed(...words: string[]): string {
 for (const { usage, first, legend = [] } of specs) {
   const [name = ''] = usage.split(' ');
   test(`${name} --help has about 60 lines, and --help-all has every flag`, (t) => {
-    const [short, all] = [printed(name, '--help'), printed(name, '--help-all')];
+    const short = printed(name, '--help');
+    const all = printed(name, '--help-all');
     t.true(short.replace(/^Columns of the report:.*?\n\n/msu, '').split('\n').length <= 70, short);
     for (const sentence of legend)
       for (const text of [short, all]) t.true(text.replaceAll(/\s+/gu, ' ').includes(sentence), sentence);

@@ -59,7 +59,8 @@ for (const [line, message] of [
 }
 
 test.serial('an unknown command or option exits with 2 and suggests a similar one', async (t) => {
-  const [command, option] = [await inProcess(['bnech']), await inProcess(['bench', '--node', '3'])];
+  const command = await inProcess(['bnech']);
+  const option = await inProcess(['bench', '--node', '3']);
   t.deepEqual([command.code, option.code], [2, 2]);
   t.regex(command.stderr, /unknown command 'bnech'\n\(Did you mean bench\?\)/u);
   t.regex(option.stderr, /unknown option '--node'\n\(Did you mean --nodes\?\)/u);

@@ -51,7 +51,8 @@ test.serial(
   'report refuses a limit that the result lacks, its own input as an output, and half a result',
   async (t) => {
     await using folder = await temporaryFolder();
-    const [file, half] = [join(folder.path, 'a.json'), join(folder.path, 'half.json')];
+    const file = join(folder.path, 'a.json');
+    const half = join(folder.path, 'half.json');
     await inProcess(`${simulated} --elections 3 --json`.split(' ').concat(file));
     const text = await readFile(file, 'utf8');
     await writeFile(half, text.replace('"cluster":', '"other":'));

@@ -52,7 +52,8 @@ export async function upWithScreen(makeHome: boolean): Promise<{
   readonly [Symbol.asyncDispose]: () => Promise<void>;
 }> {
   const folder = await temporaryFolder();
-  const [home, opened] = [join(folder.path, 'home'), join(folder.path, 'opened')];
+  const home = join(folder.path, 'home');
+  const opened = join(folder.path, 'opened');
   if (makeHome) await mkdir(home);
   const script = `#!/bin/sh\necho "$@" > '${opened}.part' && mv '${opened}.part' '${opened}'\n`;
   for (const name of ['xdg-open', 'open']) await writeFile(join(folder.path, name), script, { mode: 0o755 });

@@ -56,7 +56,8 @@ test.serial(
   'an untrusted recording cannot inject markup: a field of the wrong type is named in the error',
   async (t) => {
     const folder = await folderOf(t);
-    const [file, picture] = [join(folder, 'cluster.html'), join(folder, 'election.svg')];
+    const file = join(folder, 'cluster.html');
+    const picture = join(folder, 'election.svg');
     const text = await readFile(recording, 'utf8');
     await writeFile(file, text.replace('"term":2', '"term":"<script>alert(1)<\\/script>"'));
     const refused = await inProcess(['replay', file, '--picture', picture]);

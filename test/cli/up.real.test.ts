@@ -73,7 +73,8 @@ function piped(): {
     listeners.push(listener);
     return () => {};
   };
-  const [stdout, ended] = [new PassThrough(), new AbortController()];
+  const stdout = new PassThrough();
+  const ended = new AbortController();
   const printing = printEvents(fakeCluster({ subscribe }), ended.signal, stdout);
   return {
     emit: (node, atMs) => listeners.forEach((listener) => listener({ type: 'crashed', node, atMs })),

@@ -46,7 +46,8 @@ for (const signal of interruptions)
       async (t) => {
         await using temporary = await temporaryFolder();
         const newFolder = () => mkdtempSync(join(temporary.path, 'electorate-'));
-        const [held, released] = [newFolder(), newFolder()];
+        const held = newFolder();
+        const released = newFolder();
         const queue = Array.from({ length: 20 }, () => interruptedBy(signal));
         spawnFirst(t, 'spawn', queue);
         {

@@ -108,7 +108,8 @@ for (const [name, harm] of Object.entries(harms)) {
 
 test.serial('regression: a shutdown hands over to the follower that is not replaying its log', async (t) => {
   await using folder = await temporaryFolder();
-  const [gate, path] = [join(folder.path, 'gate'), join(folder.path, 'gated.mjs')];
+  const gate = join(folder.path, 'gate');
+  const path = join(folder.path, 'gated.mjs');
   // Only an instance that starts while the file exists is slow, and it waits until the file is gone.
   writeFileSync(
     path,

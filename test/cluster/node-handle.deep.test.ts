@@ -25,7 +25,8 @@ for (const target of ['cluster', 'node', 'successor'])
       await cluster.crash(id);
       ({ id } = await cluster.settle());
     }
-    let [committed, ahead] = [0, 0];
+    let committed = 0;
+    let ahead = 0;
     cluster.subscribe(
       (event) => event.type === 'committed' && (committed = Math.max(committed, event.index)),
     );

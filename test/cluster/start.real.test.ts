@@ -46,7 +46,8 @@ for (const keep of [false, true]) {
       const options = { ...quick, nodes: 1, store: 'disk' } as const;
       await using folder = await temporaryFolder();
       await using cluster = await Cluster.start({ ...options, keep });
-      const [path, alias] = [String(cluster.options.dataDir), join(folder.path, 'alias')];
+      const path = String(cluster.options.dataDir);
+      const alias = join(folder.path, 'alias');
       t.teardown(() => rm(path, { recursive: true, force: true }));
       await symlink(path, alias, 'junction');
       await cluster.restart('n1');

@@ -19,7 +19,8 @@ function sectionsOf(page: string): Map<string, string> {
   );
 }
 
-const [readme, results] = [read('README.md'), read('docs/results.md')];
+const readme = read('README.md');
+const results = read('docs/results.md');
 const headlines = sectionsOf(readme).get('results') ?? '';
 
 test('the results and their chart name the version of the package, and no other', (t) => {

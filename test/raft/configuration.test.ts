@@ -10,7 +10,8 @@ import {
 } from '../../src/raft/configuration.js';
 import { members } from './setup.js';
 
-const [a, b] = [asNodeId('a'), asNodeId('b')];
+const a = asNodeId('a');
+const b = asNodeId('b');
 const joint = members(['a', 'b'], ['b', 'c', 'd'], ['e', 'a']);
 
 test('§4.3 a voter of either half of a joint configuration is a voter; a learner or a non-member is not', (t) => {

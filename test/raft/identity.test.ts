@@ -299,7 +299,8 @@ for (const [role, voters, learners] of [
 }
 
 test('rule 8: the stored configuration is the one that the node has once it has started', (t) => {
-  const [older, newer] = [configurationOf(abc), configurationOf(['a1', 'b1'])];
+  const older = configurationOf(abc);
+  const newer = configurationOf(['a1', 'b1']);
   const entries = [configurationEntry(1, 1, older), configurationEntry(1, 2, newer)];
   const snapshotAt = (index: number) => ({
     ...baseAt(createLog(emptyBase(older), entries), index),

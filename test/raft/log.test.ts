@@ -95,7 +95,8 @@ test('a truncation removes the given index and all later entries; an index outsi
 });
 
 test('§4.1 a configuration takes effect when appended, and truncating it restores the previous one', (t) => {
-  const [joint, next] = [members(['d'], ['a', 'b', 'c']), members(['d'])];
+  const joint = members(['d'], ['a', 'b', 'c']);
+  const next = members(['d']);
   const log = createLog(emptyBase(boot), [command(1, 1)]);
   t.deepEqual(configurationInForce(log), { position: at(0, 0), configuration: boot });
   appendToLog(log, [configurationEntry(1, 2, joint), command(1, 3), configurationEntry(2, 4, next)]);

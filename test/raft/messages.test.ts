@@ -6,7 +6,8 @@ import { command } from './setup.js';
 
 test('pitfall 12: vote requests, empty heartbeats and their replies are control messages; entries and their replies are not', (t) => {
   const peer = follower().peer('n2');
-  const [empty, full] = [peer.appendEntries(), peer.appendEntries({ entries: [command(0, 1)] })];
+  const empty = peer.appendEntries();
+  const full = peer.appendEntries({ entries: [command(0, 1)] });
   for (const message of [empty, peer.appendReply(empty), peer.preVoteReply(), peer.voteReply()]) {
     t.true(isControlMessage(message));
   }

@@ -25,7 +25,9 @@ const five = [...three, 'n4', 'n5'];
 /** Three nodes, led by n1, that all hold its first entry. */
 function group(setup: Setup = {}): [TestNode, TestNode, TestNode] {
   const start = (id: string): TestNode => follower({ ...setup, id });
-  const [n1, n2, n3] = [start('n1'), start('n2'), start('n3')];
+  const n1 = start('n1');
+  const n2 = start('n2');
+  const n3 = start('n3');
   elect(n1, [n2, n3]);
   assert.equal(n1.state.role, 'leader');
   return [n1, n2, n3];
@@ -174,7 +176,8 @@ test('Ratis: a reply to a heartbeat vouches for a diverged log', (t) => {
 
 test('MongoDB: progress that was rolled back still counts', (t) => {
   const [n1, n2, n3] = group({ voters: five });
-  const [n4, n5] = [follower({ id: 'n4', voters: five }), follower({ id: 'n5', voters: five })];
+  const n4 = follower({ id: 'n4', voters: five });
+  const n5 = follower({ id: 'n5', voters: five });
   const late = replyOf(n2, n1.proposeAll(['a', 'b', 'c']));
   elect(n3, [n4, n5]);
   exchange([n1, n2, n3], n3.fire('heartbeat').sent);

@@ -14,7 +14,10 @@ function* reference(seed: bigint): Generator<number> {
     mixed = (mixed * 0x735a_2d97n) & mask;
     return mixed ^ (mixed >> 15n);
   };
-  let [a, b, c, counter] = [next(), next(), next(), 1n];
+  let a = next();
+  let b = next();
+  let c = next();
+  let counter = 1n;
   for (let draw = 0; ; draw += 1) {
     const result = (a + b + counter) & mask;
     counter = (counter + 1n) & mask;

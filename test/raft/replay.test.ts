@@ -229,7 +229,9 @@ function play(
   list: readonly Move[],
   seen: (effects: Effect[], recorded: Recorded) => void,
 ): void {
-  let [nowMs, runningMs, id] = [1000, 300, 1];
+  let nowMs = 1000;
+  let runningMs = 300;
+  let id = 1;
   const take = (input: Input): void =>
     seen(step(state, input, { nowMs, runningMs }), { input, nowMs, runningMs });
   take({ type: 'start', id });
@@ -331,7 +333,8 @@ test('a seed and a list of inputs replay a node exactly: same effects, same stat
 });
 
 test('random input lists reach every role and most event types', (t) => {
-  const [roles, events] = [new Set<string>(), new Set<string>()];
+  const roles = new Set<string>();
+  const events = new Set<string>();
   fc.assert(
     fc.property(setups, fc.array(moves, { maxLength: 60 }), (setup, list) => {
       const state = stateOf(setup);

@@ -139,7 +139,8 @@ class Comparison {
 
   #objects(old: ts.Type, now: ts.Type, use: Use, path: string): string[] {
     const checker = this.#checker;
-    const [before, after] = [fieldsOf(old), fieldsOf(now)];
+    const before = fieldsOf(old);
+    const after = fieldsOf(now);
     const isClass = ((old.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
     const isBuilt = !isClass && (this.#protectsFakes || (use === 'writes' && !this.#returned.has(old)));
     const breaks = [...before].flatMap(([name, field]) => {
@@ -153,7 +154,8 @@ class Comparison {
     if (isBuilt)
       for (const [name, field] of after)
         if (!before.has(name) && !isOptional(field)) breaks.push(`${path}.${name} is new and required`);
-    const [oldValues, newValues] = [old.getStringIndexType(), now.getStringIndexType()];
+    const oldValues = old.getStringIndexType();
+    const newValues = now.getStringIndexType();
     if (oldValues !== undefined)
       breaks.push(
         ...(newValues === undefined
@@ -178,7 +180,8 @@ class Comparison {
     const [before = [], after = []] = [old, now].map((type) => type.getCallSignatures().at(-1)?.parameters);
     const typeOf = (parameter: ts.Symbol): ts.Type => checker.getTypeOfSymbol(parameter).getNonNullableType();
     return before.flatMap((parameter, at) => {
-      const [type, other] = [typeOf(parameter), after[at]];
+      const type = typeOf(parameter);
+      const other = after[at];
       const declaration = (type.aliasSymbol ?? type.getSymbol())?.declarations?.[0];
       if (other === undefined || declaration === undefined || !typeOf(other).isUnion()) return [];
       if (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Export || this.#isBuiltIn(type))
@@ -201,7 +204,8 @@ class Comparison {
       const place = `${path}(${parameter.name})`;
       if (at >= now.parameters.length) return [`${place} is gone`];
       // For a rest parameter, this is the type of one element.
-      const [before, after] = [old.getTypeParameterAtPosition(at), now.getTypeParameterAtPosition(at)];
+      const before = old.getTypeParameterAtPosition(at);
+      const after = now.getTypeParameterAtPosition(at);
       return this.types(before, after, isCallback ? 'reads' : use === 'names' ? 'names' : 'writes', place);
     });
     const required = old.parameters.filter(isRequired).length;

@@ -108,7 +108,8 @@ for (const release of formatOneReleases)
       async (t) => {
         t.timeout(300_000);
         await using folder = await temporaryFolder();
-        const [dataDir, copy] = [join(folder.path, 'data'), join(folder.path, 'copy')];
+        const dataDir = join(folder.path, 'data');
+        const copy = join(folder.path, 'copy');
         const written: Record<string, number> = {};
         const checkAndWrite = async (version?: Release): Promise<void> => {
           await using started = await start(kind, dataDir, version);
@@ -259,7 +260,8 @@ for (const direction of ['migrate', 'downgrade'])
       await using temporary = await temporaryFolder();
       const folder = realpathSync(temporary.path);
       const { original, expected } = await storeFor(direction, folder);
-      const [path, trace] = [join(folder, 'a'), join(folder, 'trace')];
+      const path = join(folder, 'a');
+      const trace = join(folder, 'trace');
       const convert = async (...flags: string[]): Promise<unknown> => {
         rmSync(path, { recursive: true, force: true });
         cpSync(original, path, { recursive: true });

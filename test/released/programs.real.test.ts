@@ -47,7 +47,8 @@ for (const placement of ['threads', 'processes'] as const)
       symlinkSync(own, link, 'junction');
       moveTemporaryFolder(t, link);
       await using cluster = await Cluster.start({ nodes: 1, placement });
-      const [path, alias] = [String(cluster.options.dataDir), join(other, 'alias')];
+      const path = String(cluster.options.dataDir);
+      const alias = join(other, 'alias');
       symlinkSync(path, alias, 'junction');
 
       moveTemporaryFolder(t, other);

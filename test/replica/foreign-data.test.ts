@@ -55,7 +55,9 @@ for (const [who, read] of [
   ['a host', readFromHost],
 ] as const)
   test(`any reply from ${who} gives the caller a result or an error, and crashes nothing`, async (t) => {
-    const [control, requests, events] = [new MessageChannel(), new MessageChannel(), new MessageChannel()];
+    const control = new MessageChannel();
+    const requests = new MessageChannel();
+    const events = new MessageChannel();
     const nodes = new Nodes(resolveClusterOptions({}), new KeepAlive({ ref: () => {}, unref: () => {} }));
     const ports = { controlPort: control.port1, requestPort: requests.port1, eventPort: events.port1 };
     nodes.add({ node: id, incarnation: 1, ...ports }, () => {});
@@ -102,7 +104,8 @@ test('a leader event must carry a term, and a transfer event its target', (t) =>
 });
 
 test('the reason that a host reports for a failed node or store is plain text', (t) => {
-  const [code, words] = ['storeFailed', '\u001b[2J'];
+  const code = 'storeFailed';
+  const words = '\u001b[2J';
   for (const frame of [
     { type: 'exited', process: 1, reason: words, refused: { code, message: words } },
     { type: 'storeFailed', process: 1, code, error: words },

@@ -62,7 +62,8 @@ onHosts(
   'a leader that is cut off while `electionTimeoutMs` is changed stops before the next one begins',
   async (t, hosts) => {
     t.timeout(3_600_000);
-    const [longMs, shortMs] = [2_000, 400];
+    const longMs = 2_000;
+    const shortMs = 400;
     await using processes = await Processes.start({ electionTimeoutMs: longMs, counts: true }, hosts.places);
     for (let roll = 0; roll < rolls; roll += 1) {
       const restart = async (id: string): Promise<void> => {

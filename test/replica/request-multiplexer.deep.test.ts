@@ -22,7 +22,8 @@ const proposals = (count: number, json: string): Requests => ({
 
 function starvedNode(t: ExecutionContext, usualMs = 0) {
   const loop = new FakeLoop();
-  const [control, requests] = [new MessageChannel(), new MessageChannel()];
+  const control = new MessageChannel();
+  const requests = new MessageChannel();
   t.teardown(() => [control, requests].forEach(({ port1 }) => port1.close()));
   const multiplexer = new RequestMultiplexer(
     { controlPort: control.port1, requestPort: requests.port1 },
@@ -77,7 +78,8 @@ for (const [what, flood] of [
 ] as const)
   test(`a client's request overtakes another client's backlog of ${what}`, async (t) => {
     const node = starvedNode(t);
-    const [flooding, polite] = [node.connect(), node.connect()];
+    const flooding = node.connect();
+    const polite = node.connect();
     flooding.send(flood);
     for (const id of ids(3)) {
       polite.send({ type: 'propose', rows: [id, '0', 0, 0, 0] });
@@ -116,7 +118,8 @@ for (const [type, rest] of [
 
 test('requests without a value count towards the bound, which refuses only the flooding client', (t) => {
   const node = starvedNode(t);
-  const [flooding, polite] = [node.connect(), node.connect()];
+  const flooding = node.connect();
+  const polite = node.connect();
   flooding.send({ type: 'readIndex', rows: ids(maxWaitingCalls.reads + laneSize) });
   for (const client of [flooding, polite]) client.send({ type: 'readIndex', rows: [1e6, 1e6 + 1] });
   t.deepEqual(flooding.replies, [[1e6, ...refusal, 1e6 + 1, ...refusal]]);

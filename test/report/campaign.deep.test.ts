@@ -34,7 +34,8 @@ for (const fault of ['crash', 'start', 'transfer', 'shutdown'] as const)
       cell: { ...each.cell, fault },
       elections: each.elections.map((election) => ({ ...election, fault })),
     }));
-    const [single, sweep] = [textOf(resultOf('bench', cells.slice(1))), textOf(resultOf('bench', cells))];
+    const single = textOf(resultOf('bench', cells.slice(1)));
+    const sweep = textOf(resultOf('bench', cells));
     t.regex(
       pageTextOf(resultOf('bench', cells.slice(1))),
       / takes 135 ms of that, and the campaign 10\.0 ms/u,

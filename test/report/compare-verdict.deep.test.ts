@@ -88,7 +88,8 @@ test('a finding that fails a comparison appears once, and hides no other', (t) =
 
 test.serial('an improvement with a new finding in any round is qualified, and warns no script', (t) => {
   const warnings = watchWarnings(t);
-  const [slow, flawed] = [resultWith(around(300)), resultWith({ ...around(100), rejectedWrites })];
+  const slow = resultWith(around(300));
+  const flawed = resultWith({ ...around(100), rejectedWrites });
   t.like(verdictOf(compareCases([slow, slow], [resultWith(around(100)), flawed], 0), 0), {
     text: 'The second result is faster to elect a leader, but it had writes that its state machine rejected.',
     tone: 'warning',

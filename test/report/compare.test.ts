@@ -109,10 +109,8 @@ function late(lateMs: Election['lateMs']): Result {
 }
 
 test('regression: the share and the count of stalled elections agree, also over several turns', (t) => {
-  const [a, b] = [
-    [late({}), late({})],
-    [late({ router: 30 }), late({ host: 30 })],
-  ];
+  const a = [late({}), late({})];
+  const b = [late({ router: 30 }), late({ host: 30 })];
   const text = renderMarkdown(comparisonReport(compareCases(a, b, 0), 0, setupDifferences(a, b)));
   t.regex(text, /machine stalls \| 0 % \| 50 % \|/u);
   t.regex(text, /affected 0 of the first result's elections and 4 of the second's/u);

@@ -182,7 +182,8 @@ test('regression: a case of 1.0.0 with a profile equals the case with that desig
   const json = JSON.stringify(benchOf({ profile: 'vanilla' }), (name, value) =>
     later.has(name) ? undefined : value,
   );
-  const [released, current] = [parseResult(json, 'released'), benchOf({ design: 'vanilla' })];
+  const released = parseResult(json, 'released');
+  const current = benchOf({ design: 'vanilla' });
   t.true(haveSameOptions(firstOf(released).cell, firstOf(current).cell));
   t.deepEqual(differences(released, current), []);
   t.deepEqual(differences(released, benchOf({ design: 'vanilla', rules: { repeatingTimer: true } })), [

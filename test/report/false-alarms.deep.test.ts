@@ -29,7 +29,8 @@ for (const [lists, turns] of [
       const turn = (_: unknown, at: number): Election[] => {
         const clusterMs = 4 * (1 + offsetShare * normal());
         return Array.from({ length: 4 }, () => {
-          const [detect, vote] = [120 + 30 * uniform(), clusterMs * Math.exp(noiseShare * normal())];
+          const detect = 120 + 30 * uniform();
+          const vote = clusterMs * Math.exp(noiseShare * normal());
           return electionOf(detect + vote, {
             run: at + 1,
             phases: { detect, lostRounds: 0, preVote: 0, vote, establish: 1, ready: 1 },

@@ -83,7 +83,8 @@ inBrowser.serial('a chart shows values by pointer and by keyboard, and opens its
   const plot = page.locator('figure', { hasText: 'Every election' }).locator('.plot-area');
   const tip = plot.locator('.tip');
   await plot.hover();
-  const [box, place] = [await tip.boundingBox(), await plot.boundingBox()];
+  const box = await tip.boundingBox();
+  const place = await plot.boundingBox();
   t.true(box !== null && place !== null && Math.abs(box.y + box.height - place.y - place.height / 2) < 120);
   await plot.focus();
   await page.keyboard.press('End');

@@ -27,7 +27,8 @@ for (const [contention, words] of [
     t.regex(textOf(resultWith(measured)), new RegExp(`^${words}; 990 of 5,000 \\w+ hit a leader\\.$`, 'mu'));
   });
 
-const [disk, preVote] = [/says nothing about the disk/u, /really suspended can time out/u];
+const disk = /says nothing about the disk/u;
+const preVote = /really suspended can time out/u;
 const phase = /keep step with an exact period/u;
 const vanilla = { design: 'vanilla', electionTimeoutMs: 500 } as const;
 

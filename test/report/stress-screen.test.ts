@@ -24,7 +24,8 @@ const quiet = writes(20);
 const close = { ...writes(400), ...gap(0.9) };
 const failed = { ...broke, ...writes(2000), ...gap(1.5), timedOutGaps: 1, withoutLeaderMs: 900 };
 const slow = { ...close, ...steps(90, 90, 90), ...led('hog:90/100@leader', 1, 0) };
-const [light, heavy] = ['stop:100/2000@current-leader', 'stop:400/2000@current-leader'];
+const light = 'stop:100/2000@current-leader';
+const heavy = 'stop:400/2000@current-leader';
 
 function crashes(ms: number): Sketch {
   const elections = Array.from({ length: 40 }, (_, at) => electionOf(ms + at / 10, { atMs: 100 * at }));
@@ -129,7 +130,8 @@ for (const [kind, cells] of Object.entries(kinds))
 test('a full screen keeps the threshold and the timeout to use, and the page has what the terminal omits', async (t) => {
   t.regex(renderText(reportOf(resultOf('stress', ladder))), /^Main cause/mu);
   const report = reportOf(resultOf('stress', withCommands(ladder)));
-  const [text, page] = [renderText(report, { columns: 1000 }), await renderPage(report)];
+  const text = renderText(report, { columns: 1000 });
+  const page = await renderPage(report);
   t.regex(text, /^The 150 ms timeout held up to stop:100.* failed under stop:400.* timeout of 750 ms/mu);
   for (const words of ['Main cause', 'write max', 'no leader', 'below 9 per minute', '1 per hour'])
     t.deepEqual([text.includes(words), page.includes(words)], [false, true], words);

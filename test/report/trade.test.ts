@@ -175,7 +175,8 @@ test('regression: the chart and the headline omit the 0 of a load that had no ef
 
 test('regression: false elections keep their point and their rate if a load had no effect', (t) => {
   const idle = { exerted: false };
-  const [standard, etcd] = [caseOf('standard', 140, 200, idle), caseOf('etcd', 170, 100, idle)];
+  const standard = caseOf('standard', 140, 200, idle);
+  const etcd = caseOf('etcd', 170, 100, idle);
   t.deepEqual(tradeChartOf(standard, etcd)?.cases, [standard.cell.name, etcd.cell.name]);
   t.regex(headlineOf(standard, etcd), /200 against 100 in 30 minutes/u);
   t.regex(textOf(benchOf(etcd)), /100 false elections in 30 minutes, or 200 per hour/u);

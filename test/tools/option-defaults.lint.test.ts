@@ -111,7 +111,8 @@ for (const [name, entry] of Object.entries(entryPoints)) {
 
   if (command !== undefined)
     test(`the help of ${command} shows the defaults of ${name}`, async (t) => {
-      const [fields, help] = [documentedFields(type), helpLines(command)];
+      const fields = documentedFields(type);
+      const help = helpLines(command);
       const wrong: string[] = [];
       for (const [path, flag] of flagsOf(command)) {
         if (!fields.has(path) || !flag?.includes('<')) continue;

@@ -40,12 +40,14 @@ export function watchBatchInterval(
   nowMs: () => number = sharedNowMs,
 ): () => number {
   let intervalMs = 0;
-  let [readMs, throttledMs] = [-Infinity, -Infinity];
+  let readMs = -Infinity;
+  let throttledMs = -Infinity;
   let counters = { periods: 0, throttledPeriods: 0 };
   return () => {
     const atMs = nowMs();
     if (atMs - readMs >= readEveryMs) {
-      const [quota, before] = [readQuota(), counters];
+      const quota = readQuota();
+      const before = counters;
       counters = quota?.throttling() ?? before;
       intervalMs =
         quota !== null && quota.cpus < scarceCpus ? Math.min(maxIntervalMs, batchCpuMs / quota.cpus) : 0;

@@ -192,7 +192,8 @@ export function optionsWhere(place: keyof Places, value: boolean | 'warn'): stri
 /** Returns those of the named options that differ from their defaults. */
 export function offDefault(names: readonly string[], given: object, defaults: object): string[] {
   return names.filter((name) => {
-    const [value, unset]: unknown[] = [Reflect.get(given, name), Reflect.get(defaults, name)];
+    const value: unknown = Reflect.get(given, name);
+    const unset: unknown = Reflect.get(defaults, name);
     // The first comparison takes -0 for 0.
     return value !== unset && !isDeepStrictEqual(value, unset);
   });

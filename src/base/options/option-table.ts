@@ -282,7 +282,9 @@ function editDistance(a: string, b: string): number {
   for (const [row, letter] of [...a].entries()) {
     const edits = [row + 1];
     for (const [column, other] of [...b].entries()) {
-      const [left = 0, above = 0, diagonal = 0] = [edits[column], previous[column + 1], previous[column]];
+      const left = edits[column] ?? 0;
+      const above = previous[column + 1] ?? 0;
+      const diagonal = previous[column] ?? 0;
       edits.push(Math.min(left + 1, above + 1, diagonal + (letter === other ? 0 : 1)));
     }
     previous = edits;

@@ -23,7 +23,8 @@ export class HostSecret {
   }
 
   matches(header: unknown): boolean {
-    const [given, own] = [Buffer.from(String(header)), Buffer.from(this.#secret)];
+    const given = Buffer.from(String(header));
+    const own = Buffer.from(this.#secret);
     return given.length === own.length && timingSafeEqual(given, own);
   }
 }

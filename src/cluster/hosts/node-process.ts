@@ -96,7 +96,9 @@ export class NodeProcess implements NodeIncarnation {
   ) {
     this.id = settings.id;
     this.incarnation = settings.incarnation;
-    const [control, requests, events] = [new MessageChannel(), new MessageChannel(), new MessageChannel()];
+    const control = new MessageChannel();
+    const requests = new MessageChannel();
+    const events = new MessageChannel();
     this.controlPort = control.port1;
     this.requestPort = requests.port1;
     this.eventPort = events.port1;

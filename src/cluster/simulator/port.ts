@@ -36,7 +36,8 @@ export class VirtualPort extends EventEmitter {
     holder: PortHolder,
     isInstant: boolean,
   ): { readonly port1: VirtualPort; readonly port2: VirtualPort } {
-    const [port1, port2] = [new VirtualPort(), new VirtualPort()];
+    const port1 = new VirtualPort();
+    const port2 = new VirtualPort();
     [port1.#peer, port2.#peer] = [port2, port1];
     [port1.#isInstant, port2.#isInstant] = [isInstant, isInstant];
     transfer([port1, port2], holder);

@@ -89,7 +89,8 @@ export class NodePauses {
   }
 
   #apply({ plan, untilMs }: Pause, id: NodeId): void {
-    const [node, nowMs] = [this.#ifUp(id), this.#loop.nowMs()];
+    const node = this.#ifUp(id);
+    const nowMs = this.#loop.nowMs();
     if (node === null || untilMs <= nowMs) return;
     if (plan.type === 'hog') node.block(nowMs, untilMs);
     // A shorter stall would replace that of the fault `disk-stall`, and so end it.

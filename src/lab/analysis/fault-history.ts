@@ -76,7 +76,8 @@ export class FaultHistory {
   /** The losses and delays of all layers of a policy add up, and may cause a timeout only together. */
   #effectOnLink(policy: ResolvedLinkPolicy, kind: (typeof vitalKinds)[number]): Effect | null {
     if (dropsAll(policy, kind)) return 'certain';
-    let [loss, delayMs] = [0, 0];
+    let loss = 0;
+    let delayMs = 0;
     for (const layer of layersOf(policy).filter((each) => appliesTo(each, kind))) {
       loss += (1 - loss) * layer.loss;
       delayMs += longestMs(layer.delay) + (layer.reordering.share > 0 ? layer.reordering.withinMs : 0);

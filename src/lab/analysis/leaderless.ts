@@ -43,7 +43,8 @@ export function leadershipsOf({ cluster, events, measured }: WatchedRun): Leader
   const leaderships: { leader: NodeId | null; fromMs: number; untilMs: number }[] = [];
   const pass = (atMs: number): void => {
     const last = leaderships.at(-1);
-    const [fromMs, untilMs] = [last?.untilMs ?? measured.fromMs, Math.min(atMs, measured.untilMs)];
+    const fromMs = last?.untilMs ?? measured.fromMs;
+    const untilMs = Math.min(atMs, measured.untilMs);
     if (untilMs <= fromMs) return;
     const leader = leaderOf(following, disabled, cluster.voters) ?? null;
     if (last?.leader === leader) last.untilMs = untilMs;

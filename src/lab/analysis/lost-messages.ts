@@ -119,7 +119,8 @@ function repeatedRequest(
   const sent = requests
     .flatMap(({ sentMs, ...request }) => (sentMs === null ? [] : { ...request, sentMs }))
     .toSorted((a, b) => a.sentMs - b.sentMs);
-  const [first, last] = [sent[0], sent.findLast(({ answerHandledMs }) => answerHandledMs !== null)];
+  const first = sent[0];
+  const last = sent.findLast(({ answerHandledMs }) => answerHandledMs !== null);
   if (first === undefined || last === undefined || last.sentMs - openedMs < sendMs) return [];
   // A candidate may persist its vote before it sends the first requests.
   const writtenMs = writes

@@ -41,7 +41,9 @@ export function seriesOf(
     for (const span of spans) busy.add(span, span.node, span.share);
     return busy.percent();
   };
-  const [cpuWait, throttled, mainBusy] = [new Totals(steps), new Totals(steps), new Totals(steps)];
+  const cpuWait = new Totals(steps);
+  const throttled = new Totals(steps);
+  const mainBusy = new Totals(steps);
   const nodes = [...cluster.voters, ...cluster.learners];
   for (const slice of run.slices(measured)) {
     const lengthMs = slice.untilMs - slice.fromMs;
@@ -81,7 +83,8 @@ export function outsideSeriesOf(
   client: Pick<Observed, 'acknowledged' | 'waits'>,
 ): RunSeries {
   const steps = new Steps(measured);
-  const [leading, throttling] = [new Totals<string | null>(steps), new Totals(steps)];
+  const leading = new Totals<string | null>(steps);
+  const throttling = new Totals(steps);
   for (const span of leaderships) leading.add(span, span.leader);
   for (const span of throttled ?? []) throttling.add(span, span.node);
   const unknown = steps.max([]);

@@ -68,7 +68,8 @@ export function timelineOf(loss: LeaderLoss, events: readonly KeptEvent[]): Time
           const event = later.find((each) => each.type === type && each.node === node && each.term === term);
           return event === undefined ? null : since(event.atMs);
         };
-        const [establishedMs, readyMs] = [momentOf('established'), momentOf('ready')];
+        const establishedMs = momentOf('established');
+        const readyMs = momentOf('ready');
         return { node, term, votes, electedMs: since(atMs), establishedMs, readyMs };
       }),
     known: later

@@ -101,7 +101,8 @@ function falseElectionsIn(watched: CellResult, perHour: number): string[] {
 /** Names the disk if a write delayed an election by more than `allowedMs`. The median hides such writes. */
 function slowWritesIn(tried: CellResult, assumedMs: readonly number[], allowedMs: number): string[] {
   if (assumedMs.length === 0) return [];
-  const [usualMs, longestMs] = [median(assumedMs), Math.max(0, ...writesOf(tried.costs))];
+  const usualMs = median(assumedMs);
+  const longestMs = Math.max(0, ...writesOf(tried.costs));
   if (longestMs <= usualMs + allowedMs || !outlastsThreadStalls(longestMs, tried)) return [];
   return [`The disk delayed elections: a write took up to ${inMs(longestMs)} instead of ${inMs(usualMs)}.`];
 }
@@ -124,7 +125,8 @@ function stallsIn({ cell, elections }: CellResult): string[] {
 
 function otherCost(what: string, assumedMs: readonly number[], seenMs: readonly number[]): string[] {
   if (assumedMs.length === 0 || seenMs.length === 0) return [];
-  const [before, now] = [median(assumedMs), median(seenMs)];
+  const before = median(assumedMs);
+  const now = median(seenMs);
   if (now <= notable * before && before <= notable * now) return [];
   return [`${what} took ${now.toFixed(2)} ms, but the advice assumed ${before.toFixed(2)} ms.`];
 }

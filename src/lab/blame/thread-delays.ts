@@ -68,7 +68,8 @@ export function threadDelaysOf(run: WatchedRun, thread: string, during: readonly
   // Before the first slice there is no sample that says whether the thread ran or waited.
   const [firstSlice] = run.slices({ ...whole, untilMs: Infinity });
   const watched = { fromMs: firstSlice?.fromMs ?? -Infinity, untilMs: Infinity };
-  let [unexplainedMs, behindMs] = [lengthOf(commonOf(stalled, [watched])), 0];
+  let unexplainedMs = lengthOf(commonOf(stalled, [watched]));
+  let behindMs = 0;
   let sinceMs = Math.min(
     ...[suspended, throttled, onDisk, stalled].map(([first]) => first?.fromMs ?? Infinity),
   );

@@ -87,7 +87,8 @@ export function newerCaseProblems(
 /** Keeping a stalled leader fails a comparison only if a baseline that was measured alike replaced its own. */
 function keptLeaderProblem(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem {
   const { cell } = first[0] as CellResult;
-  const [inFirst, inSecond] = [first.some(hasKeptLeader), second.some(hasKeptLeader)];
+  const inFirst = first.some(hasKeptLeader);
+  const inSecond = second.some(hasKeptLeader);
   const where = inFirst && inSecond ? 'both results' : `the ${inFirst ? 'first' : 'second'} result only`;
   const what = `keeps a leader whose disk hangs in ${where}, so its figures are not compared`;
   const hasOlderBaseline = olderMethodsIn({ a: first, b: second }).some(({ older }) => first.includes(older));
@@ -115,7 +116,8 @@ function findingProblems(first: readonly CellResult[], second: readonly CellResu
 /** Names interruptions that cannot be compared. A less complete count in the second result could hide a regression. */
 function countingProblems(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem[] {
   if (![...first, ...second].some(({ runs }) => runs.some(({ system }) => system !== undefined))) return [];
-  const [a, b] = [countingOf(first), countingOf(second)];
+  const a = countingOf(first);
+  const b = countingOf(second);
   if (a === b && a !== 'no') return [];
   const what = `has ${a} count of interruptions in the first result and ${b} count in the second, so they are not compared`;
   return [problemOf((first[0] as CellResult).cell, a !== 'no' && b !== 'an exact' ? 'weak' : 'note', what)];

@@ -74,7 +74,8 @@ export function methodNote(first: readonly CellResult[], second: readonly CellRe
 }
 
 export function oneSidedFigures({ a, b }: Table): CaseProblem[] {
-  const [first, second] = [a[0] as CellResult, b[0] as CellResult];
+  const first = a[0] as CellResult;
+  const second = b[0] as CellResult;
   if ((first.cell.clients === null) === (second.cell.clients === null)) return [];
   const side = first.cell.clients === null ? 'second' : 'first';
   return [

@@ -38,7 +38,8 @@ export function judgeTable(table: Table, level: number, maxRegression: number): 
       : elections.length,
     disturbed: isOfRuns ? 0 : turns.flatMap(disturbedFaults).length,
   });
-  const [sideA, sideB] = [sideOf(a, allA, 0), sideOf(b, allB, 1)];
+  const sideA = sideOf(a, allA, 0);
+  const sideB = sideOf(b, allB, 1);
   const quiet = a.map((each, at) => [quietSamples(each), quietSamples(b[at] as CellResult)] as const);
   const isSeparable =
     sideA.disturbed + sideB.disturbed > 0 && quiet.flat().every(({ values }) => values.length > 0);

@@ -10,7 +10,8 @@ export type CasePair = readonly [first: CellResult | null, second: CellResult | 
 
 /** Returns every case of both results in one pair. The {@link newerCases} come last, and are paired with null. */
 export function pairCases(a: Result, b: Result): CasePair[] {
-  const [newerOfA, newerOfB] = [newerCases(a, b), newerCases(b, a)];
+  const newerOfA = newerCases(a, b);
+  const newerOfB = newerCases(b, a);
   return [
     ...pairByOptions(
       a.cells.filter((each) => !newerOfA.includes(each)),

@@ -6,7 +6,8 @@ import { effectiveOptions } from '../result/varied.js';
 
 /** Whether two cases agree in all options but the incidental and the `ignored` ones. */
 export function haveSameOptions(a: Cell, b: Cell, ignored: readonly string[] = []): boolean {
-  const [first, second] = [effectiveOptions(withSortedKeys(a)), effectiveOptions(withSortedKeys(b))];
+  const first = effectiveOptions(withSortedKeys(a));
+  const second = effectiveOptions(withSortedKeys(b));
   return [...first.keys(), ...second.keys()]
     .filter((name) => !isIncidental(name) && !ignored.includes(name))
     .every((name) => (first.get(name) ?? null) === (second.get(name) ?? null));

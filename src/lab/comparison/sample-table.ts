@@ -22,7 +22,8 @@ export interface Table {
 /** Returns null if the sides have no figure of this kind in common. */
 export function tableOf(a: Table['a'], b: Table['b'], sampled: Table['sampled']): Table | null {
   const samplesOf = sampled === 'election' ? electionSamples : runSamples;
-  const [ofA, ofB] = [a.map(samplesOf), b.map(samplesOf)];
+  const ofA = a.map(samplesOf);
+  const ofB = b.map(samplesOf);
   const none: Samples = { values: [] };
   const rows = [...(ofA[0]?.keys() ?? [])].flatMap((figure) => {
     const turns = ofA.map((each, at) => [each.get(figure) ?? none, ofB[at]?.get(figure) ?? none] as const);

@@ -58,7 +58,9 @@ export function readContention(text: string, cores: number = availableParallelis
 
 /** Returns the load that replays a file. Without a target, all nodes pause together. */
 function replayOf(kind: string, level: Level): LoadGenerator {
-  const [nodes, isShared, isDisk] = [nodesOf(level, 'all'), level.target === null, kind === 'disk'];
+  const nodes = nodesOf(level, 'all');
+  const isShared = level.target === null;
+  const isDisk = kind === 'disk';
   return {
     kind: isDisk ? 'stalled disk' : kind,
     text: `${kind}:${level.amount}${isShared ? '' : targetText(nodes)}`,

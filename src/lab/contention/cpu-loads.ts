@@ -14,7 +14,8 @@ export function burners(
   level: Level,
   loadOf: typeof neighbourLoad,
 ): LoadGenerator {
-  const [count, nice] = [countOf(level), niceOf(level)];
+  const count = countOf(level);
+  const nice = niceOf(level);
   const priority = nice === 0 ? '' : `@nice${nice}`;
   const generator = { kind: kind + priority, text: `${kind}:${count}${priority}` };
   return loadOf(generator, level, () => burn(count, nice), {
@@ -48,7 +49,8 @@ export function cpuLoad(
   let busyCpus: string | null = null;
   let deaths: readonly string[] = [];
   const watched = (load: BusyLoad): RunningLoad => {
-    const [judgeUse, judgeBusy] = [watchCpuUse(load, cores), watchBusyCpus(load, ownCpus())];
+    const judgeUse = watchCpuUse(load, cores);
+    const judgeBusy = watchBusyCpus(load, ownCpus());
     return {
       pauses: load.pauses,
       end: () => {

@@ -48,9 +48,11 @@ export function watchBusyCpus(
   allowed: readonly number[],
 ): () => string | null {
   if (isLowered || allowed.length === 0 || count < allowed.length) return () => null;
-  const [fromMs, busyShare] = [performance.now(), watchBusyShare(allowed)];
+  const fromMs = performance.now();
+  const busyShare = watchBusyShare(allowed);
   return () => {
-    const [{ ranMs, waitedMs }, durationMs] = [times(), performance.now() - fromMs];
+    const { ranMs, waitedMs } = times();
+    const durationMs = performance.now() - fromMs;
     const own = Math.min(1, ranMs / (allowed.length * durationMs));
     const isRunnable = ranMs + waitedMs >= fullShare * count * durationMs;
     // Loops also wait beside an idle CPU, if a quota throttles them or they are pinned to another.
@@ -69,7 +71,9 @@ export function watchCpuUse(
   { count, cpuMs }: Pick<BusyLoad, 'count' | 'cpuMs'>,
   cores: number,
 ): () => Evidence {
-  const [fromMs, usedMs, busyShare] = [performance.now(), cpuMs(), watchBusyShare()];
+  const fromMs = performance.now();
+  const usedMs = cpuMs();
+  const busyShare = watchBusyShare();
   return () => {
     const own = Math.min(1, (cpuMs() - usedMs) / (cores * (performance.now() - fromMs)));
     // On a busy machine the load gets less, and other programs fill the rest of the cores.

@@ -62,7 +62,8 @@ export const contentions: Readonly<Record<string, Kind>> = {
     read: (level) => {
       if (level.target === null || niceness.test(level.target))
         return burners('burners', burnInThreads, level, cpuLoad);
-      const [count, nodes] = [countOf(level), nodesOf(level, null)];
+      const count = countOf(level);
+      const nodes = nodesOf(level, null);
       const text = `burners:${count}${targetText(nodes)}`;
       return { kind: 'burners', text, takes: 'processor', ...burnersOn(nodes, count) };
     },
@@ -123,7 +124,8 @@ export const contentions: Readonly<Record<string, Kind>> = {
     isLimit: false,
     perNode: { kind: 'starve', target: 'all', isDefault: false },
     read: (level) => {
-      const [count, nodes] = [countOf(level), nodesOf(level, null)];
+      const count = countOf(level);
+      const nodes = nodesOf(level, null);
       if (nodes === 'current-leader')
         refuse(
           level,
@@ -149,7 +151,8 @@ export const contentions: Readonly<Record<string, Kind>> = {
     simulates: 'cyclesAndFiles',
     perNode: { kind: 'hog', target: 'current-leader', isDefault: false },
     read: (level) => {
-      const [cycle, nodes] = [dutyCycleOf(level), nodesOf(level, null)];
+      const cycle = dutyCycleOf(level);
+      const nodes = nodesOf(level, null);
       return {
         kind: 'hog',
         text: `hog:${dutyCycleText(cycle)}${targetText(nodes)}`,
@@ -326,7 +329,8 @@ export const contentions: Readonly<Record<string, Kind>> = {
       const common = { nodes, takes: 'disk' } as const;
       if (level.amount.includes('/')) {
         // Like `stop`, the load hits all nodes together unless it has a selector.
-        const [cycle, isShared] = [dutyCycleOf(level), level.target === null];
+        const cycle = dutyCycleOf(level);
+        const isShared = level.target === null;
         return {
           ...common,
           kind: 'stalled disk',

@@ -36,7 +36,8 @@ export function disturb(load: NeighbourLoad): void {
     report?.();
     if (load.type !== 'burn' || load.restMs === 0) return void setImmediate(turn);
     // The processes of one load share a schedule. If one started late or drifted, it would leave its CPU free.
-    const [periodMs, elapsedMs] = [load.forMs + load.restMs, sharedNowMs() - originMs];
+    const periodMs = load.forMs + load.restMs;
+    const elapsedMs = sharedNowMs() - originMs;
     const dueMs = (Math.round((elapsedMs - load.forMs) / periodMs) + 1) * periodMs;
     setTimeout(turn, Math.max(minRestShare * load.restMs, dueMs - elapsedMs));
   };

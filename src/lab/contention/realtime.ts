@@ -17,7 +17,8 @@ export async function burnInRealTime(count: number, { forMs, everyMs }: DutyCycl
       const last = Math.floor((Math.min(nowMs, endedMs) - originMs) / everyMs);
       return Array.from({ length: Math.min(keptPauses, last + 1) }, (_, back) => {
         const dueMs = (last - back) * everyMs;
-        const [fromMs, untilMs] = [originMs + dueMs, originMs + dueMs + forMs];
+        const fromMs = originMs + dueMs;
+        const untilMs = originMs + dueMs + forMs;
         return { target: null, turn: 0, dueMs, fromMs, untilMs, isOver: untilMs <= nowMs };
       });
     },

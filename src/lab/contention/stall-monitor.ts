@@ -13,7 +13,8 @@ const periodMs = 4;
  * previous one, in ms.
  */
 export function runStallMonitor(port: MessagePort): void {
-  let [lastMs, longestMs] = [performance.now(), 0];
+  let lastMs = performance.now();
+  let longestMs = 0;
   const measure = (): void => {
     const nowMs = performance.now();
     longestMs = Math.max(longestMs, nowMs - lastMs - periodMs);

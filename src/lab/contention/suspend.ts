@@ -90,7 +90,8 @@ export function suspend(kind: keyof typeof suspenders, level: Level): LoadGenera
         end: async () => {
           const durationMs = sharedNowMs() - beganMs;
           await running?.end();
-          const [times, totalMs] = [pausesMs.length, pausesMs.reduce((sum, ms) => sum + ms, 0)];
+          const times = pausesMs.length;
+          const totalMs = pausesMs.reduce((sum, ms) => sum + ms, 0);
           return {
             exerted: times > 0 && totalMs >= minShare * minBusyMs(cycle, durationMs),
             evidence: `suspended ${times === 1 ? 'once' : `${times} times`}, for ${inMs(totalMs)} in total`,

@@ -43,7 +43,8 @@ export function fillThreadPool(count: number): PoolLoad {
     },
     evidence() {
       const sorted = waitsMs.toSorted((a, b) => a - b);
-      const [median = 0, longest = 0] = [sorted[Math.floor(sorted.length / 2)], sorted.at(-1)];
+      const median = sorted[Math.floor(sorted.length / 2)] ?? 0;
+      const longest = sorted.at(-1) ?? 0;
       return {
         exerted: median >= minWaitMs,
         evidence: `the thread pool computed ${counted(hashes, 'hash')}, and other jobs waited for it: p50 ${inMs(median)}, max ${inMs(longest)}`,

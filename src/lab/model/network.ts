@@ -11,7 +11,8 @@ export function pairsOf<T>(ids: readonly T[]): (readonly [from: T, to: T])[] {
 /** Returns the one-way delay from one node to another, or null if the case adds none. */
 export function delayBetween(cell: Cell, from: NodeId, to: NodeId): Delay | null {
   const { linkDelay, regionDelay } = cell;
-  const [here, there] = [regionOf(cell, from), regionOf(cell, to)];
+  const here = regionOf(cell, from);
+  const there = regionOf(cell, to);
   if (regionDelay === undefined || here === there) return linkDelay;
   if (isOneDelay(regionDelay)) return regionDelay;
   return regionDelay[`${here}-${there}`] ?? regionDelay[`${there}-${here}`] ?? null;

@@ -206,7 +206,8 @@ function expect(input: IdealInput): Omit<Advice['expected'], 'falseElectionsPerH
  * timeout grows.
  */
 function shortestTimeout(minMs: number, maxPerHour: number, perHour: (timeoutMs: number) => number): number {
-  let [lowMs, highMs] = [roundUp(minMs), maxTimeoutMs];
+  let lowMs = roundUp(minMs);
+  let highMs = maxTimeoutMs;
   if (perHour(lowMs) <= maxPerHour) return lowMs;
   if (perHour(highMs) > maxPerHour) {
     const rule = `to be at least ${perHour(highMs).toFixed(1)}, the rate that this machine's stalls cause even with an election timeout of ${highMs} ms`;

@@ -78,7 +78,8 @@ export function allowForBursts(plain: Difference, a: Side, b: Side, level: numbe
   const dispersion = Math.max(a.bursts.dispersion, b.bursts.dispersion);
   const poisson = marginOf(differenceOfRates([plain.a], [plain.b], [a.time, b.time], level));
   if (differsUnderLoadedLeaders(plain, a, b, level)) return plain;
-  const [[lowA, highA], [lowB, highB]] = [exposureFactors(a.bursts, level), exposureFactors(b.bursts, level)];
+  const [lowA, highA] = exposureFactors(a.bursts, level);
+  const [lowB, highB] = exposureFactors(b.bursts, level);
   const margin = poisson * Math.sqrt(dispersion);
   return {
     ...plain,
@@ -91,7 +92,8 @@ export function allowForBursts(plain: Difference, a: Side, b: Side, level: numbe
 
 /** Whether the difference remains per time under a loaded leader, so that it cannot come from who happened to lead. */
 function differsUnderLoadedLeaders(plain: Difference, a: Side, b: Side, level: number): boolean {
-  const [shareA, shareB] = [a.bursts.exposure?.share, b.bursts.exposure?.share];
+  const shareA = a.bursts.exposure?.share;
+  const shareB = b.bursts.exposure?.share;
   if (shareA === undefined || shareB === undefined) return false;
   const exposed = differenceOfRates(
     [plain.a / shareA],

@@ -51,7 +51,8 @@ export function differenceOf(
   const isMedian = statistic === 0.5;
   // One slow election moves the mean of its part, but says nothing about the drift of the p50.
   const centreOf = (part: number[]): number => (isMedian ? nearestRank(inOrder(part), 0.5) : mean(part));
-  const [partsA, partsB] = [partsOf(a).map(centreOf), partsOf(b).map(centreOf)];
+  const partsA = partsOf(a).map(centreOf);
+  const partsB = partsOf(b).map(centreOf);
   const t = studentQuantile(level, partsA.length + partsB.length - 2);
   const drift = t * Math.sqrt(sampleVariance(partsA) + sampleVariance(partsB));
   // A p50 of a few milliseconds consists of CPU and disk time, which really can drift by more than `maxMedianDrift`.
@@ -113,7 +114,8 @@ export function differenceOfRounds(rounds: readonly Round[], level: number, isCo
   }
   if (judged.length === 1) return { ...between(first.a, first.b), interval: first.interval };
   const { result, standardError, margin, pairedMargin } = spreadOf(judged, level);
-  const [below, above] = [pooledMargin(judged, 0), pooledMargin(judged, 1)];
+  const below = pooledMargin(judged, 0);
+  const above = pooledMargin(judged, 1);
   const degrees = Math.max(...judged.map((round) => round.degrees));
   const critical = studentQuantile(level, degrees);
   const errorWithin = (below + above) / 2 / critical;
@@ -154,7 +156,8 @@ function spreadOf(
   rounds: readonly Round[],
   level: number,
 ): { result: Difference; standardError: number; margin: number; pairedMargin: number } {
-  const [total, degrees] = [weightOf(rounds), Math.max(1, rounds.length - 1)];
+  const total = weightOf(rounds);
+  const degrees = Math.max(1, rounds.length - 1);
   const meanOf = (pick: (round: Round) => number): number =>
     sum(rounds.map((round) => round.weight * pick(round))) / total;
   const varianceOf = (pick: (round: Round) => number): number => {
@@ -217,7 +220,8 @@ function widened(result: Difference, half: number): Difference {
 function ofMeans(a: readonly number[], b: readonly number[], level: number): Difference {
   const result = between(mean(a), mean(b));
   if (a.length < minSamples || b.length < minSamples) return result;
-  const [ofA, ofB] = [sampleVariance(a), sampleVariance(b)];
+  const ofA = sampleVariance(a);
+  const ofB = sampleVariance(b);
   const degrees = a.length + b.length - 2;
   const pooled = ((a.length - 1) * ofA + (b.length - 1) * ofB) / degrees;
   const variance = Math.max(ofA / a.length + ofB / b.length, pooled / a.length + pooled / b.length);
@@ -241,10 +245,12 @@ function partsOf(samples: readonly number[]): number[][] {
  * above a p99 for the whole tail.
  */
 function ofPercentiles(a: readonly number[], b: readonly number[], share: number, level: number): Difference {
-  const [first, second] = [inOrder(a), inOrder(b)];
+  const first = inOrder(a);
+  const second = inOrder(b);
   const result = between(nearestRank(first, share), nearestRank(second, share));
   const risk = (1 - level) / 2;
-  const [from, to] = [leastShift(first, second, share, risk), leastShift(second, first, share, risk)];
+  const from = leastShift(first, second, share, risk);
+  const to = leastShift(second, first, share, risk);
   const isKnown = from !== null && to !== null && Math.min(a.length, b.length) >= minSamples;
   return isKnown ? { ...result, interval: [from, 0 - to] } : result;
 }
@@ -261,7 +267,8 @@ function leastShift(a: readonly number[], b: readonly number[], share: number, r
   ];
   const isSafe = (margin: number): boolean => chanceAbove(ranksAt(margin), a.length, b.length) <= risk;
   if (!isSafe(1)) return null;
-  let [unsafe, safe] = [0, 1];
+  let unsafe = 0;
+  let safe = 1;
   while ((safe - unsafe) * (a.length + b.length) > 0.1) {
     const middle = (unsafe + safe) / 2;
     if (isSafe(middle)) safe = middle;

@@ -84,7 +84,8 @@ function forHashicorp({ minTimeoutMs, lateMs }: Needs): LibrarySettings {
  * jitter is a whole number of milliseconds below `maxElectionDelayMs`.
  */
 function forSofaJraft({ minTimeoutMs, lateMs, lostHeartbeats }: Needs, jitterMs: number): LibrarySettings {
-  const [leaseShare, minIntervalMs] = [0.9, 10];
+  const leaseShare = 0.9;
+  const minIntervalMs = 10;
   const factor = Math.max(defaultIntervals, Math.ceil((lostHeartbeats + 2) / leaseShare));
   const minLeaseMs = minIntervalMs + Math.max(lateMs, (lostHeartbeats + 1) * minIntervalMs);
   const electionTimeoutMs = Math.ceil(

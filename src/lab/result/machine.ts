@@ -89,9 +89,11 @@ const watchMs = 250;
  */
 export async function observeMachine(cells: readonly Cell[] = []): Promise<Machine> {
   const machine = describeMachine();
-  const [before, own] = [processorTimes(), process.cpuUsage()];
+  const before = processorTimes();
+  const own = process.cpuUsage();
   const [measuredMs] = await Promise.all([learnTimerResolution(heldEventLoop), heldSleep(watchMs)]);
-  const [after, { user, system }] = [processorTimes(), process.cpuUsage(own)];
+  const after = processorTimes();
+  const { user, system } = process.cpuUsage(own);
   const allMs = after.allMs - before.allMs;
   const othersMs = after.busyMs - before.busyMs - (user + system) / 1000;
   const busy = allMs > 0 ? Math.min(1, Math.max(0, othersMs / allMs)) : 0;
@@ -113,9 +115,11 @@ export async function observeMachine(cells: readonly Cell[] = []): Promise<Machi
 
 /** Returns a function that says how much CPU time a quota and the hypervisor have withheld since this call. */
 export function watchWithheldCpu(): () => Pick<Machine, 'cpuQuota' | 'stolen'> {
-  const [timesBefore, readQuota] = [processorTimes(), watchThrottling()];
+  const timesBefore = processorTimes();
+  const readQuota = watchThrottling();
   return () => {
-    const [times, quota] = [processorTimes(), readQuota()];
+    const times = processorTimes();
+    const quota = readQuota();
     return {
       cpuQuota: quota && { ...quota, throttled: share(quota.throttled, 1) },
       stolen: share(times.stolenMs - timesBefore.stolenMs, times.allMs - timesBefore.allMs),

@@ -184,7 +184,8 @@ export function object<T extends object>(parts: { readonly [K in keyof T]-?: Sha
     const read = value as Record<string, unknown>;
     // Fast path: electorate writes fields in the order of the shape, and `for…in` reads them without a
     // look-up by name.
-    let [count, checked] = [0, 0];
+    let count = 0;
+    let checked = 0;
     for (const name in read) {
       count += 1;
       const next = shapes[checked];

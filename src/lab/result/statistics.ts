@@ -70,7 +70,8 @@ export function median(samples: readonly number[]): number {
 export function medianInterval(samples: readonly number[]): Interval | null {
   const sorted = inOrder(samples);
   const count = sorted.length;
-  let [rank, logChance] = [0, -count * Math.LN2];
+  let rank = 0;
+  let logChance = -count * Math.LN2;
   for (let tail = Math.exp(logChance); tail <= 0.025; tail += Math.exp(logChance)) {
     rank += 1;
     logChance += Math.log((count - rank + 1) / rank);
@@ -87,8 +88,11 @@ export function medianOrZero(samples: readonly number[]): number {
  * functions, from 0 to 1. The library has no such function.
  */
 export function kolmogorovSmirnov(a: readonly number[], b: readonly number[]): number {
-  const [first, second] = [inOrder(a), inOrder(b)];
-  let [i, j, widest] = [0, 0, 0];
+  const first = inOrder(a);
+  const second = inOrder(b);
+  let i = 0;
+  let j = 0;
+  let widest = 0;
   while (i < first.length && j < second.length) {
     const value = Math.min(first[i] ?? 0, second[j] ?? 0);
     while (first[i] === value) i += 1;

@@ -50,7 +50,8 @@ export function isTailExceededBy({ longer, shares }: TailDifference, third: Cell
 
 /** Whether the intervals of the differences in the p90 and the p99 stay within this share of the values of `a`. */
 export function areTailsWithin(share: number, a: CellResult, b: CellResult, level: number): boolean {
-  const [first, second] = [latenciesOf(a), latenciesOf(b)];
+  const first = latenciesOf(a);
+  const second = latenciesOf(b);
   if (Math.min(first.length, second.length) < minSamplesForP99) return false;
   return [0.9, 0.99].every((percentile) => {
     const { a: base, interval } = differenceOf(first, second, percentile, level);
@@ -59,12 +60,14 @@ export function areTailsWithin(share: number, a: CellResult, b: CellResult, leve
 }
 
 function excessOf(longer: CellResult, shorter: CellResult, risk: number): TailDifference | null {
-  const [own, other] = [latenciesOf(longer), latenciesOf(shorter)];
+  const own = latenciesOf(longer);
+  const other = latenciesOf(shorter);
   const elected = other.filter(Number.isFinite);
   if (Math.min(own.length, elected.length) < minElections) return null;
   const slowMs = slowFactor * nearestRank(inOrder(elected), 0.9);
   const countSlow = (latencies: readonly number[]): number => latencies.filter((ms) => ms > slowMs).length;
-  const [slow, otherSlow] = [countSlow(own), countSlow(other)];
+  const slow = countSlow(own);
+  const otherSlow = countSlow(other);
   const shares = [slow / own.length, otherSlow / other.length] as const;
   // Fisher's test is the same hypergeometric tail as the test of ranks, counted from the slowest election.
   const chanceOf = (hits: number, count: number): number =>

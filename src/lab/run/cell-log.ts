@@ -257,9 +257,12 @@ export class CellLog {
       if (election !== undefined) elections[at] = { ...election, timeline: timeline() };
     }
     const all = (of: keyof Costs): number[] => this.#sampled.flatMap((costs) => costs[of]);
-    const [message, candidateWrite, voterWrite] = [all('message'), all('candidateWrite'), all('voterWrite')];
+    const message = all('message');
+    const candidateWrite = all('candidateWrite');
+    const voterWrite = all('voterWrite');
     const costs = { message, candidateWrite, voterWrite, logWrite: all('logWrite'), notice: all('notice') };
-    const [runs, throughput] = [[...this.runs], [...this.throughput]];
+    const runs = [...this.runs];
+    const throughput = [...this.throughput];
     const stability = isFinal || isStressCase(this.cell) ? this.stability?.() : undefined;
     const faultTiming = faultTimingOf(this.cell);
     const hasFaultMethod = meetsUnreadHeartbeats(this.cell) || keepsFollowerLoaded(this.cell);

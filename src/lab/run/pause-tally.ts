@@ -51,7 +51,8 @@ export class PauseTally {
     const leaderAt = (ms: number): string =>
       elected.findLast(({ atMs }) => atMs <= ms)?.node ?? this.#firstLeader;
     for (const { text, turn, target, dueMs, fromMs, untilMs } of pauses) {
-      const [counts, key] = [this.counts.get(text), `${text} ${turn}`];
+      const counts = this.counts.get(text);
+      const key = `${text} ${turn}`;
       if (counts === undefined || dueMs <= (this.#lastDueMs.get(key) ?? -Infinity)) continue;
       this.#lastDueMs.set(key, dueMs);
       const hitsLeader =

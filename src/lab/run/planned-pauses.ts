@@ -88,7 +88,8 @@ export function* planFile(
   const isAhead = (at: number): boolean => startOf(at) + (fromMs > 0 ? lengthOf(at) : 0) > fromMs;
   let burstDelayMs = 0;
   for (let at = firstWhere(isAhead, count * (Math.ceil(fromMs / durationMs) + 2)); ; at += 1) {
-    const [dueMs, nextMs] = [Math.max(fromMs, startOf(at)), startOf(at + 1)];
+    const dueMs = Math.max(fromMs, startOf(at));
+    const nextMs = startOf(at + 1);
     const lengthMs = lengthOf(at) - (dueMs - startOf(at));
     const restMs = nextMs - dueMs - lengthMs;
     yield {
@@ -106,7 +107,8 @@ export function* planFile(
 
 /** Finds by bisection the first index at which a condition holds. It must hold from there up to `last`. */
 function firstWhere(holds: (at: number) => boolean, last: number): number {
-  let [low, high] = [0, last];
+  let low = 0;
+  let high = last;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     if (holds(middle)) high = middle;

@@ -84,7 +84,8 @@ export class SimulationPool {
   ): Promise<void> {
     const compute = job.prepare(setting);
     const pending: PendingBatch<Input, Output>[] = [];
-    let [next, size] = [0, 1];
+    let next = 0;
+    let size = 1;
     const take = (): PendingBatch<Input, Output> => {
       // Batches shrink towards the end, so that all threads finish together.
       const fairSize = Math.ceil((all.length - next) / (1 + this.#inFlight));

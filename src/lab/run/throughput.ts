@@ -204,7 +204,10 @@ export async function callSteadily(
   const timed = new TimedCalls(clock);
   const refusedMs: number[] = [];
   const failures: unknown[] = [];
-  let [sent, settled, wakeMs, endMs] = [0, 0, timed.beganMs, Infinity];
+  let sent = 0;
+  let settled = 0;
+  let wakeMs = timed.beganMs;
+  let endMs = Infinity;
   let onSettled: (() => void) | undefined;
   const settleOne = (): void => {
     settled += 1;

@@ -234,7 +234,8 @@ async function loseLeader(
     reportFalseElections(recording.recorder, task, context, first);
     recording.recorder = new Recorder();
   }
-  const [{ id: leader, term }, { recorder }] = [target, recording];
+  const { id: leader, term } = target;
+  const { recorder } = recording;
   const survivors = voters.filter((id) => id !== leader);
   // Unlike `cluster.status()`, this call waits for no node.
   const before = await clientOf(cluster).call((supervisor) => supervisor.status());

@@ -32,7 +32,8 @@ export const electorateFor = (command: SystemCommand): System => ({
     await loadLevel();
     // An application's bundle may have no `import.meta.url`, so this must not run on import.
     const member = fileURLToPath(new URL('../../../workers/system-member.js', import.meta.url));
-    const [client, peer] = [await portsFor(ids, freePort), await portsFor(ids, freePort)];
+    const client = await portsFor(ids, freePort);
+    const peer = await portsFor(ids, freePort);
     for (const id of ids) {
       const options: ReplicaOptions = {
         id,

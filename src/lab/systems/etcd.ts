@@ -30,7 +30,8 @@ export const etcd: System = {
 
   async start(settings, { folder, freePort, run, post }) {
     const { ids } = settings;
-    const [client, peer] = [await portsFor(ids, freePort), await portsFor(ids, freePort)];
+    const client = await portsFor(ids, freePort);
+    const peer = await portsFor(ids, freePort);
     for (const id of ids) {
       const args = [
         `--name=${id}`,

@@ -120,7 +120,8 @@ async function signalLeader(
   others: readonly string[],
 ): Promise<Failover> {
   const { system, cell, group, processes, observer } = context;
-  const [{ signal }, limitMs] = [processes, leaderLimitMs(cell)];
+  const { signal } = processes;
+  const limitMs = leaderLimitMs(cell);
   const { electionTimeoutMs, heartbeatMs } = cell.cluster;
   // The last heartbeat precedes the fault by up to one interval, and a timeout that counts ticks, like etcd's,
   // is rounded down to whole intervals and can be one more interval short.

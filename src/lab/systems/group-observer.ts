@@ -305,7 +305,9 @@ interface Tick<T> {
 function everyTick<T>(everyMs: number, outer: AbortSignal, step: (tick: Tick<T>) => void): Promise<T> {
   return scoped(outer, (running) => {
     return new Promise<T>((finish) => {
-      let [signal, signalMs, dueMs] = [running, -Infinity, Infinity];
+      let signal = running;
+      let signalMs = -Infinity;
+      let dueMs = Infinity;
       const tick = (): void => {
         const nowMs = sharedNowMs();
         if (nowMs - signalMs > shareSignalMs) {

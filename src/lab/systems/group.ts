@@ -33,7 +33,8 @@ export function groupOf(
   { ids, electionTimeoutMs }: SystemSettings,
   runningPidOf: (id: string) => number | null,
 ): Group {
-  const [writes, claims] = [writesOf(system), new Claims(electionTimeoutMs)];
+  const writes = writesOf(system);
+  const claims = new Claims(electionTimeoutMs);
   const claimedBy = new Map<string, number>();
   const group: Group = {
     writes,

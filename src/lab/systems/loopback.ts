@@ -12,7 +12,8 @@ const host = '127.0.0.1';
  * The range lies below the ephemeral ports, because an outgoing connection could take a member's port while
  * the member is down.
  */
-const [firstPort, ports] = [20_000, 12_000];
+const firstPort = 20_000;
+const ports = 12_000;
 
 /** The ports and HTTP connections of one group. */
 export class Loopback implements Disposable {

@@ -216,7 +216,8 @@ export class Processes implements AsyncDisposable {
       return this.#fail(describeExit(name, exit, isDaemon, this.#hasServed && this.#exits.size === 0));
     this.#exits.set(name, exits + 1);
     this.#restarting.add(name);
-    const [{ status, output }, afterFault] = [exit, this.#faulted.has(name)];
+    const { status, output } = exit;
+    const afterFault = this.#faulted.has(name);
     const [code, signal] = typeof status === 'number' ? [status, null] : [null, status];
     // Ctrl-C also ends the members.
     if (!this.signal.aborted)

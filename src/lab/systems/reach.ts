@@ -13,8 +13,10 @@ import type { Started } from './settling.js';
 const answerMs = 500;
 /** The interval of the requests to a member whose CPU time is watched. It also lets a resumed process fall asleep. */
 const askEveryMs = 50;
-/** CPU time is counted in these steps, and a pause can cost even a sleeping process up to this much. */
-const [cpuStepMs, cpuPerPauseMs] = [10, 1];
+/** CPU time is counted in these steps. */
+const cpuStepMs = 10;
+/** A pause can cost even a sleeping process up to this much CPU time. */
+const cpuPerPauseMs = 1;
 
 /**
  * A member was missed if it uses no CPU time, and answers while it is paused. Neither sign suffices: an idle follower

@@ -44,7 +44,7 @@ export async function awaitLeader(
   let refusal: string | null = null;
   const explainWait = async (limit: AbortSignal): Promise<void> => {
     await pause(Math.min(noteAfterMs - confirmMs, limitMs / 2), limit);
-    for (let [isNoted, sinceMs] = [false, sharedNowMs()]; ; await pause(1_000, limit)) {
+    for (let isNoted = false, sinceMs = sharedNowMs(); ; await pause(1_000, limit)) {
       refusal = await describeRefusal(observer, cell.cluster.voters, limit);
       // A member that is still starting refuses connections or does not reply, which needs no note.
       const isStarting = /^none$|ECONNREFUSED|timed out|members claim/u.test(observer.lastProblem);

@@ -77,7 +77,8 @@ function failoversOf(context: FailoverContext): (leader: string) => Promise<Foun
     return pid === null ? undefined : timesOfTree(pid)?.ranMs;
   };
   const cpuMsInTurn = (id: string): number | undefined => {
-    const [fromMs, untilMs] = [firstCpuMs.get(id), cpuMsOf(id)];
+    const fromMs = firstCpuMs.get(id);
+    const untilMs = cpuMsOf(id);
     return fromMs === undefined || untilMs === undefined || untilMs < fromMs ? undefined : untilMs - fromMs;
   };
   return async (leader) => {
@@ -105,7 +106,8 @@ export async function runFailovers(
   measure: (leader: string) => Promise<Found>,
 ): Promise<string> {
   const { system, cell, task, group, processes, observer } = context;
-  const [rests, moments] = [restsOf(cell, task.seed), new FaultMoments(cell, task.seed)];
+  const rests = restsOf(cell, task.seed);
+  const moments = new FaultMoments(cell, task.seed);
   const waitMs = waitBeforeTrialsMs(cell, task.elections);
   if (waitMs > 0) await pause(waitMs, processes.signal);
   for (let held = 0; ;) {

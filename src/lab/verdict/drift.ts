@@ -21,8 +21,10 @@ export function driftOf(measured: CellResult): { ratio: number; text: string } |
     .map(({ phases }) => phases.preVote + phases.vote);
   const third = Math.floor(times.length / 3);
   if (third < minSamples) return null;
-  const [first, last] = [times.slice(0, third), times.slice(-third)];
-  const [firstMs, lastMs] = [median(first), median(last)];
+  const first = times.slice(0, third);
+  const last = times.slice(-third);
+  const firstMs = median(first);
+  const lastMs = median(last);
   if (Math.max(firstMs, lastMs) <= minRatio * Math.min(firstMs, lastMs)) return null;
   if (kolmogorovSmirnovP(kolmogorovSmirnov(first, last), third, third) > maxP) return null;
   const text = `p50 ${inMs(firstMs)} in the first ${third} elections, and ${inMs(lastMs)} in the last ${third}`;

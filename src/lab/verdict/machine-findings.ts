@@ -79,7 +79,8 @@ export function describeOtherPrograms(result: Result): string | null {
 
 function excessiveStalls({ cells }: Result): { disturbed: number; all: number } | null {
   const exposed = cells.filter(expectsIdleMachine);
-  const [disturbed, all] = [exposed.flatMap(disturbedFaults).length, exposed.flatMap(measuredFaults).length];
+  const disturbed = exposed.flatMap(disturbedFaults).length;
+  const all = exposed.flatMap(measuredFaults).length;
   return exposed[0] !== undefined && disturbed > maxDisturbedShare(exposed[0].cell) * all
     ? { disturbed, all }
     : null;

@@ -110,7 +110,8 @@ export function timeoutAt(run: Pick<WatchedRun, 'events' | 'cluster'>, atMs: num
  * @param items A list in which all items that satisfy `holds` come after all that do not.
  */
 export function partitionPoint<T>(items: readonly T[], holds: (item: T) => boolean): number {
-  let [from, until] = [0, items.length];
+  let from = 0;
+  let until = items.length;
   while (from < until) {
     const middle = Math.floor((from + until) / 2);
     const item = items[middle];

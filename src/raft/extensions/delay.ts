@@ -67,7 +67,8 @@ function samplePauses({ delay, timeoutMs }: RaftState, stallMs: number, time: Ti
 }
 
 function regularPauseDelayMs({ pauses }: Delay, timeoutMs: number, time: Time): number {
-  const [first, last] = [pauses[0], pauses[regularPauses - 1]];
+  const first = pauses[0];
+  const last = pauses[regularPauses - 1];
   if (first === undefined || last === undefined) return 0;
   if (last.atMs - first.atMs > pauseWindowTimeouts * timeoutMs) return 0;
   const intervalMs = (last.atMs - first.atMs) / (regularPauses - 1);

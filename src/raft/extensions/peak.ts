@@ -32,7 +32,8 @@ export function heightOf({ gapMs, atMs }: Peak, nowMs: number, { holdMs, halfLif
 
 /** Returns the peak with the higher decayed value. On a tie, returns the later one, which lasts longer. */
 export function higherOf(a: Peak, b: Peak, nowMs: number, decay: Decay): Peak {
-  const [left, right] = [heightOf(a, nowMs, decay), heightOf(b, nowMs, decay)];
+  const left = heightOf(a, nowMs, decay);
+  const right = heightOf(b, nowMs, decay);
   if (left === right) return a.atMs >= b.atMs ? a : b;
   return left > right ? a : b;
 }

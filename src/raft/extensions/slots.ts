@@ -24,7 +24,9 @@ export function assignSlots(state: RaftState, successors: readonly Progress[]): 
  * its priority, also gets the difference.
  */
 function longSlotMs({ timeoutMs }: RaftState, first: Progress, second: Progress): number {
-  const [a, b, betweenMs] = [first.distance, second.distance, roundTripBetween(first, second)];
+  const a = first.distance;
+  const b = second.distance;
+  const betweenMs = roundTripBetween(first, second);
   if (a === null || b === null || betweenMs + a.quorumMs === Infinity) return 0;
   const requestMs = Math.max(0, a.leaderMs + betweenMs - b.leaderMs) / 2 + a.jitterMs + b.jitterMs;
   return Math.min(timeoutMs, requestMs + Math.max(0, a.quorumMs - b.quorumMs));

@@ -188,7 +188,8 @@ function keyOf({ id, address }: Listed): string {
 /** Whether one of two replicas has found a second group, and their memberships have no store in common. */
 function isOfOtherGroup(one: MemberResponse, other: MemberResponse): boolean {
   if ((one.health?.otherGroup ?? other.health?.otherGroup) === undefined) return false;
-  const [ours, theirs] = [storesOf(one), storesOf(other)];
+  const ours = storesOf(one);
+  const theirs = storesOf(other);
   return ours.length > 0 && theirs.length > 0 && !ours.some((store) => theirs.includes(store));
 }
 

@@ -141,7 +141,8 @@ function medianCampaignMs(measured: CellResult): number {
 /** Explains the last of `won`, under the number that `explain --election` takes. */
 function slowestElection(measured: CellResult, won: readonly TimedElection[]): Block[] {
   const { cell, elections } = measured;
-  const [fastest, slowest] = [won[0], won.at(-1)];
+  const fastest = won[0];
+  const slowest = won.at(-1);
   if (fastest === undefined || slowest === undefined || won.length < 2) return [];
   const among = elections.every(isFaultInduced) ? '' : ` of ${elections.length}, counting false elections`;
   // The main cause of an explanation names no stalled voter.
@@ -278,7 +279,8 @@ function excludingStalls(measured: CellResult): Block[] {
     stalled.has(each) ? [] : (each.electedMs ?? []),
   );
   if (quietMs.length === 0) return remark('A machine stall affected every election.', false);
-  const [quiet, all] = [summarize(quietMs), latencySummary(measured)];
+  const quiet = summarize(quietMs);
+  const all = latencySummary(measured);
   const hasMoved = percentilesOf(quiet.count).some((key) => digits(quiet[key]) !== digits(all?.[key]));
   return remark(`Excluding machine stalls: ${formatLatency(quiet)}`, hasMoved);
 }

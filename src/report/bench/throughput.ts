@@ -187,7 +187,8 @@ function describeOverload(measured: CellResult): string[] {
   const lines = kinds.flatMap((kind) => {
     const runs = throughput.map((run) => run[kind]);
     const rate = cell.writes?.perSecond ?? 0;
-    const [offered, refused] = [offeredRate(measured, kind), countRefused(measured, kind)];
+    const offered = offeredRate(measured, kind);
+    const refused = countRefused(measured, kind);
     const isShort = isGeneratorBehind(measured, kind);
     if (refused === 0 && !isShort) return [];
     const refusals = runs.flatMap(({ refusedMs }) => refusedMs ?? []);

@@ -48,7 +48,8 @@ export function attachReading(
     tip.classList.toggle('opens', election !== null);
     tip.hidden = false;
     const { svg, places: drawn, scale } = shown();
-    const [x, y] = [drawn[2 * at] ?? 0, drawn[2 * at + 1] ?? 0];
+    const x = drawn[2 * at] ?? 0;
+    const y = drawn[2 * at + 1] ?? 0;
     const cursor = svg.querySelector('.cursor') ?? svg.appendChild(makeCursor());
     cursor.setAttribute('cx', String(x));
     cursor.setAttribute('cy', String(y));
@@ -64,8 +65,10 @@ export function attachReading(
   const nearest = (event: MouseEvent): number => {
     const { svg, places: drawn, scale } = shown();
     const box = svg.getBoundingClientRect();
-    const [px, py] = [(event.clientX - box.left) / scale, (event.clientY - box.top) / scale];
-    let [best, least] = [0, Number.POSITIVE_INFINITY];
+    const px = (event.clientX - box.left) / scale;
+    const py = (event.clientY - box.top) / scale;
+    let best = 0;
+    let least = Number.POSITIVE_INFINITY;
     for (let point = 0; point <= last; point += 1) {
       // Weight horizontal distance more, because on a curve the user points at a time rather than a height.
       const distance = ((drawn[2 * point] ?? 0) - px) ** 2 + ((drawn[2 * point + 1] ?? 0) - py) ** 2 / 4;

@@ -96,10 +96,12 @@ function loadsOf({ contention, pauseFiles }: Cell): Facts {
 
 /** Two designs are one difference. A rule or a time is then listed only if a side departs from its design in it. */
 function optionDifferences(a: Cell, b: Cell): SetupDifference[] {
-  const [first, second] = [conditionsOf(a), conditionsOf(b)];
+  const first = conditionsOf(a);
+  const second = conditionsOf(b);
   const ofDesign = differing({ design: designIn(a) }, { design: designIn(b) });
   if (ofDesign.length === 0) return differing(first, second);
-  const [ofFirst, ofSecond] = [impliedByDesign(a), impliedByDesign(b)];
+  const ofFirst = impliedByDesign(a);
+  const ofSecond = impliedByDesign(b);
   const chosen = Object.entries(first).filter(
     ([name, value]) => value !== ofFirst[name] || second[name] !== ofSecond[name],
   );
@@ -118,7 +120,8 @@ function impliedByDesign({ cluster }: Cell): Facts {
 
 function differing(a: Facts, b: Facts): SetupDifference[] {
   return Object.entries(a).flatMap(([name, value]) => {
-    const [first, second] = [formatValue(name, value), formatValue(name, b[name])];
+    const first = formatValue(name, value);
+    const second = formatValue(name, b[name]);
     const isKnown = value !== undefined && b[name] !== undefined;
     const differs = first !== second && !isDeepStrictEqual(value, b[name]);
     return isKnown && differs ? [{ name: labelOf(name), first, second }] : [];
@@ -216,7 +219,8 @@ function incidents(a: CellResult, b: CellResult): SetupDifference[] {
   return Object.entries(incidentCounts).flatMap(([what, count]) => {
     const name = a.cell.name === '' ? what : `${what} (${a.cell.name})`;
     const isOverTime = what === 'false elections' || what === 'new terms without a fault';
-    const [first, second] = [count(a), count(b)];
+    const first = count(a);
+    const second = count(b);
     const time = (side: CellResult): string => (isOverTime ? inObservedTime([side]) : '');
     return first + second === 0 ? [] : [{ name, first: `${first}${time(a)}`, second: `${second}${time(b)}` }];
   });
@@ -246,7 +250,8 @@ const notableRatio = 1.5;
 /** Compares the message latency and the disk write latency of two cases. */
 function speedDifferences(a: CellResult, b: CellResult): SetupDifference[] {
   return (['message', 'voterWrite'] as const).flatMap((cost): SetupDifference[] => {
-    const [first, second] = [a.costs[cost], b.costs[cost]];
+    const first = a.costs[cost];
+    const second = b.costs[cost];
     if (first.length === 0 || second.length === 0) return [];
     const [less = 0, more = 0] = [median(first), median(second)].toSorted((x, y) => x - y);
     const name = cost === 'message' ? 'message latency' : 'disk write latency';

@@ -133,7 +133,8 @@ function panelOf(
       ...(options.marks ?? []),
     ],
   }) as unknown as Element;
-  const [x, y] = [drawn.scale('x'), drawn.scale('y')];
+  const x = drawn.scale('x');
+  const y = drawn.scale('y');
   return {
     svg: shorten(xmlText(drawn.outerHTML)),
     width,

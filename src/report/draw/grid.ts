@@ -5,7 +5,9 @@ import type { Plan } from './plan.js';
 import { extraLabelHeight, wrapLabel } from './labels.js';
 
 /** Heights in pixels: the axis above the rows, the name of a row, and its tiles. */
-const [headHeight, minNameHeight, tileHeight] = [40, 24, 30];
+const headHeight = 40;
+const minNameHeight = 24;
+const tileHeight = 30;
 
 const fills = {
   good: ['var(--good)', 0.18, 'no false election'],

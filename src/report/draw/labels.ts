@@ -2,7 +2,8 @@
 import { wrap } from '../render/wrap.js';
 
 /** The size of a bold character in pixels, with some margin. */
-const [characterWidth, lineHeight] = [8, 14];
+const characterWidth = 8;
+const lineHeight = 14;
 
 /** Returns the label with line breaks for a chart of this width in pixels. */
 export function wrapLabel(label: string, width: number): string {

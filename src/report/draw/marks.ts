@@ -70,10 +70,8 @@ function colourOf(election: Election): string {
 
 /** Builds the legend for the outcomes and causes that occur in these elections. */
 function legendOf(elections: readonly Election[], hasHollow: boolean): Plan['legend'] {
-  const [outcomes, causes] = [
-    new Set(elections.map(({ outcome }) => outcome)),
-    new Set(elections.map(causeOf)),
-  ];
+  const outcomes = new Set(elections.map(({ outcome }) => outcome));
+  const causes = new Set(elections.map(causeOf));
   const shape = { elected: 'M8 6a6 6 0 1 0 12 0a6 6 0 1 0-12 0z', returned: 'M14-2L22 6L14 14L6 6z', saved: 'M8 0H20V12H8z', nobody: 'M14-1L21 12H7z' }; // prettier-ignore
   return [
     ...(Object.keys(outcomeWords) as Election['outcome'][])

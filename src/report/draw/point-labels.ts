@@ -5,7 +5,9 @@ interface Place {
   readonly top: number;
 }
 
-const [characterWidth, labelHeight, pointRadius] = [6.6, 10, 5];
+const characterWidth = 6.6;
+const labelHeight = 10;
+const pointRadius = 5;
 
 /** The directions from a point to its label, from the most to the least preferred. */
 const directions = [[1, -0.5], [-1, 0.5], [1, 0], [-1, 0], [1, -1], [-1, 1], [0, -1.2], [0, 1.2]] as const; // prettier-ignore
@@ -22,7 +24,8 @@ export function placeLabels<Point extends Place & { readonly label: string }>(
     const reach = (characterWidth * point.label.length) / 2;
     const [best] = directions
       .flatMap(([across, down]) => {
-        const [dx, dy] = [across * (reach + pointRadius + 2), down * labelHeight];
+        const dx = across * (reach + pointRadius + 2);
+        const dy = down * labelHeight;
         const isNear = ({ left, top }: Place, x: number, y: number): boolean =>
           Math.abs(point.left + dx - left) < x && Math.abs(point.top + dy - top) < y;
         if (taken.some((other) => isNear(other, reach + other.reach, labelHeight))) return [];
@@ -36,7 +39,8 @@ export function placeLabels<Point extends Place & { readonly label: string }>(
 }
 
 function placesBetween(from: Place, to: Place): Place[] {
-  const [across, down] = [to.left - from.left, to.top - from.top];
+  const across = to.left - from.left;
+  const down = to.top - from.top;
   const length = Math.ceil(Math.hypot(across, down) / 2);
   return Array.from({ length }, (_, at) => ({
     left: from.left + (across * at) / length,

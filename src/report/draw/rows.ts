@@ -63,7 +63,9 @@ function stackedBars({ parts, bars, x }: Bars, width: number): Plan {
   const segments = rows.flatMap(({ sizes, label, election, fault = election?.fault ?? null, y }) => {
     let to = 0;
     return parts.map((part, at) => {
-      const [from, size = 0, { fill, letter }] = [to, sizes[at], styleOf(part)];
+      const from = to;
+      const size = sizes[at] ?? 0;
+      const { fill, letter } = styleOf(part);
       to += size;
       const shown = (size / most) * (width - 52) < letterWidth ? '' : letter;
       const words = part === 'detect' ? phaseName(part, fault) : styleOf(part).words;

@@ -205,11 +205,9 @@ function gapsPanel({ series, timeouts }: RunChart, band: Band): Panel {
 }
 
 function describeStep(series: RunSeries, at: number): string {
-  const [gapMs = null, sharedMs, clientMs = null] = [
-    series.gapMs[at],
-    series.sharedGapMs[at],
-    series.clientMs[at],
-  ];
+  const gapMs = series.gapMs[at] ?? null;
+  const sharedMs = series.sharedGapMs[at];
+  const clientMs = series.clientMs[at] ?? null;
   const stall =
     (sharedMs ?? 0) > (gapMs ?? 0) + 1 ? ` (${digits(sharedMs)} ms with the follower’s stall)` : '';
   const leader = series.leader[at] ?? null;
@@ -227,10 +225,12 @@ function leaderPanel({ series, elections }: RunChart, { top, bottom }: Band, wid
   const nodes = [...new Set(leader)].toSorted();
   const starts = [...leader.keys()].filter((at) => at === 0 || leader[at] !== leader[at - 1]);
   const terms = starts.flatMap((from, at) => {
-    const [node = null, until = leader.length] = [leader[from], starts[at + 1]];
+    const node = leader[from] ?? null;
+    const until = starts[at + 1] ?? leader.length;
     if (node === null) return [];
     const fits = ((until - from) / leader.length) * (width - 54) >= 7 * node.length + 2;
-    const [x1, x2] = [secondsAt(series, from), secondsAt(series, until)];
+    const x1 = secondsAt(series, from);
+    const x2 = secondsAt(series, until);
     return [
       {
         x1,
@@ -287,7 +287,8 @@ const stepped = { x: '0', curve: 'step-after' } as const;
 function stepsOf(values: Values, series: RunSeries, yOf: (value: number) => number): [number, number][] {
   const ys = [...values, null].map((value) => (value === null ? Number.NaN : Math.round(yOf(value))));
   return ys.flatMap((y, at): [number, number][] => {
-    const [x, before = Number.NaN] = [secondsAt(series, at), ys[at - 1]];
+    const x = secondsAt(series, at);
+    const before = ys[at - 1] ?? Number.NaN;
     if (Object.is(y, before)) return [];
     return Number.isNaN(y) ? [[x, before], [x, y]] : [[x, y]]; // prettier-ignore
   });

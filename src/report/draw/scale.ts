@@ -6,7 +6,8 @@ export function scaleOf(values: readonly number[]): {
   readonly domain: readonly [from: number, to: number];
 } {
   const sorted = values.toSorted((a, b) => a - b);
-  const [min = 0, max = 1] = [sorted[0], sorted.at(-1)];
+  const min = sorted[0] ?? 0;
+  const max = sorted.at(-1) ?? 1;
   const middle = sorted[Math.floor(sorted.length / 2)] ?? max;
   const positive = sorted.find((value) => value > 0) ?? 1;
   if (max - min > 12 * (middle - min) && min >= 0) return { type: 'log', domain: [positive, max] };

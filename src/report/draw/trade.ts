@@ -17,7 +17,9 @@ const minLatencyMs = 0.001;
 
 /** The panels stand side by side, or on a phone one below the other. */
 export function drawTrade(chart: Trade, width: number): Plan {
-  const [left, right, middle] = [52, width - 12, width / 2 + 20];
+  const left = 52;
+  const right = width - 12;
+  const middle = width / 2 + 20;
   const isNarrow = width < 500;
   const first: Frame = isNarrow ? [left, right, 30, 250] : [left, middle - 14, 30, 350];
   const second: Frame = isNarrow ? [left, right, 335, 555] : [middle + 14, right, 30, 350];
@@ -141,7 +143,8 @@ function rateAxisOf(points: Trade['lines'][number]['points']): Axis & { readonly
     .filter((rate) => rate > 0);
   // Under a file of pauses, a rate of 0 has no bound that could give the axis a scale.
   if (rates.length === 0) rates.push(1, 10);
-  const [min, max] = [Math.min(...rates) / 1.25, Math.max(...rates) * 1.25];
+  const min = Math.min(...rates) / 1.25;
+  const max = Math.max(...rates) * 1.25;
   const gap = (max / min) ** 0.05;
   const floor = min / gap ** 2;
   const ticks = logTicks([min, max], 9);
@@ -153,7 +156,8 @@ function rateAxisOf(points: Trade['lines'][number]['points']): Axis & { readonly
 /** The scale is logarithmic, because the fast cases would otherwise crowd together. */
 function latencyAxisOf(values: readonly number[]): Axis {
   if (values.length === 0) return { type: 'log', domain: [1, 10], ticks: [] };
-  const [min, max] = [Math.min(...values), Math.max(...values)];
+  const min = Math.min(...values);
+  const max = Math.max(...values);
   // The margin holds the labels, and keeps a small lead small.
   const margin = Math.max(1.3, (max / min) ** 0.16);
   const domain = [min / margin, max * margin] as const;

@@ -54,7 +54,8 @@ export function drawPanels(
 function stack(panels: readonly Panel[], bottoms: readonly number[], axis: Plot.ScaleOptions): Plan {
   const height = bottoms.at(-1) ?? 0;
   const [first, ...otherPanels] = panels.map((panel, at): Pick<Plan, 'options' | 'points'> => {
-    const [top, bottom] = [bottoms[at - 1] ?? 0, bottoms[at] ?? 0];
+    const top = bottoms[at - 1] ?? 0;
+    const bottom = bottoms[at] ?? 0;
     const { points, options } = panelOf(panel, bottom - top > 200 ? 5 : 3);
     return {
       points,
@@ -104,9 +105,11 @@ function panelOf({ lines, y: label, limit }: Panel, ticks: number): Pick<Plan, '
     Number.isFinite,
   );
   const type = scaleTypeOf(ys);
-  const [bottom, top] = [type === 'log' ? Math.min(...ys) / 1.2 : 0, 1.08 * Math.max(0, ...ys) || 1];
+  const bottom = type === 'log' ? Math.min(...ys) / 1.2 : 0;
+  const top = 1.08 * Math.max(0, ...ys) || 1;
   const marks = lines.flatMap(({ points, colour: series }, at) => {
-    const [colour, dx] = [seriesColour(series), dodge * (at - (lines.length - 1) / 2)];
+    const colour = seriesColour(series);
+    const dx = dodge * (at - (lines.length - 1) / 2);
     const bars = points.flatMap(({ x, interval }) =>
       interval === null ? [] : [{ x, y1: interval[0], y2: Math.min(interval[1], top) }],
     );

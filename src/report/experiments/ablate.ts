@@ -172,7 +172,8 @@ const slowerFactor = 1.5;
 function describeChange(situation: JudgedSituation, baseline: JudgedSituation | undefined): string | null {
   const outcome = describeOutcome(situation);
   if (baseline === undefined || outcome !== describeOutcome(baseline)) return outcome;
-  const [ms, baselineMs] = [situation.stableAfterMs ?? 0, baseline.stableAfterMs ?? 0];
+  const ms = situation.stableAfterMs ?? 0;
+  const baselineMs = baseline.stableAfterMs ?? 0;
   const isSlower = baseline.elections >= 1 && ms > slowerFactor * baselineMs;
   return isSlower ? `new leader ${inMs(ms - baselineMs)} later` : null;
 }

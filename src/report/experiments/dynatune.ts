@@ -35,7 +35,8 @@ export function dynatuneReport(result: Result): Report {
   const [base, adaptive] = ['like etcd', 'adaptive'].map((name) => enough.find((row) => row.name === name));
   const change = (row: Row, figure: 'detection' | 'outage'): string =>
     base === undefined || row === base || !enough.includes(row) ? '' : signed(row[figure] / base[figure] - 1);
-  const [detection, outage] = [signed(dynatuneChange.detection), signed(dynatuneChange.outage)];
+  const detection = signed(dynatuneChange.detection);
+  const outage = signed(dynatuneChange.outage);
   const measured = rows.map((row) => [
     row.name,
     ...(['detection', 'outage'] as const).flatMap((figure) => [digits(row[figure]), change(row, figure)]),

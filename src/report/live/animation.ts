@@ -7,7 +7,9 @@ import { paletteCss, patternDefs } from '../draw/palette.js';
 import { wrap } from '../render/wrap.js';
 import { sceneStyle } from './page.js';
 
-const [width, height, captionHeight] = [640, 400, 64];
+const width = 640;
+const height = 400;
+const captionHeight = 64;
 const frameMs = 100;
 
 /** Returns the SVG of the timeline's last election, or null if the timeline has no election. */

@@ -4,7 +4,8 @@ import { markup, trusted } from '../render/markup.js';
 import { electionDialog, inlineScript, pageHead } from '../render/page.js';
 import { pageStyle } from '../render/style.js';
 
-const [link, message] = ['<path d="M1 6H27" />', '<path d="M1 6H21" /><circle cx="22" cy="6" r="4" />'];
+const link = '<path d="M1 6H27" />';
+const message = '<path d="M1 6H21" /><circle cx="22" cy="6" r="4" />';
 
 /** The marks of the diagram and the time bar: the class, the SVG and the meaning of each. */
 const legend = [

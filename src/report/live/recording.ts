@@ -24,7 +24,8 @@ import { signature } from '../render/signature.js';
 import type { EventFeed } from './feed.js';
 
 /** To limit the file size, replication events are recorded only in the first `sampleMs` of each period. */
-const [samplePeriodMs, sampleMs] = [200, 20];
+const samplePeriodMs = 200;
+const sampleMs = 20;
 /**
  * For this long after a role change, all replication events are recorded, because a leader's first entries
  * are part of its election.

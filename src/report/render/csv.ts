@@ -49,7 +49,8 @@ export function* csvOf(given: Result): Generator<string> {
   const hasCaveats = modelCaveat(cells).length > 0;
   const hasStability = cells.some(asksForStability);
   const others = casesOutsideLayout(result);
-  const [usualRows, otherRows] = [rowsFor(result), rowsFor({ ...result, cells: others })];
+  const usualRows = rowsFor(result);
+  const otherRows = rowsFor({ ...result, cells: others });
   const rowsOf = (
     measured: CellResult,
     from: number,

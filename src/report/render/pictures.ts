@@ -138,7 +138,8 @@ ${content.join('\n')}
 
 /** Lays out legend items from left to right, wrapping into rows as needed. */
 function layLegend(legend: Drawn['legend']): { readonly content: string; readonly height: number } {
-  let [left, row] = [0, 0];
+  let left = 0;
+  let row = 0;
   const items = legend.map(({ label, swatch }) => {
     // Text cannot be measured without a browser, so assume 7.6 pixels per character, the width of a wide
     // letter.

@@ -127,7 +127,8 @@ function withoutPageParts(table: Table): Table {
 
 /** An empty bin is a dot, so that a single outlier stands out. */
 function histogramOf(timesMs: readonly number[]): string {
-  const [min = 0, max = 0] = [timesMs[0], timesMs.at(-1)];
+  const min = timesMs[0] ?? 0;
+  const max = timesMs.at(-1) ?? 0;
   const counts = Array.from({ length: Math.min(32, Math.ceil(2 * Math.sqrt(timesMs.length))) }, () => 0);
   for (const ms of timesMs) {
     const share = (ms - min) / (max - min || 1);
@@ -185,7 +186,8 @@ function layTable(rows: readonly (readonly string[])[], columns: number): string
     return Array.from({ length: Math.max(...cells.map((lines) => lines.length)) }, (_, at) =>
       cells
         .map((lines, column) => {
-          const [line = '', width = 0] = [lines[at], widths[column]];
+          const line = lines[at] ?? '';
+          const width = widths[column] ?? 0;
           return toRight[column] === true ? line.padStart(width) : line.padEnd(width);
         })
         .join('  '),

@@ -18,7 +18,8 @@ const wordedOptions = optionLines(clusterOptionTable).flatMap(({ option, spec: {
 
 /** Names the design, and says what it stands for. */
 export function describeDesign(cluster: ResolvedClusterOptions): string {
-  const [design, model] = [designOf(cluster), modelledBy(cluster)];
+  const design = designOf(cluster);
+  const model = modelledBy(cluster);
   if (model !== undefined) return `design ${design} (a model of ${model})`;
   return `design ${design}${design === 'vanilla' ? ' (plain Raft)' : ''}`;
 }

@@ -107,7 +107,8 @@ function describeSamples(cells: readonly CellResult[]): string {
 }
 
 function countedRange(counts: readonly number[], noun: string): string {
-  const [min, max] = [Math.min(...counts), Math.max(...counts)];
+  const min = Math.min(...counts);
+  const max = Math.max(...counts);
   return `${min < max ? `${min.toLocaleString('en')} to ` : ''}${counted(max, noun)}`;
 }
 

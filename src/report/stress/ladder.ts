@@ -92,7 +92,8 @@ function panelOf(
     label: setting,
     colour: setting === '' ? null : at,
     points: cases.filter(isTested).flatMap((each) => {
-      const [x, y] = [scale.intensities.get(each.contention), valueOf(each)];
+      const x = scale.intensities.get(each.contention);
+      const y = valueOf(each);
       return x === undefined || y === null
         ? []
         : { x, y, interval: null, text: `${each.name}, ${label}: ${digits(y)}` };

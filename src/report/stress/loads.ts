@@ -84,7 +84,8 @@ function pauseScope(cases: readonly Contended[]): string {
     cases.flatMap(({ of: { cell } }) =>
       discountsOwnPauses(cell) === discounts ? designOf(cell.cluster) : [],
     );
-  const [discounting, counting] = [designsWhere(true), designsWhere(false)];
+  const discounting = designsWhere(true);
+  const counting = designsWhere(false);
   if (counting.length === 0) return '';
   return discounting.some((design) => counting.includes(design))
     ? ' with the rule `runningClock` and a stall grace'

@@ -38,7 +38,8 @@ export function thresholdOf({ cases, scale, hasAllLoads }: Ladder): Threshold | 
   // A control that did not hold is the lightest load of all.
   const broken = cases.filter((each) => isTested(each) && whyNotHeld(each) !== null);
   const untested = cases.filter((each) => !isTested(each));
-  const [heaviest, lightest] = [held.at(-1), broken[0]];
+  const heaviest = held.at(-1);
+  const lightest = broken[0];
   const notes = untested.length === 0 ? [] : [`Not fully tested: ${namesOf(untested)}.`];
   const caveat =
     held.length === 0

@@ -174,7 +174,8 @@ function describeTail(sweep: ComparedSweep, comparison: PairedComparison, effect
     );
   const tail = opposite ?? tails.find((each) => !isExceeded(each));
   if (tail === undefined) return null;
-  const [long, short] = [nameOf(tail.longer), nameOf(tail.shorter)];
+  const long = nameOf(tail.longer);
+  const short = nameOf(tail.shorter);
   const alike = tailsBetween(long, short).map(({ longer }) => longer);
   const scope = describeScope(sweep, comparison, alike);
   const figures = new Set(alike).size > 1 ? '' : ` (${formatTails(tail, opposite?.shorter ?? tail.longer)})`;

@@ -92,10 +92,12 @@ export function compareSweep(
     const extremesBy = (excessOf: (pair: Pair) => number): Pair[] =>
       (comparison.isLoad ? [] : groups).flatMap((group) => {
         const sorted = group.toSorted((a, b) => excessOf(a) - excessOf(b));
-        const [low, high] = [sorted[0], sorted.at(-1)] as [Pair, Pair];
+        const low = sorted[0] as Pair;
+        const high = sorted.at(-1) as Pair;
         return excessOf(low) < 0 && excessOf(high) > 0 ? pairOf(low.measured, high.measured) : [];
       });
-    const [pairs, extremes] = [groups.flat(), extremesBy(({ whole }) => whole.difference)];
+    const pairs = groups.flat();
+    const extremes = extremesBy(({ whole }) => whole.difference);
     const tailExtremes = extremesBy(({ reference, measured }) => skewOf(measured) - skewOf(reference));
     const tails = [...pairs, ...extremes, ...tailExtremes]
       .flatMap(({ tail }) => tail ?? [])

@@ -19,7 +19,8 @@ interface Growth extends Difference {
 /** Returns null if the largest growth is not significant, or for systems, which have no phases. */
 export function largestGrowth({ reference, measured, shown, campaign }: Effect): Growth | null {
   const [faster, slower] = shown.difference > 0 ? [reference, measured] : [measured, reference];
-  const [a, b] = [phasesOf(faster), phasesOf(slower)];
+  const a = phasesOf(faster);
+  const b = phasesOf(slower);
   if (a.length === 0 || b.length === 0) return null;
   const growthOf = (msOf: (phases: Phases) => number, level: number): Difference =>
     differenceOf(a.map(msOf), b.map(msOf), 'mean', level);

@@ -66,7 +66,8 @@ export function describeTrade({ cells, comparisons, options, figure }: ComparedS
   const gain = `${scope} ${nameOf(fast.of, own)} is faster than ${nameOf(slow.of, own)}`;
   const latencies = ` (p50 ${digits(fast.p50)} against ${inMs(slow.p50)})`;
   const cost = ', but has more false elections';
-  const [fastTime, slowTime] = [inObservedTime([fast.of]), inObservedTime([slow.of])];
+  const fastTime = inObservedTime([fast.of]);
+  const slowTime = inObservedTime([slow.of]);
   const counts = ` (${falseElectionsOf(fast.of).count}${fastTime === slowTime ? '' : fastTime} against ${falseElectionsOf(slow.of).count}${slowTime})`;
   return [`${gain}${latencies}${cost}${counts}.`, `${gain}${cost}${counts}.`, `${gain}${cost}.`];
 }

@@ -52,7 +52,8 @@ export function trendCharts(
     const lines = variants
       .map(({ label, colour, cases }) => {
         const points = cases.flatMap((each) => {
-          const [x, point] = [axis.positionOf(each), pointOf(each)];
+          const x = axis.positionOf(each);
+          const point = pointOf(each);
           return x === null || point === null
             ? []
             : { ...point, x, text: `${each.cell.name}: ${point.text}` };

@@ -176,7 +176,9 @@ export class Control {
   #query(rows: Flat): void {
     const requestIds: number[] = [];
     for (let at = 0; at < rows.length; at += queryWidth) {
-      const [requestId, json, index] = [idAt(rows, at), rows[at + 1] as string, rows[at + 2]];
+      const requestId = idAt(rows, at);
+      const json = rows[at + 1] as string;
+      const index = rows[at + 2];
       if (typeof index === 'number') {
         this.#controlled.query(requestId, json, asLogIndex(index), true);
       } else {

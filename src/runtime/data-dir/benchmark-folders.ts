@@ -24,7 +24,8 @@ export function freshSubfolder(dataDir: string): string {
 /** Returns why a cluster with these members cannot start from the data in a folder, or null if it can. */
 export async function whyUnfit(folder: string, identity: Identity, members: Members): Promise<string | null> {
   if (identity.replica !== null) return 'it belongs to a replica';
-  const [theirs, ours] = [describeMembers(identity), describeMembers(members)];
+  const theirs = describeMembers(identity);
+  const ours = describeMembers(members);
   if (theirs !== ours) return `it belongs to a cluster with ${theirs}, and not to one with ${ours}`;
   const paths = identity.nodes.map((id) => storePathOf(folder, id)).filter(hasStore);
   return isTemporaryInUse(folder) || (await isAnyLocked(paths)) ? 'a running cluster uses it' : null;

@@ -228,7 +228,8 @@ function removeNow(): void {
  */
 function restrictPermissions(path: string): void {
   const { mode } = statSync(path);
-  const [ofGroup, ofOthers] = [(mode >> 3) & 0o7, mode & 0o7];
+  const ofGroup = (mode >> 3) & 0o7;
+  const ofOthers = mode & 0o7;
   const closed = mode & (ofGroup === ofOthers ? 0o7700 : 0o7770);
   if (closed === (mode & 0o7777)) return;
   try {

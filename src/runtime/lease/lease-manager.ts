@@ -245,7 +245,8 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
 
   #trackQuorum(nowMs: number): void {
     const { id, storeName } = this.#deps;
-    const [configuration, led] = [this.#configuration, this.#led];
+    const configuration = this.#configuration;
+    const led = this.#led;
     if (configuration === null || led === null) return;
     if (led.quorumUntilMs > 0 && led.quorumUntilMs <= nowMs) led.lapsedMs = nowMs;
     const ownMs = matchesStore(configuration, id, storeName) ? Number.POSITIVE_INFINITY : 0;

@@ -29,7 +29,9 @@ export interface ClockOffsets {
 
 export function readOffsets(clocks: MachineClocks, nowMs: () => number): ClockOffsets {
   for (let tries = 1; ; tries += 1) {
-    const [atMs, uptimeMs, calendarMs] = [nowMs(), clocks.uptimeMs(), clocks.calendarMs()];
+    const atMs = nowMs();
+    const uptimeMs = clocks.uptimeMs();
+    const calendarMs = clocks.calendarMs();
     // Retry if the thread was descheduled between the readings, because the delay would look like a suspend.
     if (nowMs() - atMs > 1 && tries < 5) continue;
     return { calendarMs: calendarMs - atMs, uptimeMs: uptimeMs === null ? null : uptimeMs - atMs };

@@ -7,7 +7,9 @@ import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
 import type { Method, StuckListener } from './state-machine.js';
 
 const methods = [null, 'apply', 'query', 'snapshot', 'restore'] as const;
-const [countSlot, methodSlot, positionSlot] = [0, 1, 2];
+const countSlot = 0;
+const methodSlot = 1;
+const positionSlot = 2;
 
 /** The call that a state machine is running. Its thread writes, and its node reads. */
 export class CurrentCall {

@@ -37,12 +37,15 @@ export function watchLiveness(
   let silentMs = 0;
   /** When the client last sent a ping, or the server last sent anything other than a keepalive. */
   let sentMs = Number.NEGATIVE_INFINITY;
-  /** Whether the client has sent anything since its last ping, and whether it has received anything since then. */
-  let [isUsed, hasReply] = [false, false];
+  /** Whether the client has sent anything since its last ping. */
+  let isUsed = false;
+  /** Whether the client has received anything since its last ping. */
+  let hasReply = false;
   // The server cannot tell whether its client has anything to send.
   const limitMs = 'ping' in keepalive ? timeoutMs : timeoutMs + idleEveryMs - everyMs;
   const cancel = ticker.onTick((countedMs, nowMs) => {
-    const [receivedBytes, writtenBytes] = [wire.bytesRead - bytesRead, wire.bytesWritten - bytesWritten];
+    const receivedBytes = wire.bytesRead - bytesRead;
+    const writtenBytes = wire.bytesWritten - bytesWritten;
     if (receivedBytes > 0) silentMs = 0;
     if (silentMs >= limitMs) return socket.terminate();
     silentMs += countedMs;

@@ -191,7 +191,8 @@ function recordsOfBatch({ hardState, truncateFrom, entries, base }: StoreBatch):
 /** Decodes a batch from its three records, or returns null if they are not a valid batch. */
 function batchOf(head: unknown, numbers: Buffer | undefined, texts: Buffer | undefined): StoreBatch | null {
   if (!isRecord(head) || !Array.isArray(head['objects']) || numbers === undefined) return null;
-  const [objects, text] = [head['objects'].values(), texts?.toString() ?? ''];
+  const objects = head['objects'].values();
+  const text = texts?.toString() ?? '';
   let end = 0;
   const flat = Array.from({ length: numbers.length / numberBytes }, (_, at) => {
     const number = numbers.readDoubleLE(at * numberBytes);

@@ -107,7 +107,8 @@ export class SnapshotFile {
     if (snapshot?.position.index !== position.index || snapshot.sum !== sum) return null;
     const end = Math.min(offset + length, snapshot.bytes);
     if (offset >= end) return new Uint8Array();
-    const [first, last] = [Math.floor(offset / blockBytes), Math.floor((end - 1) / blockBytes)];
+    const first = Math.floor(offset / blockBytes);
+    const last = Math.floor((end - 1) / blockBytes);
     const from = first * blockBytes;
     const file = openSync(this.#path, 'r');
     try {

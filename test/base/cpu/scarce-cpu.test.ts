@@ -48,7 +48,8 @@ for (const [from, to, intervals] of [
   });
 
 test('the quota is read once a second, however many requests there are', (t) => {
-  let [reads, nowMs] = [0, 0];
+  let reads = 0;
+  let nowMs = 0;
   const readQuota = (): null => ((reads += 1), null);
   const intervalMs = watchBatchInterval(readQuota, () => nowMs);
   for (; nowMs < 3000; nowMs += 10) intervalMs();

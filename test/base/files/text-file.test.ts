@@ -59,7 +59,8 @@ for (const [name, save] of Object.entries(savedVariants)) {
   });
 
   test(`electorate.json with ${name} is read, and a changed value in it is noticed`, async (t) => {
-    const [folder, changed] = [await folderOf(t), await folderOf(t)];
+    const folder = await folderOf(t);
+    const changed = await folderOf(t);
     const identity = editIdentity(folder, (text) => save(text.replace('"removed":[]', '"removed":["n4"]')));
     t.deepEqual(findIdentity(folder), { ...identity, removed: ['n4'] });
     editIdentity(changed, (text) => save(text.replace('"founded":false', '"founded":true')));
@@ -86,7 +87,9 @@ for (const [name, save] of Object.entries({
   test(`certificates and keys with ${name} work from files, buffers and strings`, async (t) => {
     const folder = await folderOf(t);
     const pems = await somePems();
-    const [ca, cert, key] = [save(pems.ca), save(pems.cert), save(pems.key)];
+    const ca = save(pems.ca);
+    const cert = save(pems.cert);
+    const key = save(pems.key);
     for (const [file, bytes] of Object.entries({ ca, a: cert, 'a-key': key }))
       writeFileSync(join(folder, `${file}.pem`), bytes);
     const replica = { id: 'a', group: 'billing', members: { a: '127.0.0.1:1' } };

@@ -30,7 +30,8 @@ test.serial('every public signature reports a surplus argument and an unknown op
   );
   const typeOf = (symbol: Declared) => symbol.getTypeAtLocation(source);
   const cluster = await Cluster.start({ engine: 'simulation', nodes: 1 });
-  const [node, recording] = [cluster.node('n1'), lab.record(cluster)];
+  const node = cluster.node('n1');
+  const recording = lab.record(cluster);
   await cluster.stop();
   const warnings = collectWarnings(t);
   const holders = { electorate, lab, Cluster, cluster, node, Replica, replica: Replica.prototype, recording };

@@ -47,7 +47,8 @@ for (const [order, exit] of Object.entries({ return: [0], throw: [1, 'a bug'], t
 
 test('neither a busy thread nor one of another name is reused', async (t) => {
   const start = starter();
-  const [first, second] = [await run(start), await run(start)];
+  const first = await run(start);
+  const second = await run(start);
   await Promise.all([first.end(), second.end()]);
   const third = await run(start, 'b');
   await third.end();

@@ -71,7 +71,8 @@ for (const [name, propose] of Object.entries(toNode))
     test(`${name} with \`timeoutMs\` ${timeoutMs} rejects with the reason of the caller's signal`, async (t) => {
       const { cluster, id } = await startStalled();
       await using _ = cluster;
-      const [caller, reason] = [new AbortController(), new Error('mine')];
+      const caller = new AbortController();
+      const reason = new Error('mine');
       const call = propose(cluster, id, 1, { timeoutMs, signal: caller.signal });
       await cluster.sleep(20);
       caller.abort(reason);

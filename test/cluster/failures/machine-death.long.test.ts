@@ -118,7 +118,8 @@ test.serial('a majority that the script has crashed or hung causes no warning, a
 test.serial('regression: a node that is removed in a crash loop no longer counts as failed', async (t) => {
   collectWarnings(t);
   await using folder = await temporaryFolder();
-  const [flag, stateMachine] = [join(folder.path, 'flag'), join(folder.path, 'flagged.mjs')];
+  const flag = join(folder.path, 'flag');
+  const stateMachine = join(folder.path, 'flagged.mjs');
   writeFileSync(
     stateMachine,
     `import { existsSync } from 'node:fs';
@@ -143,7 +144,8 @@ for (const placement of ['threads', 'processes'] as const) {
     const watch = new Watch(cluster);
     await cluster.settle();
     const restarted = cluster.waitFor('restarted');
-    const [fatal, harmless] = [cluster.read('fatal'), cluster.read(null).catch(String)];
+    const fatal = cluster.read('fatal');
+    const harmless = cluster.read(null).catch(String);
     const error = await t.throwsAsync(fatal, {
       code: 'queryFailed',
       message: /died.*the audit log is down/u,

@@ -8,7 +8,8 @@ test.serial(
   'a wrong argument causes a warning if a release accepted it, and is otherwise refused',
   async (t) => {
     await using cluster = await Cluster.start(simulated);
-    const [watch, warnings] = [new Watch(cluster), collectWarnings(t)];
+    const watch = new Watch(cluster);
+    const warnings = collectWarnings(t);
     await cluster.isolate('n1').then(structuredClone).then(cluster.heal.bind(cluster));
     await cluster.heal('n9');
     t.is(watch.all('healed').length, 2);

@@ -10,7 +10,11 @@ import {
   type ResolvedLinkPolicy,
 } from '../../../src/runtime/supervision/routing/link.js';
 
-const [a, b, c, d, e] = [asNodeId('a'), asNodeId('b'), asNodeId('c'), asNodeId('d'), asNodeId('e')] as const;
+const a = asNodeId('a');
+const b = asNodeId('b');
+const c = asNodeId('c');
+const d = asNodeId('d');
+const e = asNodeId('e');
 const lossy = resolveLinkPolicy({ loss: 1 });
 
 class Bench {

@@ -74,7 +74,8 @@ export class Caller {
     };
     const startMs = this.nowMs;
     // After a timeout, the call asks the nodes for its diagnosis.
-    const [timeout = Infinity, aborted = Infinity] = [timeoutMs, abortMs];
+    const timeout = timeoutMs ?? Infinity;
+    const aborted = abortMs ?? Infinity;
     const dueMs = startMs + (timeout <= aborted ? timeout + peekMs : aborted) + 3;
 
     const outcomeOf = (error: unknown): string | null => {

@@ -103,7 +103,8 @@ test.serial(
     port1.postMessage({ type: 'restore', parts });
     port1.postMessage({ type: 'query', queries: ['"plain"'], receivedLength: 0 });
     const replies = on(port1, 'message');
-    const [restored, queried] = [await replies.next(), await replies.next()];
+    const restored = await replies.next();
+    const queried = await replies.next();
     t.like(restored.value[0], { failure: { source: 'stateMachine' } });
     t.deepEqual(queried.value, restored.value);
   },

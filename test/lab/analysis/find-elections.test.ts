@@ -282,7 +282,8 @@ test('in a long run with one election per second, events are not rescanned for e
   const looksPerWrite = (seconds: number): number => {
     const events: KeptEvent[] = [];
     for (let second = 1; second <= seconds; second += 1) {
-      const [leader = n1, next = n1] = [[n1, n2, n3][second % 3], [n1, n2, n3][(second + 1) % 3]];
+      const leader = [n1, n2, n3][second % 3] ?? n1;
+      const next = [n1, n2, n3][(second + 1) % 3] ?? n1;
       const beganMs = 1000 * second;
       events.push(...election(beganMs, leader, second + 1));
       for (let write = 0; write < writes; write += 1) {

@@ -29,7 +29,8 @@ test('regression: a voter that refuses after a stall is called stalled, and its 
 });
 
 test("regression: an election's stalls leave out the rest of its trial", (t) => {
-  const [leader, node] = [asNodeId('n1'), asNodeId('n2')];
+  const leader = asNodeId('n1');
+  const node = asNodeId('n2');
   const events = [
     { type: 'stalled', atMs: 800, durationMs: 700 },
     { type: 'stalled', atMs: 1020, durationMs: 100 },

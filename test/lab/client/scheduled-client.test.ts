@@ -147,7 +147,8 @@ for (const [when, costly] of Object.entries<(loop: FakeLoop) => Write>({
   test(`regression: a write that blocks the thread ${when} delays no timer for long, and the client knows that it is late`, async (t) => {
     const loop = new FakeLoop();
     const client = new ScheduledClient(costly(loop), load, 1, loop);
-    let [worstMs, report] = [0, null as Promise<ClientReport> | null];
+    let worstMs = 0;
+    let report = null as Promise<ClientReport> | null;
     const wake = (dueMs: number): void =>
       void loop.alarm(dueMs, () => {
         worstMs = Math.max(worstMs, loop.nowMs() - dueMs);

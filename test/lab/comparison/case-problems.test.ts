@@ -76,7 +76,8 @@ function burdened(...changes: Partial<RunLoad>[]): CellResult {
 }
 
 test('an older result whose CPU load counted as ineffective still compares with a newer one', (t) => {
-  const [idle, newer] = [{ exerted: false }, burdened({ keptCpusBusy: true })];
+  const idle = { exerted: false };
+  const newer = burdened({ keptCpusBusy: true });
   for (const [what, first, second, problems] of [
     ['an older result', burdened(idle), newer, 0],
     ['one without a record of its loads', withRuns(burdened(idle), { loads: undefined }), newer, 0],

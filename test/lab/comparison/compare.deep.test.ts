@@ -89,7 +89,8 @@ function named(...results: [Result, ...Result[]]): Result {
 
 test('results are compared case by case', async (t) => {
   const [first, second, slower] = await measured();
-  const [a, b] = [named(first, first), named(second, slower)];
+  const a = named(first, first);
+  const b = named(second, slower);
   t.deepEqual(compare(a, b).map(regressions), [0, 4]);
   t.throws(() => compare(first, a), { code: 'invalidOption', message: /is missing from the first result/u });
 });
@@ -151,7 +152,8 @@ function writesOf(...rates: readonly number[]): Result {
 
 test('lower write and read throughput is a regression, and higher is an improvement', async (t) => {
   const [first] = await measured();
-  const [few, many] = [writesOf(1000, 1010, 1020, 1030, 1040), writesOf(2000, 2010, 2020, 2030, 2040)];
+  const few = writesOf(1000, 1010, 1020, 1030, 1040);
+  const many = writesOf(2000, 2010, 2020, 2030, 2040);
   const worse = only(many, few);
   t.deepEqual(
     worse.figures.filter(({ regressed }) => regressed).map(({ figure }) => figure),

@@ -48,7 +48,8 @@ test('one sample fails a comparison only if it is more than twice as bad, and be
 });
 
 test('a figure regresses only in its bad direction, and beyond the allowed share', (t) => {
-  const [fast, slow] = [written(999, 1000, 1001), written(799, 800, 801)];
+  const fast = written(999, 1000, 1001);
+  const slow = written(799, 800, 801);
   for (const [good, bad] of [
     [around(100), around(120)],
     [fast, slow],
@@ -138,7 +139,8 @@ test('the same small difference in each round shows a slower election, but not a
     electionOf(0, { ...unwon, outcome: 'nobody' }),
   ])
     t.is(outcomeOf(roundsWith(), roundsWith(event)), 'passed');
-  const [before, after] = [elected(...rising(100)), elected(...rising(101))];
+  const before = elected(...rising(100));
+  const after = elected(...rising(101));
   t.is(outcomeOf([before, before, before], [after, after, after]), 'regressed');
 });
 

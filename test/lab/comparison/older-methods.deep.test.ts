@@ -11,7 +11,8 @@ import { resultWith, withRuns } from '../verdict/kinds.js';
 import { watchWarnings } from '../warnings.js';
 import { overviewTable } from '../../../src/report/compare/tables.js';
 
-const [fixed, following] = ['stop:1400/2000@n3', 'stop:400/1000@current-leader'];
+const fixed = 'stop:1400/2000@n3';
+const following = 'stop:400/1000@current-leader';
 
 function earlier(contention: string, ms: number, count = 30): CellResult {
   const elections = Array.from({ length: count }, (_, at) => electionOf(ms + (at % 3)));
@@ -60,7 +61,8 @@ test('nothing is excused if both sides timed their faults alike', (t) => {
 });
 
 test('the first pause under @current-leader excuses false elections and an idle baseline, but no latency', (t) => {
-  const [before, now] = [earlier(following, 150), present(following, 150)];
+  const before = earlier(following, 150);
+  const now = present(following, 150);
   const unstable = { ...now, elections: now.elections.flatMap((each) => [needlessOf('suspended'), each]) };
   t.is(outcomeOf(before, unstable), 'held note');
   t.is(outcomeOf(now, unstable), 'regressed');
@@ -84,7 +86,8 @@ test('against the older schedule of a load, a case is neither worse nor better',
     'stop:5/~50@n1:n2',
   ])
     for (const ms of [50, 900]) {
-      const [before, now] = [present(load, 200), scheduled(load, ms)];
+      const before = present(load, 200);
+      const now = scheduled(load, ms);
       const { cells, problems } = compareCases([resultWith(before)], [resultWith(now)], 0);
       t.deepEqual([outcomeOf(before, now), outcomeOf(now, before)], ['held note', 'held note'], load);
       t.true(
@@ -119,7 +122,8 @@ test('without restarts, a block on one node has another dose only beside another
     ['hog:5/50@n1+burners:1', 'regressed'],
     ['hog:5/50@n1+hog:5/50@n2', 'held note'],
   ] as const) {
-    const [before, now] = [present(load, 200), scheduled(load, 900)];
+    const before = present(load, 200);
+    const now = scheduled(load, 900);
     const cell = { ...now.cell, fault: 'hang' } as const;
     t.is(outcomeOf({ ...before, cell }, { ...now, cell }), expected);
   }
@@ -140,7 +144,8 @@ test('the older schedule excuses nothing under other loads, or between results o
 
 test.serial('the note names the earlier side, and a script gets no warning of it', async (t) => {
   const warnings = watchWarnings(t);
-  const [a, b] = [resultWith(earlier(fixed, 208)), resultWith(present(fixed, 776))];
+  const a = resultWith(earlier(fixed, 208));
+  const b = resultWith(present(fixed, 776));
   t.regex(compareCases([a], [b], 0).problems[0]?.text ?? '', /another method in the first result/u);
   compare(a, b);
   await new Promise((resolve) => process.nextTick(resolve));

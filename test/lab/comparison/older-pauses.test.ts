@@ -35,7 +35,8 @@ for (const [options, excused] of [
   [{ cluster: { design: 'etcd' } }, 'nothing'],
 ] as const)
   test(`a baseline of 1.2.0 with ${JSON.stringify(options)} excuses ${excused}`, (t) => {
-    const [older, slower] = [caseOf(options, 100, 100), caseOf(options, 400, 100)];
+    const older = caseOf(options, 100, 100);
+    const slower = caseOf(options, 400, 100);
     t.is(passes(older, slower), excused === 'both');
     t.false(passes({ ...older, pauseMethod: 'corrected' }, slower));
     if (older.stability !== undefined) t.is(passes(older, caseOf(options, 100, 400)), excused !== 'nothing');

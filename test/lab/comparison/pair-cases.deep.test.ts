@@ -39,7 +39,8 @@ function positions(a: Result, b: Result): (number | null)[][] {
 const swapped = [[0, 1], [1, 0]]; // prettier-ignore
 
 test('cases in another order are paired by their options, also in results of earlier releases', (t) => {
-  const [a, b] = [sweepOf(...timeouts(150, 300)), sweepOf(...timeouts(300, 150))];
+  const a = sweepOf(...timeouts(150, 300));
+  const b = sweepOf(...timeouts(300, 150));
   for (const first of [a, asReleased(a)]) {
     for (const second of [b, asReleased(b)]) {
       t.deepEqual(positions(first, second), swapped);
@@ -97,7 +98,8 @@ function warningsOf(run: () => unknown): string[] {
 }
 
 test('cases without a counterpart are compared by position, with a warning', (t) => {
-  const [a, b] = [sweepOf(...timeouts(50, 150)), sweepOf(...timeouts(50, 200))];
+  const a = sweepOf(...timeouts(50, 150));
+  const b = sweepOf(...timeouts(50, 200));
   for (const [first, second] of [
     [a, b],
     [asReleased(a), asReleased(b)],
@@ -168,7 +170,8 @@ const typesOf = (a: readonly Result[], b: readonly Result[], maxRegression = 0):
   compareCases(a, b, maxRegression).problems.map(({ type }) => type);
 
 test('a result that ended early, or whose contention had no effect, does not pass but can be compared', (t) => {
-  const [sound, idle] = [stressWith([{}]), stressWith([{ exerted: false }])];
+  const sound = stressWith([{}]);
+  const idle = stressWith([{ exerted: false }]);
   t.deepEqual(typesOf([sound], [idle]), ['weak']);
   t.deepEqual(typesOf([idle], [idle]), []);
   t.deepEqual(typesOf([sound, sound], [sound, { ...sound, complete: false }]), ['weak']);

@@ -41,7 +41,8 @@ function electionFrom(random: RandomState, planted: Planted, changes: Partial<El
   const drawn = population[Math.floor(chance(random) * population.length)] as Election;
   const { elected = 1, committed = 1, outage = 1, unelected = 1, unanswered = 1 } = planted;
   if (chance(random) < 0.005 * unelected) return { ...drawn, ...unwon, outcome: 'nobody', ...changes };
-  const [electedMs, readyMs] = [drawn.electedMs ?? 0, drawn.readyMs ?? 0];
+  const electedMs = drawn.electedMs ?? 0;
+  const readyMs = drawn.readyMs ?? 0;
   const outageMs = chance(random) < 0.005 * unanswered ? null : outage * (readyMs + 10 * chance(random));
   return { ...drawn, electedMs: elected * electedMs, readyMs: committed * readyMs, outageMs, ...changes };
 }

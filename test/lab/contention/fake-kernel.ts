@@ -60,7 +60,8 @@ export class FakeKernel implements CgroupFolders {
   }
 
   read(path: string): string {
-    const [folder, name] = [dirname(path), basename(path)];
+    const folder = dirname(path);
+    const name = basename(path);
     const { pids, enablesCpu, files } = this.#group(folder);
     if (!this.#namesIn(folder).includes(name)) throw failure('ENOENT');
     if (name === 'cgroup.procs') return [...pids].join('\n');
@@ -73,7 +74,8 @@ export class FakeKernel implements CgroupFolders {
   write(path: string, text: string): void {
     this.checkWritable(path);
     this.read(path);
-    const [folder, name] = [dirname(path), basename(path)];
+    const folder = dirname(path);
+    const name = basename(path);
     if (name === 'cgroup.procs') this.#move(Number(text), folder);
     else if (name !== 'cgroup.subtree_control') this.#group(folder).files.set(name, text);
     else if (text === '+cpu') this.#enableCpu(folder);

@@ -30,7 +30,8 @@ function idleProcess(t: ExecutionContext): number {
 }
 
 async function start(t: ExecutionContext, text: string) {
-  const [first, second] = [idleProcess(t), idleProcess(t)];
+  const first = idleProcess(t);
+  const second = idleProcess(t);
   const watchdog = await Watchdog.start();
   const containers = new NodeContainers(readContention(text).generators, watchdog, 1);
   t.teardown(async () => {
@@ -50,7 +51,8 @@ function cgroupOf(pid: number): string {
 for (const text of ['quota:10@leader+burners:1@leader', 'burners:1@n1+quota:10@all']) {
   withQuota.serial(`${text} throttles only n1, which rejoins its cgroup after a restart`, async (t) => {
     const { containers, pids, first, second } = await start(t, text);
-    const [own, other] = [cgroupOf(first), cgroupOf(second)];
+    const own = cgroupOf(first);
+    const other = cgroupOf(second);
     const home = cgroupOf(process.pid);
     t.is(membersOf(own).length, 2);
     t.not(other, own);

@@ -8,7 +8,9 @@ import { createWorld, leaderOf } from './worlds.js';
 
 const T = 150;
 const applyMsPerEntry = 50;
-const [late, first, ready] = [asNodeId('n1'), asNodeId('n2'), asNodeId('n3')];
+const late = asNodeId('n1');
+const first = asNodeId('n2');
+const ready = asNodeId('n3');
 const members = { voters: [late, first, ready], learners: [] };
 
 /** Commits entries, and runs until the connected nodes have applied them. */

@@ -59,7 +59,8 @@ export function countRareStates(
 }
 
 function observerOf(reached: Set<string>): WorldObserver {
-  const [truncated, receiving] = [new Set<SimulatedNode>(), new Set<SimulatedNode>()];
+  const truncated = new Set<SimulatedNode>();
+  const receiving = new Set<SimulatedNode>();
   const configurationIndexes = new Map<SimulatedNode, number>();
   return {
     observed(node, { event }) {

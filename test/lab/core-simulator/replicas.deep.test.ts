@@ -21,7 +21,9 @@ import { seedCount } from '../../support/seeded.js';
 import { foundPlan } from './found.js';
 
 const T = 100;
-const [n1, n2, n3] = [asNodeId('n1'), asNodeId('n2'), asNodeId('n3')];
+const n1 = asNodeId('n1');
+const n2 = asNodeId('n2');
+const n3 = asNodeId('n3');
 const adaptiveTimeout = { minMs: T, maxMs: 20 * T, holdMs: 60_000, halfLifeMs: 60_000 };
 
 /** A group whose first member acts as leader. */

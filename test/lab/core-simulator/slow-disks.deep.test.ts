@@ -19,7 +19,8 @@ function createSlowWorld(
     { replied: (_node, _requestId, { type }) => void (type === 'committed' && (committed += 1)) },
   );
   const write = (): number => {
-    const [sinceMs, before] = [world.nowMs, committed];
+    const sinceMs = world.nowMs;
+    const before = committed;
     const isDone = (): boolean => committed > before;
     while (!isDone() && world.nowMs - sinceMs < 100_000) {
       const leader = world.leader();

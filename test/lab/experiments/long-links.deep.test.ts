@@ -53,7 +53,8 @@ test('an aborted wide-area run compares only the settings that have enough elect
 });
 
 test('an aborted run of Dynatune’s setting reports no change for a side with too few elections', async (t) => {
-  const [one, most] = [await endedAfter(measureDynatune, 1), await endedAfter(measureDynatune, 61)];
+  const one = await endedAfter(measureDynatune, 1);
+  const most = await endedAfter(measureDynatune, 61);
   t.regex(textOf(one), /Not measured: fixed and adaptive/u);
   for (const result of [one, most]) t.regex(textOf(result), /too few elections to compare/u);
   t.deepEqual(

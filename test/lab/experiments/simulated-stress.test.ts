@@ -76,7 +76,8 @@ test('a simulated write counts from when it was due, follows the leader, and fai
 });
 
 test('a saved simulated stress test has the same report, its CSV, its limits and a comparison', async (t) => {
-  const [stable, unstable] = [await simulate(...timeouts(300)), await simulate(...timeouts(50))];
+  const stable = await simulate(...timeouts(300));
+  const unstable = await simulate(...timeouts(50));
   const saved = parseResult(JSON.stringify(unstable), 'result');
   t.is(textOf(saved), textOf(unstable));
   const [head = [], , row = []] = [...csvOf(saved)]
@@ -281,7 +282,8 @@ const underLongPauses = (electionTimeoutMs: number): Promise<Result> =>
   });
 
 test('regression: a comparison fails if the write p99 has more than doubled, although no leader was lost', async (t) => {
-  const [short, long] = [await underLongPauses(200), await underLongPauses(1000)];
+  const short = await underLongPauses(200);
+  const long = await underLongPauses(1000);
   const comparison = compareCases([short], [long], 0.1);
   t.false(hasPassed(comparison));
   t.regex(renderText(comparisonReport(comparison, 0.1)), /More than doubled .*write latency/su);

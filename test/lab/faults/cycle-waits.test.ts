@@ -12,7 +12,8 @@ import { FaultMoments } from '../../../src/lab/faults/fault-moments.js';
 
 const { cell } = cellOf({ fault: 'hang' }, []);
 const system = { name: 'lease', about: '', askEveryMs: 5, spreadsFaults: true };
-const [benchmarks, elections] = [500, 12];
+const benchmarks = 500;
+const elections = 12;
 
 /** A fault at the start of the cycle takes `longestMs`, and a later one takes that much less. */
 interface Service {
@@ -52,7 +53,8 @@ for (const [title, service] of Object.entries<Service>({
   'followers that poll for a lock in step': { longestMs: 1000, cycleMs: 1000 },
 }))
   test(`regression: the interval covers the true p50 of ${title}`, (t) => {
-    const [inOneTurn, inTurnsOfThree] = [coverageOf(service, elections, true), coverageOf(service, 3, true)];
+    const inOneTurn = coverageOf(service, elections, true);
+    const inTurnsOfThree = coverageOf(service, 3, true);
     const withoutWaits = coverageOf(service, elections, false);
     t.log(JSON.stringify({ inOneTurn, inTurnsOfThree, withoutWaits }));
     // A coverage of 95 % varies by 2 points among this many benchmarks.
@@ -72,7 +74,8 @@ test("regression: faults cover both the service's cycle and the load's period", 
     // The new leader's cycle begins this long after the old lease has expired.
     for (const takeoverMs of [0, 90, 236, 618]) {
       const loaded = { ...cell, system, contention: `stop:10/${periodMs}@all` };
-      const [waits, moments] = [new CycleWaits(loaded, takeoverMs), new FaultMoments(loaded, takeoverMs)];
+      const waits = new CycleWaits(loaded, takeoverMs);
+      const moments = new FaultMoments(loaded, takeoverMs);
       let cycleBeganMs = 0;
       const faults = Array.from({ length: 120 }, () => {
         const atMs = Number(moments.choose(cycleBeganMs + 500 + waits.next()));

@@ -8,7 +8,8 @@ test('regression: a case waits for a script whose next call is just behind each 
     ['n2', 'n1'],
   ];
   const policies: unknown[] = [];
-  let [listener, calls] = [(_event: unknown) => {}, 0];
+  let listener: ((event: unknown) => void) | undefined;
+  let calls = 0;
   const cluster = {
     nodeIds: ['n1', 'n2'],
     subscribe(given: typeof listener) {
@@ -18,7 +19,7 @@ test('regression: a case waits for a script whose next call is just behind each 
     async status() {
       calls += 1;
       const [from, to] = (calls % 2 === 0 ? script.shift() : undefined) ?? [];
-      if (from !== undefined) listener({ type: 'linkSet', from, to, policy: { duplication: 0.01 } });
+      if (from !== undefined) listener?.({ type: 'linkSet', from, to, policy: { duplication: 0.01 } });
     },
     setLink: async (_from: string, _to: string, policy: unknown) => void policies.push(policy),
   };

@@ -242,7 +242,8 @@ function ofType<T extends ClusterEvent['type']>(
 
 /** Returns the time that the intervals cover. */
 function lengthOf(intervals: readonly Interval[]): number {
-  let [totalMs, reachedMs] = [0, -Infinity];
+  let totalMs = 0;
+  let reachedMs = -Infinity;
   for (const [fromMs, untilMs] of intervals.toSorted(([a], [b]) => a - b)) {
     totalMs += Math.max(0, untilMs - Math.max(fromMs, reachedMs));
     reachedMs = Math.max(reachedMs, untilMs);

@@ -257,7 +257,8 @@ function checkThroughput(
     // The requests before these were the warm-up.
     const load = loadOf(log[kind].slice(-count));
     const what = `${cell.name}: ${kind}`;
-    const [intervalMs, slackMs] = [isOpenLoop ? 1000 / rate : 0, 2 * clockSlackMs];
+    const intervalMs = isOpenLoop ? 1000 / rate : 0;
+    const slackMs = 2 * clockSlackMs;
     const backlogMs = load.totalMs - load.sendingMs - intervalMs - load.firstLatencyMs;
     const longestMs = isOpenLoop
       ? Math.max(count * intervalMs, load.sendingMs + intervalMs + Math.max(0, backlogMs))

@@ -40,7 +40,8 @@ export interface Observed {
 
 export const rate = 20;
 export const electionsPerCase = 3;
-const [pauseMs, pauseEveryMs] = [200, 1100];
+const pauseMs = 200;
+const pauseEveryMs = 1100;
 const root = resolve(process.env['OBSERVED_BUILD'] ?? fileURLToPath(new URL('../../../..', import.meta.url)));
 
 export function faultsOf({ fault, factors: given }: Scenario): string[] {
@@ -74,7 +75,8 @@ export async function observe(scenario: Scenario): Promise<Observed> {
       env: { ...process.env, OBSERVER_ENTRY: entry, OBSERVER_LOGS: logs, NO_COLOR: '1' },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
-    let [stdout, stderr] = ['', ''];
+    let stdout = '';
+    let stderr = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
     child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
     const suspend = async (): Promise<void> => {

@@ -40,7 +40,8 @@ test('evenly spread false elections keep the Poisson interval, and bursts only w
   t.deepEqual(intervalOf(runWith(100, 20)), countInterval(100));
   t.deepEqual(intervalOf(partial(0, 20)), countInterval(0));
   for (const bursty of [runWith(100, 2), partial(100, 10), partial(100, 10, 400)]) {
-    const [[low, high], [poissonLow, poissonHigh]] = [intervalOf(bursty), countInterval(100)];
+    const [low, high] = intervalOf(bursty);
+    const [poissonLow, poissonHigh] = countInterval(100);
     t.true(low < poissonLow && high > poissonHigh, `${low} to ${high}`);
   }
 });

@@ -19,7 +19,9 @@ test('the confidence interval of a difference of medians has about its nominal c
 });
 
 test('equal distributions show no difference, shifted ones show the shift, and swapping the sides negates it', (t) => {
-  const [a, b, moved] = [draw(800), draw(800), draw(800, 10)];
+  const a = draw(800);
+  const b = draw(800);
+  const moved = draw(800, 10);
   for (const statistic of ['mean', 0.5, 0.99] as const) {
     const [low, high] = differenceOf(a, b, statistic, 0.99).interval ?? [1, 1];
     t.true(low <= 0 && 0 <= high, `${statistic}`);
@@ -48,7 +50,9 @@ function runOf(
     return driftMs * sum;
   };
   const ofRun = drift();
-  let [ofMinute, ofSeconds, moment] = [0, 0, uniform()];
+  let ofMinute = 0;
+  let ofSeconds = 0;
+  let moment = uniform();
   return Array.from({ length: elections }, (_, at) => {
     if (at % 60 === 0) ofMinute = drift();
     if (at % 10 === 0) ofSeconds = drift();
@@ -65,13 +69,16 @@ test('two equal runs on a drifting machine rarely differ, and 300 elections dete
     [1, 60],
   ] as const) {
     const isShown = (elections: number, slowerMs: number): boolean => {
-      const [a, b] = [runOf(elections, { driftMs }), runOf(elections, { driftMs, slowerMs })];
+      const a = runOf(elections, { driftMs });
+      const b = runOf(elections, { driftMs, slowerMs });
       const [low, high] = differenceOf(a, b, 'mean', 0.99, true).interval ?? [0, 0];
       return low > 0 || high < 0;
     };
     const times = (elections: number, slowerMs = 0): number =>
       Array.from({ length: 100 }, () => isShown(elections, slowerMs)).filter(Boolean).length;
-    const [few, many, found] = [times(60), times(300), times(300, 0.05 * 137)];
+    const few = times(60);
+    const many = times(300);
+    const found = times(300, 0.05 * 137);
     t.true(
       few <= 3 && many <= 3 && found >= leastFound,
       `${driftMs} ms: ${few} and ${many} of 100, ${found} found`,

@@ -91,10 +91,8 @@ test('a rounding error is no difference', (t) => {
 
 test('medians have an interval only if a complete separation is rare enough', (t) => {
   // Four values all exceed four others in 1 of 70 orders, which is 2.9% for both directions.
-  const [a, b] = [
-    [1, 2, 3, 4],
-    [10, 20, 30, 40],
-  ];
+  const a = [1, 2, 3, 4];
+  const b = [10, 20, 30, 40];
   t.deepEqual(differenceOf(a, b, 0.5, 0.97).interval, [6, 39]);
   t.is(differenceOf(a, b, 0.5, 0.98).interval, null);
 });

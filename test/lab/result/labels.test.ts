@@ -21,7 +21,8 @@ function sweepOf(options: readonly CellOptions[], stepMs = 100): Result {
 }
 
 const labelsOf = (result: Result): string[] => withLabels(result).cells.map(({ cell }) => cell.name);
-const [three, five] = [{ cluster: { nodes: 3 } }, { cluster: { nodes: 5 } }];
+const three = { cluster: { nodes: 3 } };
+const five = { cluster: { nodes: 5 } };
 
 for (const [what, options, labels] of [
   ['a single case', [three], ['']],
@@ -58,7 +59,8 @@ test('regression: the report labels unnamed cases, and the CSV keeps their numbe
 });
 
 test('regression: a verdict and a comparison name an unnamed case, and `compare` returns it unnamed', (t) => {
-  const [before, after] = [sweepOf([three, five]), sweepOf([three, five], 400)];
+  const before = sweepOf([three, five]);
+  const after = sweepOf([three, five], 400);
   t.regex(checkResult(after, 'p50=250ms').message, /exceeds the limit of 250 ms \(nodes 5\)/u);
   const text = renderText(comparisonReport(compareCases([before], [after], 0), 0));
   t.regex(text, /\(nodes\s5\)[^]*^nodes 3 /mu);

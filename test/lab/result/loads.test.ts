@@ -9,7 +9,8 @@ import { n1, n2, n3 } from '../events.js';
 
 test('each kind of load declares what its generator does, and a valid per-node form', (t) => {
   for (const form of Object.values(contentions).flatMap(({ forms }) => forms)) {
-    const [[load], [generator]] = [declaredLoads(form), readContention(form).generators];
+    const [load] = declaredLoads(form);
+    const [generator] = readContention(form).generators;
     if (generator?.takes === 'all') t.not(load?.pauses, null, form);
     if (generator?.nodes === null) t.is(load?.selector, null, form);
     t.notRegex(readContention(load?.perNodeForm ?? '').text, /@leader/u);

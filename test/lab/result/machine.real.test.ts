@@ -14,7 +14,8 @@ test.serial('a machine loaded by other processes is reported as busy', async (t)
   const others = await burnInProcesses(availableParallelism(), 0);
   try {
     // A stall of the host stops the burners too, so only the time in which this process runs must be busy.
-    const [fromMs, tickMs] = [performance.now(), 10];
+    const fromMs = performance.now();
+    const tickMs = 10;
     let awakeMs = 0;
     const ticks = setInterval(() => (awakeMs += tickMs), tickMs);
     const { busy, cores } = await observeMachine().finally(() => clearInterval(ticks));

@@ -46,7 +46,8 @@ for (const count of [10, 20, 60]) {
 }
 
 test('one stall does not widen the interval of a p50, and a stalled part by a third of the baseline', (t) => {
-  const [before, after] = [Array<number>(60).fill(150), Array<number>(60).fill(210)];
+  const before = Array<number>(60).fill(150);
+  const after = Array<number>(60).fill(210);
   t.is(lowerBound(before, after.with(7, 900)), 60);
   t.is(lowerBound(before, after.fill(900, 0, 12)), 10);
 });

@@ -4,7 +4,8 @@ import type { CellResult } from '../../../src/lab/result/result.js';
 import { compareTails } from '../../../src/lab/result/tails.js';
 import { cellOf, electionOf } from '../../report/fixture.js';
 
-const [fastOne, slowOne] = [electionOf(100), electionOf(400)];
+const fastOne = electionOf(100);
+const slowOne = electionOf(400);
 const simulated = cellOf({ engine: 'simulation' }, [fastOne]);
 
 function caseWith(slow: number, count: number): CellResult {

@@ -44,7 +44,8 @@ testRequiring('posix')('clientCommands is refused for a system', async (t) => {
 });
 
 test('the commands go out in turn, and a rejected one still has its term', async (t) => {
-  const [sent, reports]: [unknown[], unknown[]] = [[], []];
+  const sent: unknown[] = [];
+  const reports: unknown[] = [];
   const propose = async (command: unknown): Promise<Committed> => {
     sent.push(command);
     if (command === 'bad')

@@ -138,9 +138,11 @@ test.serial(
       cluster: { ...quick, store: 'memory' },
     });
     // The writes stay open until the load ends. Had the run waited for them first, they would have failed.
-    const [ctrlC, load] = [new AbortController(), new EventEmitter()];
+    const ctrlC = new AbortController();
+    const load = new EventEmitter();
     const relieved = once(load, 'relieved');
-    let [calls, hasBegun] = [0, false];
+    let calls = 0;
+    let hasBegun = false;
     const propose = Reflect.get(Cluster.prototype, 'propose');
     t.teardown(() => void (Cluster.prototype.propose = propose));
     Cluster.prototype.propose = async function (...args) {

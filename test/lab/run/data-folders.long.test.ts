@@ -65,7 +65,8 @@ const kinds: Readonly<Record<string, (cluster: ClusterOptions) => CellOptions[]>
 
 for (const [kind, cellsOf] of Object.entries(kinds)) {
   test.serial(`${kind} start from copies of the prepared data, which stays unchanged`, async (t) => {
-    const [options, warnings] = [optionsIn(t), watchWarnings(t)];
+    const options = optionsIn(t);
+    const warnings = watchWarnings(t);
     await prepare(options);
     // A store on another disk.
     const elsewhere = join(options.dataDir, '..', 'disk');
@@ -100,7 +101,8 @@ const obstacles: Readonly<
 
 for (const [reason, arrange] of Object.entries(obstacles)) {
   test.serial(`clusters start empty, with one warning: ${reason}`, async (t) => {
-    const [options, warnings] = [optionsIn(t), watchWarnings(t)];
+    const options = optionsIn(t);
+    const warnings = watchWarnings(t);
     await using _ = (await arrange(options)) ?? null;
     const cell = { elections: 1, fault: 'start', cluster: options } as const;
     await runExperiment('bench', [cell, cell]);
@@ -113,7 +115,8 @@ for (const [reason, arrange] of Object.entries(obstacles)) {
 }
 
 test.serial('cases that cannot load the prepared snapshot start empty, with a warning', async (t) => {
-  const [options, warnings] = [optionsIn(t), watchWarnings(t)];
+  const options = optionsIn(t);
+  const warnings = watchWarnings(t);
   const other = join(options.dataDir, '..', 'other.mjs');
   writeFileSync(other, 'export default class { apply() {} snapshot() { return 0; } restore() {} }');
   await prepare({ ...options, stateMachine: other });

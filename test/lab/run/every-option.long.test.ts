@@ -109,7 +109,9 @@ test.serial('stress runs with `keep`, and warns of it and of its failed runs', a
   );
 });
 
-const [scriptDelay, caseDelay, diskDelay] = [fixedDelay(3), fixedDelay(6), fixedDelay(12)];
+const scriptDelay = fixedDelay(3);
+const caseDelay = fixedDelay(6);
+const diskDelay = fixedDelay(12);
 
 /** Makes its settings one by one, as a script would. Only the delay between regions conflicts with the case. */
 async function injectSettings(cluster: Cluster): Promise<void> {

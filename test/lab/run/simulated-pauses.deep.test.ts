@@ -66,10 +66,8 @@ for (const design of ['standard', 'etcd'] as const)
     });
 
 test.serial('a duration without a load leaves the seeded elections as they are', async (t) => {
-  const [brief, long] = [
-    await simulated({ elections: 5 }),
-    await simulated({ elections: 5, durationMs: 90_000 }),
-  ];
+  const brief = await simulated({ elections: 5 });
+  const long = await simulated({ elections: 5, durationMs: 90_000 });
   t.deepEqual(long.elections, brief.elections);
   t.like(long.stability, { durationMs: 90_000, falseElections: 0 });
 });

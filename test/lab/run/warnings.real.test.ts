@@ -58,10 +58,8 @@ test.serial('a case that cannot start warns with the reason', async (t) => {
 
 test.serial('failed and skipped runs warn once per reason, and measured runs do not', async (t) => {
   const warnings = watchWarnings(t);
-  const [skipped, failed] = [
-    { type: 'skipped', reason: 'no cgroup' },
-    { type: 'failed', reason: 'killed' },
-  ];
+  const skipped = { type: 'skipped', reason: 'no cgroup' };
+  const failed = { type: 'failed', reason: 'killed' };
   const runs = [null, skipped, skipped, failed].map((missing) => ({ missing }));
   await warningOfFailures(
     async () => ({ cells: [{ cell: { name: 'x' }, runs }] }) as unknown as lab.Result,

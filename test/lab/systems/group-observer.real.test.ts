@@ -20,7 +20,8 @@ test('a write that hangs at a dead leader blocks no later write, and is aborted'
 });
 
 test('a successor became leader between its last negative and first positive poll, whatever other members do', async (t) => {
-  let [asked, ledMs] = [0, 0];
+  let asked = 0;
+  let ledMs = 0;
   const leads = async (id: string): Promise<boolean> => {
     if (id === 'a') await never();
     asked += 1;
@@ -39,7 +40,9 @@ test('a successor became leader between its last negative and first positive pol
 test('a group has not settled while a member rejects writes, two members lead, or the leader changes during the wait', async (t) => {
   // Each attempt to settle starts with a write through a, and checks the leader before and after its wait.
   const attempts = [['ab'], ['a', 'b'], ['b', 'b']];
-  let [attempt, asked, refusals] = [-1, 0, 2];
+  let attempt = -1;
+  let asked = 0;
+  let refusals = 2;
   const watch = new GroupObserver({
     leads: async (id) => {
       t.true(refusals < 0);

@@ -9,7 +9,8 @@ const ids = ['n1', 'n2', 'n3'].map(asNodeId) as [NodeId, NodeId, NodeId];
 async function watched(steps: string): Promise<{ interruptions: number; leaders: string; polls: number }> {
   const loop = new FakeLoop();
   const leaders: string[] = [];
-  let [replies, polls] = ['', 0];
+  let replies = '';
+  let polls = 0;
   const leads = async (id: NodeId): Promise<boolean | null> => {
     polls += 1;
     const reply = replies[ids.indexOf(id)];

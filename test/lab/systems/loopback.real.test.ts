@@ -72,7 +72,8 @@ for (const [what, response, message] of [
 test('an aborted request rejects with the reason and closes its connection', async (t) => {
   const server = createServer();
   const { post } = await serve(t, server);
-  const [caller, reason] = [new AbortController(), new Error('no longer needed')];
+  const caller = new AbortController();
+  const reason = new Error('no longer needed');
   const rejected = t.throwsAsync(post({}, caller.signal), { is: reason });
   const [socket] = (await once(server, 'connection')) as [Socket];
   const closed = new Promise((resolve) => socket.resume().once('close', resolve));

@@ -9,7 +9,8 @@ const ids = ['n1', 'n2', 'n3'];
  * `restart` concern n1.
  */
 async function lossesIn(steps: string): Promise<number> {
-  let [replies, pid] = ['', 1];
+  let replies = '';
+  let pid = 1;
   const leads = async (id: string): Promise<boolean> => {
     if (replies[ids.indexOf(id)] === '-') throw new Error('No reply');
     return replies[ids.indexOf(id)] === 'y';

@@ -41,7 +41,8 @@ async function run(
   env: NodeJS.ProcessEnv = {},
   signal?: string,
 ): Promise<Outcome> {
-  const [folder, json] = [folderFor(t), `${folderFor(t)}/result.json`];
+  const folder = folderFor(t);
+  const json = `${folderFor(t)}/result.json`;
   const args = [main, command, '--nodes', '3', '--json', json, ...line.split(' ')];
   const child = spawn(process.execPath, args, {
     env: { ...process.env, ...env, TMPDIR: folder },

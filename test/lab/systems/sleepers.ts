@@ -15,7 +15,8 @@ const sleepers: System = {
     const read = (file: string): string => readFileSync(`${folder}/${file}`, 'utf8');
     const statOf = (id: string): string[] =>
       readFileSync(`/proc/${Number(read(id))}/stat`, 'utf8').split(' ');
-    let [hangs, wasStopped] = [0, false];
+    let hangs = 0;
+    let wasStopped = false;
     return {
       // A member that took writes while it is suspended would count as missed by the load.
       async write(id, signal) {

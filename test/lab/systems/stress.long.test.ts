@@ -47,7 +47,8 @@ withCgroups("a quota holds from a member's start, and covers its child process",
   });
   t.regex(output, /\/electorate-\d+-\d+-\d+/u);
   const run = (await readResult(json)).cells[1]?.runs[0];
-  const [durationMs, busy] = [Number(run?.durationMs), run?.system?.members[0]];
+  const durationMs = Number(run?.durationMs);
+  const busy = run?.system?.members[0];
   t.true(Number(busy?.cpuMs) > 0 && Number(busy?.cpuMs) < 0.1 * durationMs);
   t.true(Number(busy?.throttledMs) > 0 && Number(busy?.throttledMs) <= durationMs);
 });

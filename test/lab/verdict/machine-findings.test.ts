@@ -34,7 +34,8 @@ for (const [source, options, counts] of [
   ['router', { linkLoss: 0.1 }, true],
 ] as const)
   test(`regression: stalls of the ${source} with ${JSON.stringify(options)} ${counts ? 'are a finding above a fifth of the elections' : 'are no finding'}`, (t) => {
-    const [few, many] = [stalledBy(source, 4, options), stalledBy(source, 5, options)];
+    const few = stalledBy(source, 4, options);
+    const many = stalledBy(source, 5, options);
     t.deepEqual([typesOf(few), typesOf(many)], [[], counts ? ['machineStalls'] : []]);
     t.is(many.cells[0]?.summary.stalled, 5);
     t.regex(renderText(reportOf(few)), /^Election latency/u);

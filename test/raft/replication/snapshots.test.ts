@@ -54,7 +54,8 @@ test('§5 compaction discards the entries that a snapshot covers, except the new
 });
 
 test('§4.1 the configuration of the base is the last one at or below it, and no later one', (t) => {
-  const [later, other] = [members(['n1']), members(['n1', 'n2'])];
+  const later = members(['n1']);
+  const other = members(['n1', 'n2']);
   const entries = [
     command(1, 1),
     configurationEntry(1, 2, other),

@@ -32,7 +32,8 @@ for (const size of [2, 3]) {
       const warnings = collectWarnings(t);
       await using group = await Group.create();
       const members = Object.fromEntries(Object.entries(group.members).slice(0, size));
-      const [dataDir, copy] = [join(group.path, 'a'), join(group.path, 'copy')];
+      const dataDir = join(group.path, 'a');
+      const copy = join(group.path, 'copy');
       const run = async (): Promise<void> => {
         const replica = await group.start('a', { members });
         await replica.propose({ set: 'x', to: 1 });

@@ -43,7 +43,9 @@ export async function startPrometheus(
   minutes: readonly Scrape[],
 ): Promise<AsyncDisposable & { query(expression: string, minute: number): Promise<Sample[]> }> {
   const firstSeconds = 1_700_006_400;
-  const [recorded, data, config] = [join(folder, 'scrapes'), join(folder, 'data'), join(folder, 'config')];
+  const recorded = join(folder, 'scrapes');
+  const data = join(folder, 'data');
+  const config = join(folder, 'config');
   const lines = minutes.flatMap((scrape, minute) =>
     [...scrape].map(([series, value]) => `${series} ${value} ${firstSeconds + 60 * minute}\n`),
   );

@@ -12,7 +12,8 @@ const cli = fileURLToPath(new URL('../../../src/cli/main.js', import.meta.url));
 
 test.serial('regression: a job that has thrown is reported, and changes no probe or exit code', async (t) => {
   await using group = await Group.create(steady);
-  const [address, monitorAt] = [group.members['a'] ?? '', `127.0.0.1:${(await freePorts(1))[0]}`];
+  const address = group.members['a'] ?? '';
+  const monitorAt = `127.0.0.1:${(await freePorts(1))[0]}`;
   const replica = await group.start('a', { members: { a: address }, monitorAt });
   const watch = new Watch(replica);
   const reaches = async (state: string, isRunning: boolean): Promise<void> => {

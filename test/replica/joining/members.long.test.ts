@@ -146,7 +146,8 @@ test('changeMembers polls a new replica until the signal aborts, or for 10 s wit
 
 test('restarted members reject an old copy however often it starts, and accept the newest directory', async (t) => {
   await using group = await formed();
-  const [copy, ofLowerTerm] = [join(group.path, 'copy'), join(group.path, 'lower')];
+  const copy = join(group.path, 'copy');
+  const ofLowerTerm = join(group.path, 'lower');
   await group.stopAll();
   for (const to of [copy, ofLowerTerm]) await cp(join(group.path, 'a'), to, { recursive: true });
   // Both are needed for each write, so b sees a in a later term.

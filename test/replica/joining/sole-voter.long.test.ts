@@ -39,7 +39,8 @@ test.serial(
     const first = await group.start('a', { members: { a: own } });
     const { term } = await first.propose({ set: 'x', to: 1 });
     await first.stop();
-    const [a, b] = [asNodeId('a'), asNodeId('b')];
+    const a = asNodeId('a');
+    const b = asNodeId('b');
     const configuration = { voters: [a, b], oldVoters: [a], learners: [] };
     const self = { group: 'g', id: b, address, store: 'of b', credentials: null };
     const other = new Network(

@@ -38,7 +38,8 @@ test('a copy of a stopped replica and an instant image recover whole, and a slow
   };
 
   const first = await start();
-  const [early, instant] = [await write(first, 10), await write(first, 10)];
+  const early = await write(first, 10);
+  const instant = await write(first, 10);
   await first.stop();
   const stopped = imageOf(dataDir);
   const compacting = async (): Promise<Image> => {
@@ -47,7 +48,8 @@ test('a copy of a stopped replica and an instant image recover whole, and a slow
     await replica.stop();
     return imageOf(dataDir);
   };
-  const [compacted, compactedAgain] = [await compacting(), await compacting()];
+  const compacted = await compacting();
+  const compactedAgain = await compacting();
 
   t.is(await recoveredKeys(stopped), 20);
   t.is(await recoveredKeys(instant), 20);

@@ -92,7 +92,8 @@ test.serial(
   'a certificate is checked and renewed in real time under fake timers, and may come from another realm',
   async (t) => {
     await using group = await Group.create(steady);
-    const [first, next] = [await own('a', 30), await own('a', 90)];
+    const first = await own('a', 30);
+    const next = await own('a', 90);
     const key = runInNewContext('Uint8Array.from(bytes)', { bytes: Buffer.from(first.key) }) as Uint8Array;
     const results = [{ ...first, key }];
     const events = new EventEmitter();

@@ -182,7 +182,8 @@ test.serial('a recovery from a backup is quiet', async (t) => {
 });
 
 test.serial('replacing the CA and all certificates is quiet', async (t) => {
-  const [old, next] = [await makeAuthority('g', 100), await makeAuthority('g', 100)];
+  const old = await makeAuthority('g', 100);
+  const next = await makeAuthority('g', 100);
   const issuedBy = (issuer: typeof old, ca: string) => async (id: string) => ({
     tls: { ...(await makeCredentials(issuer, { group: 'g', id, days: 90 })), ca },
   });
@@ -195,7 +196,8 @@ test.serial('replacing the CA and all certificates is quiet', async (t) => {
 test.serial("a cluster's restarts, membership changes and restored backup are quiet", async (t) => {
   const warnings = collectWarnings(t);
   await using folder = await temporaryFolder();
-  const [dataDir, backup] = [join(folder.path, 'data'), join(folder.path, 'backup')];
+  const dataDir = join(folder.path, 'data');
+  const backup = join(folder.path, 'backup');
   const options = { ...quick, store: 'disk', dataDir } as const;
   {
     await using cluster = await Cluster.start(options);

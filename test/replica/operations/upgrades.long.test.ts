@@ -62,7 +62,8 @@ test.serial(
       deploy(group, 'c', 'careless'),
       deploy(group, 'b', 'new'),
     ]);
-    const [atA, atC] = [new Watch(a), new Watch(c)];
+    const atA = new Watch(a);
+    const atC = new Watch(c);
     await c.propose('add');
     await makeLeader(group, a);
     const { index } = await a.propose('remove');

@@ -14,7 +14,8 @@ import { Processes, type Place } from '../processes.js';
 
 const program = fileURLToPath(new URL('../../child-programs/service.js', import.meta.url));
 const { ids } = Processes;
-const [firstAuthority, secondAuthority] = [await makeAuthority('g', 400), await makeAuthority('g', 400)];
+const firstAuthority = await makeAuthority('g', 400);
+const secondAuthority = await makeAuthority('g', 400);
 const winter = { release: 1, electionTimeoutMs: 1_000, authority: firstAuthority, days: 100 };
 const spring = { release: 2, electionTimeoutMs: 600, authority: firstAuthority, days: 200 };
 const summer = { release: 3, electionTimeoutMs: 800, authority: secondAuthority, days: 300 };

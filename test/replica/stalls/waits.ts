@@ -48,7 +48,8 @@ interface Wait {
   run(scene: Scene): Promise<unknown>;
 }
 
-const [a, b] = [asNodeId('a'), asNodeId('b')];
+const a = asNodeId('a');
+const b = asNodeId('b');
 const { signal } = new AbortController();
 const ignore = (): void => {};
 const never = (): Promise<never> => new Promise(ignore);

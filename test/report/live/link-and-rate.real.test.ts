@@ -20,7 +20,8 @@ for (const [what, inject, cuts] of [
 ] as const) {
   test(`regression: healing a delay during ${what} logs no further cut`, async (t) => {
     await using cluster = await Cluster.start({ engine: 'simulation', seed: 1, nodes: 3 });
-    const [events, lines]: [ClusterEvent[], string[]] = [[], []];
+    const events: ClusterEvent[] = [];
+    const lines: string[] = [];
     cluster.subscribe((event) => void events.push(event));
     const stop = logEvents(cluster, (line) => lines.push(line));
     const delay = await cluster.setLink('*', '*', { delay: { type: 'fixed', ms: 5 } });

@@ -110,7 +110,8 @@ inBrowser.serial(
 
 inBrowser.serial('dragging between nodes cuts a link, and drawing a loop around nodes partitions them', (t) =>
   withPage(t, {}, async (page, cluster) => {
-    const [from, to] = [await middleOf(page, 'n1'), await middleOf(page, 'n3')];
+    const from = await middleOf(page, 'n1');
+    const to = await middleOf(page, 'n3');
     await page.mouse.move(...from);
     await page.mouse.down();
     await page.mouse.move(...to, { steps: 5 });
@@ -222,7 +223,8 @@ inBrowser.serial('a simulated cluster runs at one twentieth speed and accepts fa
 /** Generates one minute of timeline events for this many nodes, with a change of leader. */
 function minuteOf(nodes: number, minute: number): TimelineEvent[] {
   const nameOf = (at: number): string => `n${(at % nodes) + 1}`;
-  const [lost, leader] = [nameOf(minute), nameOf(minute + 1)];
+  const lost = nameOf(minute);
+  const leader = nameOf(minute + 1);
   const startMs = minute * 60_000;
   const moments: TimelineEvent[] = [];
   for (let atMs = startMs; atMs < startMs + 60_000; atMs += 200) {
@@ -257,7 +259,8 @@ inBrowser.serial('a recording shows all its contents, from its first event', asy
   await using shown = await openPage(pathToFileURL(file).href, { offline: true });
   const { page, errors } = shown;
   t.is(await page.locator('#told li').count(), minutes);
-  const [first, fourth] = [page.locator('#told button').last(), page.locator('#told button').nth(-4)];
+  const first = page.locator('#told button').last();
+  const fourth = page.locator('#told button').nth(-4);
   await fourth.click();
   await page.waitForSelector('.node.leader[data-node=n5]');
   await first.click();

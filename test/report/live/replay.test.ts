@@ -39,7 +39,8 @@ for (const [detectionMs, campaignMs] of [
   [60_000, 3],
 ] as const) {
   test(`regression: detection of ${detectionMs} ms and a campaign of ${campaignMs} ms replay in about 20 s`, (t) => {
-    const [lostMs, readyMs] = [100, 100 + detectionMs + campaignMs];
+    const lostMs = 100;
+    const readyMs = 100 + detectionMs + campaignMs;
     const timeline = timelineOf(
       { atMs: lostMs + detectionMs, node: 'n1', change: { role: 'candidate' } },
       {

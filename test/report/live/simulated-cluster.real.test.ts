@@ -35,7 +35,8 @@ test('a pending call does not make a paced cluster run ahead of real time', asyn
 
 test.serial('a paced cluster does not catch up after a pause of the process', async (t) => {
   await using cluster = await startWith(options, { speed: 1 });
-  const [clock, startMs] = [clockOf(cluster), performance.now()];
+  const clock = clockOf(cluster);
+  const startMs = performance.now();
   const beforeMs = clock.nowMs();
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 400);
   await delay(50);

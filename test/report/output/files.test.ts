@@ -7,7 +7,8 @@ import { folderOf } from '../../cli/support.js';
 
 testRequiring('posix')('a symlink is kept, and its target is written', async (t) => {
   const folder = await folderOf(t);
-  const [file, link] = [join(folder, 'a.json'), join(folder, 'link')];
+  const file = join(folder, 'a.json');
+  const link = join(folder, 'link');
   await writeFile(file, 'one', { mode: 0o600 });
   await symlink('a.json', link);
   await writeDocument(link, () => ['two']);

@@ -19,7 +19,9 @@ test('a partial result never overwrites the result of another run, and a run rem
         (JSON.parse(readFileSync(join(folder.path, name), 'utf8')) as Result).version,
       ]),
     );
-  const [first, second, third] = [open(), open(), open()];
+  const first = open();
+  const second = open();
+  const third = open();
   for (const [file, name] of [
     [first, 'first'],
     [second, 'second'],

@@ -25,7 +25,8 @@ async function filesIn(folder: string): Promise<Record<string, string>> {
 }
 
 test.serial('writeReport writes the files of the command, and resolves with its text', async (t) => {
-  const [ofCommand, ofScript] = [await folderOf(t), await folderOf(t)];
+  const ofCommand = await folderOf(t);
+  const ofScript = await folderOf(t);
   const { html, svg, csv, json } = pathsIn(ofCommand);
   await writeReport(result, { json });
   const { stdout } = await inProcess(['report', json, '--report', html, '--svg', svg, '--csv', csv]);
@@ -67,7 +68,8 @@ test('an incomplete result replaces no earlier output, even with force', async (
 
 test('a wrong argument is refused before anything is written', async (t) => {
   const folder = await folderOf(t);
-  const [paths, foreign] = [pathsIn(folder), join(folder, 'notes.csv')];
+  const paths = pathsIn(folder);
+  const foreign = join(folder, 'notes.csv');
   await writeFile(foreign, 'mine');
   for (const [options, message] of [
     [paths.html, /object of options/u],
@@ -98,7 +100,8 @@ testRequiring('/dev/full')('a failed write rejects after the other files have be
 
 test('a file: URL is a path, and any other URL is refused', async (t) => {
   const folder = await folderOf(t);
-  const [csv, json] = [join(folder, 'a b.csv'), join(folder, 'a b.json')];
+  const csv = join(folder, 'a b.csv');
+  const json = join(folder, 'a b.json');
   await writeReport(result, { csv: pathToFileURL(csv), json: pathToFileURL(json).href });
   t.deepEqual((await readdir(folder)).toSorted(), ['a b.csv', 'a b.json']);
   for (const html of [new URL('data:,a'), 'file:///a%2Fb'])

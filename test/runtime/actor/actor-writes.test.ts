@@ -37,7 +37,9 @@ test.serial(
   'messages before a write are sent immediately and those after it wait for the flush, each group as one batch',
   async (t) => {
     const store = new HeldStore();
-    const [first, second, third] = [voteReply(), voteRequest(), heartbeat()];
+    const first = voteReply();
+    const second = voteRequest();
+    const third = heartbeat();
     const core = scripted(({ type }) =>
       type === 'message' ? [send(first), send(second), persist, send(third)] : [],
     );

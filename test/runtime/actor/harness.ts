@@ -96,7 +96,9 @@ interface Ports {
 }
 
 function prepare(changes: Partial<NodeInit>): { init: NodeInit; ports: Ports } {
-  const [raft, control, event] = [new MessageChannel(), new MessageChannel(), new MessageChannel()];
+  const raft = new MessageChannel();
+  const control = new MessageChannel();
+  const event = new MessageChannel();
   const request = new MessageChannel();
   const init: NodeInit = {
     ...nodeSettings(),

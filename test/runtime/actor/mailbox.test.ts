@@ -106,7 +106,8 @@ for (const timer of ['quorumCheck', 'vote'] as const) {
   test(`a ${timer} expiry is handled after contacts that arrived later, but before later votes`, (t) => {
     const deposing: Mail = { ...expiry, expiry: { ...expiry.expiry, timer } };
     const mailbox = new Mailbox({ control: 10, data: 10 }, { size: 4 }, standardRules);
-    const [late, bulk] = [message(appendReply()), message(append(2))];
+    const late = message(appendReply());
+    const bulk = message(append(2));
     for (const mail of [deposing, message(voteRequest()), late, bulk]) mailbox.offer(mail);
     t.deepEqual(takeAll(mailbox), [late, bulk, deposing, message(voteRequest())]);
     t.like(mailbox.counts, { control: 0, data: 0 });

@@ -14,7 +14,8 @@ function windowsLoop(): FakeLoop {
 
 /** Measures on a loop whose sleeps take these times, repeated as often as needed. */
 async function measured(sleepsMs: readonly number[]): Promise<{ ms: number | null; tookMs: number }> {
-  let [nowMs, count] = [0, 0];
+  let nowMs = 0;
+  let count = 0;
   const loop: EventLoop = {
     nowMs: () => nowMs,
     after(_, run) {

@@ -134,7 +134,8 @@ test('a caller that awaits each call keeps its place beside a flood', async (t) 
 
 test('an aborted call leaves the queue without being started, and frees its place', async (t) => {
   const { call, finish, started } = client();
-  const [aborted, kept] = [new AbortController(), new AbortController()];
+  const aborted = new AbortController();
+  const kept = new AbortController();
   for (const name of 'ab') void call(name);
   const waiting = call('x', maxLaneBytes, aborted.signal);
   void call('c', 0, kept.signal);

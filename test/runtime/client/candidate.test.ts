@@ -35,7 +35,9 @@ async function withPendingCommand(t: ExecutionContext, localId: string | null, o
   t.teardown(() => nodes.close());
   const arrivals = new EventEmitter();
   for (const node of ['a', 'b'].map(asNodeId)) {
-    const [control, requests, events] = [new MessageChannel(), new MessageChannel(), new MessageChannel()];
+    const control = new MessageChannel();
+    const requests = new MessageChannel();
+    const events = new MessageChannel();
     const enqueue = (mail: Extract<Mail, { type: 'propose' }>): null => {
       for (const { requestId, proposal } of mail.requests)
         arrivals.emit('proposal', {

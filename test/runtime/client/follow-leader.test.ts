@@ -15,7 +15,9 @@ import { Nodes } from '../../../src/runtime/client/nodes.js';
 import type { Reply } from '../../../src/runtime/actor/node-requests.js';
 import { SteppedLoop } from '../actor/stepped-loop.js';
 
-const [a, b, c] = [asNodeId('a'), asNodeId('b'), asNodeId('c')];
+const a = asNodeId('a');
+const b = asNodeId('b');
+const c = asNodeId('c');
 const changed = { type: 'membersChanged' } as const;
 const places = Object.fromEntries([a, b, c].map((id) => [id, { address: id, store: id }]));
 const configuration = { voters: [a, b, c], oldVoters: null, learners: [], places };
@@ -40,7 +42,9 @@ function stubbed(t: ExecutionContext) {
   const arrivals = new EventEmitter();
   const queue = on(arrivals, 'request');
   for (const node of [a, b, c]) {
-    const [control, requests, events] = [new MessageChannel(), new MessageChannel(), new MessageChannel()];
+    const control = new MessageChannel();
+    const requests = new MessageChannel();
+    const events = new MessageChannel();
     const enqueue = ({ type, requestId }: { type: string; requestId: number }): null => {
       arrivals.emit('request', { node, type, reply: (reply: Reply) => stub.reply(requestId, reply) });
       return null;

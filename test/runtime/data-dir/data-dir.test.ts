@@ -190,7 +190,8 @@ test('a flipped bit in the identity file is refused or harmless, and a rewritten
   const path = join(folder, 'electorate.json');
   await openDataDir(folder, members);
   recordReplica(folder, { lives: 7 });
-  const [bytes, expected] = [await readFile(path), findIdentity(folder)];
+  const bytes = await readFile(path);
+  const expected = findIdentity(folder);
   for (let at = 0; at < bytes.length; at += byteStep) {
     await writeFile(path, flipped(bytes, at, 1));
     try {

@@ -15,7 +15,8 @@ const source = new URL('../../../src/runtime/data-dir/data-dir.js', import.meta.
 
 test('after kill -9, the next start removes the orphaned directory but not that of a running process', async (t) => {
   await using parent = await temporaryFolder();
-  const [killed, living] = [await owner('data', parent.path), await owner('data', parent.path)];
+  const killed = await owner('data', parent.path);
+  const living = await owner('data', parent.path);
   await writeFile(join(killed.folder, 'store'), 'something');
   await mkdir(join(parent.path, 'electorate-mine'));
   await killed.kill();
@@ -43,7 +44,8 @@ testRequiring('posix')(
   'only directories of running processes are listed, and no symlinks to them',
   async (t) => {
     await using parent = await temporaryFolder();
-    const [killed, living] = [await owner('host', parent.path), await owner('host', parent.path)];
+    const killed = await owner('host', parent.path);
+    const living = await owner('host', parent.path);
     const other = await owner('data', parent.path);
     await symlink(living.folder, `${living.folder}again`);
     await killed.kill();

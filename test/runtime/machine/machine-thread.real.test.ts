@@ -21,7 +21,8 @@ const entry: Entry = {
 test('a state machine keeps its memory when a snapshot is taken of it', async (t) => {
   const machine = realMachine(t, module);
   await machine.apply([entry, entry]);
-  const [first, second] = [await snapshotOf(machine), await snapshotOf(machine)];
+  const first = await snapshotOf(machine);
+  const second = await snapshotOf(machine);
   t.deepEqual(await machine.apply([entry]), ['3']);
 
   for (const parts of [first, second]) {

@@ -49,11 +49,13 @@ const withoutExtended = ({ outcomes, ...message }: Message): Message =>
   outcomes === undefined ? message : { ...message, outcomes: { asked: outcomes.asked, told: outcomes.told } };
 
 test('results that are not strict JSON are compared, but match the error of an earlier release', (t) => {
-  const [ours, theirs] = [writeResult({ n: 1n }), writeResult({ n: 2n })];
+  const ours = writeResult({ n: 1n });
+  const theirs = writeResult({ n: 2n });
   t.is(talk(having([ours]), having([theirs])).length, 2);
   t.deepEqual(talk(having([ours]), having([ours])), []);
 
-  const [current, earlier] = [having([ours]), having([{ error: 'Expected `value.n` to be JSON, got 1n' }])];
+  const current = having([ours]);
+  const earlier = having([{ error: 'Expected `value.n` to be JSON, got 1n' }]);
   for (let round = 0; round < 3; round += 1) {
     t.is(earlier.compare(withoutExtended(current.addTo(heartbeat))), null);
     t.is(current.compare(withoutExtended(earlier.addTo(answer))), null);
@@ -63,7 +65,8 @@ test('results that are not strict JSON are compared, but match the error of an e
 
 test('after more entries than are retained, both nodes report the diverging entry once; until then idle heartbeats carry nothing', (t) => {
   const many = Array.from({ length: 300_000 }, (_, at) => String(at));
-  const [a, b] = [having(many), having(many)];
+  const a = having(many);
+  const b = having(many);
   t.deepEqual(talk(a, b), []);
   t.is(a.addTo(heartbeat), heartbeat);
   const found = [300_001, 300_002].flatMap((index) => {

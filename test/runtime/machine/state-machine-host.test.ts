@@ -84,7 +84,8 @@ test('without a state machine commands are answered, and a snapshot is not empty
 });
 
 test('a snapshot with state machine data is refused by a node without a state machine, and vice versa', async (t) => {
-  const [some, none] = [new StateMachineHost(new List()), new StateMachineHost(null)];
+  const some = new StateMachineHost(new List());
+  const none = new StateMachineHost(null);
   await t.throwsAsync(none.restore(await snapshotOf(some)));
   await t.throwsAsync(some.restore(await snapshotOf(none)));
 });
@@ -127,7 +128,8 @@ class SlowList implements StateMachine<string, number, null, string[]> {
 }
 
 test('async methods are awaited in order, and a rejection is treated like a thrown error', async (t) => {
-  const [host, copy] = [new StateMachineHost(new SlowList()), new StateMachineHost(new SlowList())];
+  const host = new StateMachineHost(new SlowList());
+  const copy = new StateMachineHost(new SlowList());
   const results = await host.apply(['a', '', 'b'].map((item, at) => command(at + 1, 1, item)));
   t.like(results, ['1', { error: 'Nothing to add' }, '2']);
   await copy.restore(await snapshotOf(host));
@@ -162,7 +164,9 @@ const failingAt = (stack: string): StateMachineHost =>
   });
 
 test('snapshots are equal although the stacks of an error differ, and a retry still gets its code', async (t) => {
-  const [here, there, restored] = [failingAt('/here'), failingAt('/there'), failingAt('/never')];
+  const here = failingAt('/here');
+  const there = failingAt('/there');
+  const restored = failingAt('/never');
   t.like(await here.apply(retried(1)), [null, { stack: '/here' }, { stack: '/here' }]);
   await there.apply(retried(1));
   t.deepEqual(await snapshotOf(here), await snapshotOf(there));

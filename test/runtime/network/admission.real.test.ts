@@ -34,7 +34,8 @@ function isConnectedAt(end: End, port: number): boolean {
 
 test('rule 6: when a name passes to another store, the old store loses both directions and its ports', async (t) => {
   const [one, two, three] = await freePorts(3);
-  const [before, after] = [withStore(1, [one, two], 'old'), withStore(5, [one, three], 'new')];
+  const before = withStore(1, [one, two], 'old');
+  const after = withStore(5, [one, three], 'new');
   await using a = await new End('a', one, before).open();
   await using old = await new End('b', two, before, { store: 'old' }).open();
   await a.until(() => a.isConnectedTo('b'));

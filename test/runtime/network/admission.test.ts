@@ -34,7 +34,8 @@ const recovered = (term: number, configuration: Configuration): Configuration =>
   ...configuration,
   generation: { number: 1, term: asTerm(term), survivor: asNodeId('a'), leftOut: [] },
 });
-const [ab, abc] = [configurationOf(['a1', 'b1']), configurationOf(['a1', 'b1', 'c1'])];
+const ab = configurationOf(['a1', 'b1']);
+const abc = configurationOf(['a1', 'b1', 'c1']);
 
 for (const [folder, isAdded, configuration, group] of [
   ['an empty folder', true, members([]), ab],

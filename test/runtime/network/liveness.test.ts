@@ -40,7 +40,8 @@ class Connection {
 }
 
 test('a client pings a current peer twice a second, and an older peer at every tick', (t) => {
-  const [current, older] = [new Connection('client'), new Connection('client', olderPeerPings)];
+  const current = new Connection('client');
+  const older = new Connection('client', olderPeerPings);
   current.receive(40, 9);
   older.receive(40, 3);
   t.deepEqual(current.sentMs, [125, 625, 1125]);
@@ -113,7 +114,8 @@ test('all connections of a thread share one timer', (t) => {
 });
 
 test('an unused bulk connection gets a ping every four seconds, and both ends keep it open', (t) => {
-  const [client, server] = [new Connection('client', bulkPings), new Connection('server', bulkPings)];
+  const client = new Connection('client', bulkPings);
+  const server = new Connection('server', bulkPings);
   client.receive(0, 1);
   for (const end of [client, server, client, server]) {
     end.receive(40, 1);

@@ -163,7 +163,8 @@ const name = { id: 'a', group: 'g' };
 const fresh = async () => await makeCredentials(await makeAuthority('g', 1), { ...name, days: 1 });
 
 test('after the CA changes, an open connection stays up and new connections need the new CA', async (t) => {
-  const [before, after] = [await fresh(), await fresh()];
+  const before = await fresh();
+  const after = await fresh();
   const keyring = new Keyring(before, () => []);
   const server = makeServer(keyring, () => {}, null, 600_000).on('request', (request, response) =>
     response.end(JSON.stringify(certifiedName(request))),
@@ -175,7 +176,8 @@ test('after the CA changes, an open connection stays up and new connections need
   await once(server, 'secureConnection');
 
   keyring.current = after;
-  const [called, patient] = [{ ...name, address: `${host}:${port}` }, { timeoutMs: 30_000 }];
+  const called = { ...name, address: `${host}:${port}` };
+  const patient = { timeoutMs: 30_000 };
   t.deepEqual(await fetchPeerInfo(called, keyring, patient), name);
   t.like(await fetchPeerInfo(called, { ...before, ca: after.ca }, patient), { reason: 'untrusted' });
   standing.write('GET / HTTP/1.0\r\n\r\n');

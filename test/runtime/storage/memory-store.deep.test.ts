@@ -19,7 +19,8 @@ for (const [name, valueBytes] of [
   ['more than the gap after the journal holds', 5_000_000],
 ] as const) {
   test(`regression: a large snapshot is copied in pieces, with writes between them: ${name}`, async (t) => {
-    const [journal, node] = [createJournal(), owner];
+    const journal = createJournal();
+    const node = owner;
     const store = openMemoryStore(journal, node);
     let index = 0;
     const append = (): Promise<void> => {
@@ -30,7 +31,8 @@ for (const [name, valueBytes] of [
     // Later rounds reuse the room before the journal.
     for (let round = 1; round <= 4; round += 1) {
       await append();
-      const [base, data] = [baseAt(index, 1), Buffer.alloc(3_000_000, `round ${round}`)];
+      const base = baseAt(index, 1);
+      const data = Buffer.alloc(3_000_000, `round ${round}`);
       const snapshot = { ...base, bytes: data.length };
       let isSaved = false;
       const saving = store

@@ -49,7 +49,8 @@ test('of several concurrent opens one succeeds, and its lock survives the others
 
 testRequiring('posix')('a thread holds its store under every path, until it is terminated', async (t) => {
   await using folder = await temporaryFolder();
-  const [path, alias] = [join(folder.path, 'store'), join(folder.path, 'alias')];
+  const path = join(folder.path, 'store');
+  const alias = join(folder.path, 'alias');
   await mkdir(path);
   await symlink(path, alias);
   const script = `const { parentPort } = require('node:worker_threads');

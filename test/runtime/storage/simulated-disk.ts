@@ -104,7 +104,8 @@ export class SimulatedDisk {
   }
 
   #step(): void {
-    const [fault, step] = [this.#fault, this.#steps];
+    const fault = this.#fault;
+    const step = this.#steps;
     this.#steps += 1;
     if (fault !== null && (fault.kind === 'kill' ? step >= fault.step : step === fault.step))
       throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });

@@ -71,7 +71,8 @@ test('a crash while a new snapshot is written leaves the previous one', (t) => {
 testRequiring('posix')(
   'a fault at any step of saving, then a power loss, leaves the old or the new snapshot',
   (t) => {
-    const [path, copy] = [pathFor(t), pathFor(t)];
+    const path = pathFor(t);
+    const copy = pathFor(t);
     const save = (index: number): void => {
       const file = open(path);
       file.append(large.subarray(0, 200));

@@ -17,7 +17,8 @@ export function differenceOf(a: unknown, b: unknown, path: string, isOrdered: bo
   const textOf = (value: unknown): string => canonical(value, isOrdered, []);
   if (textOf(a) === textOf(b)) return null;
   const whole = { path, values: [a, b] } as const;
-  let [left, right] = [fieldsOf(a), fieldsOf(b)];
+  let left = fieldsOf(a);
+  let right = fieldsOf(b);
   // The length ends the descent into a cycle.
   if (left === null || right === null || path.length > 10 * maxValueDepth) return whole;
   if (!isOrdered && Array.isArray(a) && Array.isArray(b)) {

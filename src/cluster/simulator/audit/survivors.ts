@@ -9,7 +9,8 @@ export interface Survivor {
   readonly index: number | null;
 }
 
-const [minSurvivors, maxSurvivors] = [2, 12];
+const minSurvivors = 2;
+const maxSurvivors = 12;
 /** Survivors are added until their snapshots reach this total size. */
 const maxBytes = 1_000_000;
 

@@ -106,7 +106,8 @@ function watchSignals(): () => void {
   const timeout = (delayMs: number): AbortSignal => {
     latestNodeTimer = null;
     const signal = realTimeout(delayMs);
-    const [timers, timer] = [owner.getStore(), latestNodeTimer];
+    const timers = owner.getStore();
+    const timer = latestNodeTimer;
     if (timers === undefined || timer === null) return signal;
     const realListen = signal.addEventListener.bind(signal);
     const listen = (...values: Parameters<typeof realListen>): void => {
@@ -141,7 +142,8 @@ function containWhenDue(timer: Timer, timers: Timers): void {
 /** Between two adjacent immediates, Node.js runs only the ticks and microtasks that the first one has caused. */
 async function fireContained(timer: Timer): Promise<void> {
   startContaining();
-  const [before, after] = [realImmediate(), realImmediate()];
+  const before = realImmediate();
+  const after = realImmediate();
   await before;
   if (isOver(timer)) return;
   const { exitCode } = process;

@@ -135,9 +135,11 @@ export class Trial {
     const wasQueried = this.#lastQuery !== null;
     this.#lastQuery = json;
 
-    const [second, twin] = [await ask(original), await ask(past)];
+    const second = await ask(original);
+    const twin = await ask(past);
     await ask(past);
-    const [repeated, unequal] = [outcomeDifference(answer, second), outcomeDifference(answer, twin)];
+    const repeated = outcomeDifference(answer, second);
+    const unequal = outcomeDifference(answer, twin);
     // If every answer is new, the query reports something like memory usage, which it may.
     if (repeated !== null) return unequal === null ? { kind: 'query', ...repeated } : null;
     if (unequal !== null) return this.#nondeterministic(unequal);
@@ -256,7 +258,8 @@ export class Trial {
 
   #compareTwins(step: Step): Finding | null {
     const { original, past, future } = this.#probes;
-    const [first, second] = [difference(original, past), difference(past, future)];
+    const first = difference(original, past);
+    const second = difference(past, future);
     const found = first ?? second;
     if (found === null) return null;
     if (first !== null && second !== null && isCounting(first, second))

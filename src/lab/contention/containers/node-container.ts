@@ -139,7 +139,8 @@ export class NodeContainer implements AsyncDisposable {
     if (this.isSuspended) return void (await passed(forMs, signal));
     this.isSuspended = true;
     await this.#suspender.suspend();
-    const [fromMs, wasUp] = [sharedNowMs(), this.#pid !== null];
+    const fromMs = sharedNowMs();
+    const wasUp = this.#pid !== null;
     await passed(forMs, signal);
     if (wasUp || this.#pid !== null) this.#record('suspended', wasUp ? fromMs : this.#startedMs);
     this.#suspender.resume();

@@ -173,7 +173,8 @@ export function injectFault(
       }
       return null;
     case 'star': {
-      const [hub, leader] = [world.nodes[fault.node], world.leader()];
+      const hub = world.nodes[fault.node];
+      const leader = world.leader();
       for (const from of world.nodes) {
         for (const to of world.nodes)
           world.setLink(from.id, to.id, {

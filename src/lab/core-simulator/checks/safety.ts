@@ -343,7 +343,8 @@ export class SafetyChecker {
   /** Checks that a node's state machine has applied the committed entries in order, each exactly once. */
   #checkMachine({ id, machine }: SimulatedNode): void {
     for (let at = this.#machines.length; at <= machine.index; at += 1) {
-      const [before, entry] = [this.#machines[at - 1], this.committed[at - 1]];
+      const before = this.#machines[at - 1];
+      const entry = this.committed[at - 1];
       if (before === undefined || entry === undefined)
         return fail('applied', `${id} applied ${at} before it was committed`);
       const after = applyEntry(before, entry);

@@ -36,7 +36,8 @@ export class MemberTimes implements Disposable {
       const now = pid === null ? null : timesOfTree(pid);
       if (pid === null || now === null) continue;
       const last = this.#last.get(id);
-      const [before, total] = [last?.pid === pid ? last : none, this.#totals.get(id) ?? none];
+      const before = last?.pid === pid ? last : none;
+      const total = this.#totals.get(id) ?? none;
       // The times of a tree fall when a process leaves it.
       const sum = (name: keyof TreeTimes): number =>
         (total[name] ?? 0) + Math.max(0, (now[name] ?? 0) - (before[name] ?? 0));

@@ -97,7 +97,8 @@ export async function observe(loaded: LoadedGroup, leader: NodeId): Promise<Obse
   await pause(endMs - sharedNowMs(), signal).catch(unlessInterrupted);
 
   const untilMs = sharedNowMs();
-  const [used, commandQuota] = [times.take(), withheld().cpuQuota];
+  const used = times.take();
+  const commandQuota = withheld().cpuQuota;
   const leaderships = watch.leaderships(untilMs);
   // A benchmark judges only its trials.
   const lastPauses = new LastPauses(

@@ -8,8 +8,12 @@ const batchMs = 4;
 /** Events that are older than this many ms of real time on arrival show that the cluster's clock has fallen behind. */
 const maxBehindMs = 1000;
 
-/** How long a replay takes, how much of that the campaign gets at least, and the margin at each end, in real ms. */
-const [replayMs, minCampaignMs, marginMs] = [20_000, 6000, 750];
+/** How long a replay takes, in real ms. */
+const replayMs = 20_000;
+/** The campaign gets at least this much of a replay. */
+const minCampaignMs = 6000;
+/** The margin at each end of a replay. */
+const marginMs = 750;
 
 /** A part of the timeline that plays at one speed. */
 export type Segment = { readonly fromMs: number; readonly untilMs: number; readonly speed: number };

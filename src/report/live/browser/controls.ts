@@ -62,7 +62,8 @@ export function showControls(): void {
       .filter((verb) => verb.to === to && allowedMethods.has(verb.call('', '')[0]))
       .map(({ key, name, about }) => buttonMarkup(key, name, about));
   const others = [...marked].filter((other) => other !== id);
-  const [toNode, toCluster] = [buttonsFor(view?.state), buttonsFor('cluster')];
+  const toNode = buttonsFor(view?.state);
+  const toCluster = buttonsFor('cluster');
   if (view !== undefined)
     toNode.push(
       buttonMarkup('m', 'mark', 'mark the node, then cut its link to another node or partition it'),

@@ -25,12 +25,14 @@ const trailMs = 450;
 /** Places the nodes on a ring, clockwise from the top. */
 function layoutNodes({ nodes }: ClusterView, width: number, height: number): NodePosition[] {
   const ids = Object.keys(nodes).toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  const [centreX, centreY] = [width / 2, height / 2];
+  const centreX = width / 2;
+  const centreY = height / 2;
   const circumference = Math.PI * Math.min(width, height) * 0.8;
   const radius = Math.max(13, Math.min(width < 500 ? 27 : 36, circumference / ids.length / 2.6));
   return ids.map((id, at) => {
     const angle = (2 * Math.PI * at) / ids.length - Math.PI / 2;
-    const [x, y] = [Math.cos(angle) * (centreX - radius - 32), Math.sin(angle) * (centreY - radius - 30)];
+    const x = Math.cos(angle) * (centreX - radius - 32);
+    const y = Math.sin(angle) * (centreY - radius - 30);
     return { id, radius, x: Math.round(centreX + x), y: Math.round(centreY + y) };
   });
 }
@@ -127,7 +129,8 @@ function betweenNodes(
   const { atMs, speed } = options;
   const at = new Map(places.map((place) => [place.id, place]));
   const line = (kind: string, from: string, to: string, share = 1, opacity = 1): string => {
-    const [a, b] = [at.get(from), at.get(to)];
+    const a = at.get(from);
+    const b = at.get(to);
     if (a === undefined || b === undefined) return '';
     const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
     // Interpolates between the edges of the two circles, not their centers.
@@ -135,7 +138,8 @@ function betweenNodes(
       const part = (a.radius + 7 + ms * (length - a.radius - b.radius - 14)) / length;
       return [(a.x + part * (b.x - a.x)).toFixed(1), (a.y + part * (b.y - a.y)).toFixed(1)];
     };
-    const [[x1, y1], [x2, y2]] = [along(0), along(share)];
+    const [x1, y1] = along(0);
+    const [x2, y2] = along(share);
     const head = ['link', 'flow', 'broken'].includes(kind) ? '' : `<circle cx="${x2}" cy="${y2}" r="4"/>`;
     return `<g class="${escapeMarkup(kind)}" opacity="${opacity.toFixed(2)}"><line x1="${x1}" y1="${y1}" x2="${x2}" y2="${y2}"/>${head}</g>`;
   };
@@ -211,7 +215,8 @@ function timerMarkup(
 
 /** Draws a disk write as a progress bar. */
 function writeMarkup(place: NodePosition, share: number): string {
-  const [x, y] = [place.x + place.radius * 0.75, place.y - place.radius * 0.75];
+  const x = place.x + place.radius * 0.75;
+  const y = place.y - place.radius * 0.75;
   return `<g class="disk" transform="translate(${x.toFixed(1)} ${y.toFixed(1)})"><rect width="22" height="8"/><rect class="done" width="${(22 * share).toFixed(1)}" height="8"/></g>`;
 }
 

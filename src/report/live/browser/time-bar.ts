@@ -24,7 +24,8 @@ export function drawTimeBar(
     if (leader !== spans.at(-1)?.leader) spans.push({ leader, sinceMs: atMs });
   }
   const bands = spans.map(({ leader, sinceMs }, at) => {
-    const [left, right] = [x(sinceMs), x(spans[at + 1]?.sinceMs ?? untilMs)];
+    const left = x(sinceMs);
+    const right = x(spans[at + 1]?.sinceMs ?? untilMs);
     // Leaderless periods are short but matter most, so draw them at least 3 pixels wide.
     const size = leader === null ? Math.max(3, right - left) : right - left;
     const label = leader ?? 'no leader';
@@ -47,7 +48,8 @@ function writesMarkup(acknowledged: readonly number[], x: (ms: number) => number
   const outages = acknowledged.slice(1).flatMap((ms, at) => {
     const sinceMs = acknowledged[at] ?? ms;
     if (ms - sinceMs < minOutageMs) return [];
-    const [left, right] = [x(sinceMs), x(ms)];
+    const left = x(sinceMs);
+    const right = x(ms);
     const label = right - left > 190 ? `writes unavailable for ${Math.round(ms - sinceMs)} ms` : '';
     return `<path class="outage" d="M${left.toFixed(1)} 48H${right.toFixed(1)}"/><text x="${(left + 4).toFixed(1)}" y="64">${label}</text>`;
   });

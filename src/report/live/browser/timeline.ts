@@ -178,7 +178,8 @@ export class ClusterTimeline {
 
   /** Evicts older replication events from periods with a leader, which are the bulk, and then the oldest. */
   #evict(): void {
-    const [events, views] = [this.events.splice(0), this.#views.splice(0)];
+    const events = this.events.splice(0);
+    const views = this.#views.splice(0);
     const kept = events.flatMap((event, at) => {
       const isRecent = at > events.length - this.#maxEvents / 2;
       return isRecent || !isReplicationEvent(event) || views[at]?.leader === null ? [at] : [];
@@ -203,7 +204,8 @@ const replicationFields: ReadonlySet<string> = new Set(['atMs', 'node', 'wroteMs
 
 /** Counts the items at or before `atMs` by binary search. The items must be sorted by time. */
 function countUpTo<T>(items: readonly T[], atMs: number, timeOf: (item: T) => number): number {
-  let [from, to] = [0, items.length];
+  let from = 0;
+  let to = items.length;
   while (from < to) {
     const middle = (from + to) >> 1;
     if (timeOf(items[middle] as T) <= atMs) from = middle + 1;

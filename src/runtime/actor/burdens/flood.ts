@@ -67,6 +67,7 @@ export function createFlood(
 }
 
 function createBurst(envelope: Omit<Envelope, 'term'>, perLane: number): readonly Message[] {
-  const [control, data] = [staleReply(envelope, 0), staleReply(envelope, 1)];
+  const control = staleReply(envelope, 0);
+  const data = staleReply(envelope, 1);
   return Array.from({ length: 2 * perLane }, (_, at) => (at < perLane ? control : data));
 }

@@ -20,7 +20,10 @@ type Complete<Type extends Message['type']> = Record<
   Pick<Message, 'type'>;
 
 /** The first element of a packed message. */
-const [append, appendReply, request, reply] = [0, 1, 2, 3];
+const append = 0;
+const appendReply = 1;
+const request = 2;
+const reply = 3;
 
 // prettier-ignore
 export function pack(sent: Sent): Sent | readonly unknown[] {

@@ -107,7 +107,8 @@ export class SendWindow {
   /** Adds the peer's unreported drops to its last admitted message. Without one, they wait for a later call. */
   #attachDrops(peer: PeerQuotas, admitted: Delivery[]): void {
     const at = admitted.findLastIndex(({ message }) => message[this.#peerField] === peer.id);
-    const [carrier, { dropped }] = [admitted[at], peer];
+    const carrier = admitted[at];
+    const { dropped } = peer;
     if (carrier === undefined || dropped === null) return;
     addDropsOf(carrier.message, dropped);
     const message: FlatMessage & Tally = { ...carrier.message, dropped };

@@ -46,7 +46,8 @@ export function checkCredentials(
   const certificate = read('cert', (text) => new X509Certificate(text));
   const key = read('key', (text) => createPrivateKey(text));
   if (!certificate.checkPrivateKey(key)) {
-    const [ofCert, ofKey] = [optionOf('cert'), optionOf('key')];
+    const ofCert = optionOf('cert');
+    const ofKey = optionOf('key');
     const rule =
       ofCert === ofKey ? 'to have its private key in the same folder' : `to be the key of \`${ofCert}\``;
     refuseOption(ofKey, 'the key of a different certificate', rule);

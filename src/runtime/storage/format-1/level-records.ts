@@ -82,7 +82,8 @@ export async function replaceContent(level: ClassicLevel, content: StoreContent 
   const keys = await level.keys().all();
   // LevelDB would read an array of operations after this thread might have been terminated. It copies those of a
   // chained batch at once.
-  let [batch, bytes] = [level.batch(), 0];
+  let batch = level.batch();
+  let bytes = 0;
   for (const key of keys) batch.del(key);
   for (const [key, value] of content === null ? [] : recordsOf(content)) {
     if (bytes >= segmentBytes) {

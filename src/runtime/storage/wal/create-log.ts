@@ -63,7 +63,8 @@ export function removeLog(path: string): void {
 
 /** Splits entries into runs of about one batch each, because a whole log may not fit into one string. */
 export function* inBatches(entries: readonly Entry[]): Generator<readonly Entry[]> {
-  let [from, bytes] = [0, 0];
+  let from = 0;
+  let bytes = 0;
   for (const [at, entry] of entries.entries()) {
     bytes += bytesOf(entry);
     if (bytes < maxBatchBytes && at < entries.length - 1) continue;

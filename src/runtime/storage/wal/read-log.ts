@@ -121,7 +121,7 @@ function readLiveSegments(
   const base = last.after.base?.position ?? startOfLog;
   const runs: Entry[][] = [];
   const segments: SegmentInfo[] = [];
-  for (let [segment, removedFrom] = [last, Infinity]; ;) {
+  for (let segment = last, removedFrom = Infinity; ;) {
     const below = removedFrom;
     runs.push(segment.entries.filter(({ index }) => index > base.index && index < below));
     removedFrom = Math.min(removedFrom, segment.truncatedFrom);

@@ -39,7 +39,8 @@ export function readSegment(path: string, number: number): ParsedSegment {
   if (!isSummary(before)) throw segmentLost(path, number, 'does not start with a valid summary');
 
   const entries: Entry[] = [];
-  let [after, truncatedFrom] = [before, Infinity];
+  let after = before;
+  let truncatedFrom = Infinity;
   let lastRecord: ParsedSegment['lastRecord'] = 'summary';
   for (const json of payloads.slice(1)) {
     lastRecord = json === closedJson ? 'closed' : json === continuedJson ? 'continued' : 'write';

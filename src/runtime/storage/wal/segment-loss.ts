@@ -19,7 +19,8 @@ export function lossCheckOf(file: number, path: string): () => string | null {
 
 function compare(file: number, path: string): 'same' | 'other' | 'missing' | 'unknown' {
   try {
-    const [named, open] = [statSync(path, { bigint: true }).ino, fstatSync(file, { bigint: true }).ino];
+    const named = statSync(path, { bigint: true }).ino;
+    const open = fstatSync(file, { bigint: true }).ino;
     if (named === 0n || open === 0n) return 'unknown';
     return named === open ? 'same' : 'other';
   } catch (error) {

@@ -59,7 +59,8 @@ export interface Segment {
 export function decodeSegment(bytes: Buffer): Segment {
   const salt = bytes.length < saltBytes ? 0 : bytes.readUInt32LE(0);
   const payloads: string[] = [];
-  let [lastAt, end] = [saltBytes, saltBytes];
+  let lastAt = saltBytes;
+  let end = saltBytes;
   for (let next = endOfRecord(bytes, end, salt); next !== null; next = endOfRecord(bytes, end, salt)) {
     payloads.push(bytes.toString('utf8', end + headerBytes, next));
     [lastAt, end] = [end, next];

@@ -21,7 +21,8 @@ export class PortChannels {
   /** Opens a channel between two nodes, unless they already have one. */
   open(a: End, b: End): void {
     if (this.#gates.has(keyOf(a.id, b.id))) return;
-    const [there, back] = [this.#createGate(a.id, b.id), this.#createGate(b.id, a.id)];
+    const there = this.#createGate(a.id, b.id);
+    const back = this.#createGate(b.id, a.id);
     const { port1, port2 } = this.#platform.createChannel();
     a.join({ peer: b.id, incarnation: b.incarnation, outgoing: there, incoming: back, port: port1 });
     b.join({ peer: a.id, incarnation: a.incarnation, outgoing: back, incoming: there, port: port2 });

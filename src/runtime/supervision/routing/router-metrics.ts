@@ -86,7 +86,9 @@ export class RouterMeter {
    * @param liveDirect The number of messages that the running incarnations have sent over direct channels.
    */
   read(delayed: number, liveDirect: number): RouterMetrics {
-    const [maxDepth, arrived, maxLagMs] = [this.#maxDepth, this.#arrived, this.#maxLagMs];
+    const maxDepth = this.#maxDepth;
+    const arrived = this.#arrived;
+    const maxLagMs = this.#maxLagMs;
     const lagMs = arrived === 0 ? 0 : this.#lagSumMs / arrived;
     this.#maxDepth = 0;
     this.#arrived = 0;

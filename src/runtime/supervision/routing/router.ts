@@ -305,7 +305,8 @@ export class Router<
    * it.
    */
   #rewirePair(a: NodeId, b: NodeId): void {
-    const [first, second] = [this.#connected.get(a), this.#connected.get(b)];
+    const first = this.#connected.get(a);
+    const second = this.#connected.get(b);
     const isClear = isPerfect(this.#policyOf(a, b)) && isPerfect(this.#policyOf(b, a));
     if (first !== undefined && second !== undefined && isClear) this.#channels.open(first, second);
     else

@@ -112,8 +112,10 @@ class WarmUpNode {
     this.id = settings.id;
     this.incarnation = settings.incarnation;
     this.store = settings.store;
-    const [raft, control] = [new MessageChannel(), new MessageChannel()];
-    const [requests, events] = [new MessageChannel(), new MessageChannel()];
+    const raft = new MessageChannel();
+    const control = new MessageChannel();
+    const requests = new MessageChannel();
+    const events = new MessageChannel();
     this.#port = raft.port1;
     this.#requestPort = requests.port1;
     this.#calls = callsTo<NodeControl>(control.port1);

@@ -86,7 +86,8 @@ for (const isEnabled of [true, false]) {
 }
 
 test('cgroup v2: a parent that has processes or lacks the controller is passed over', (t) => {
-  const [crowded, lacking] = [new Machine(), new Machine()];
+  const crowded = new Machine();
+  const lacking = new Machine();
   crowded.spawn(slice);
   lacking.folders.write(control(root), '-cpu');
   for (const { own, folders } of [crowded, lacking]) t.is(parentFor('cpu', own, folders), root);
@@ -108,7 +109,8 @@ test('cgroup v2: of two runs at once, the last to end disables the controller', 
 test('cgroup v2: a run that starts while another ends gets the controller, and restores it', async (t) => {
   const { folders, own } = new Machine();
   const before = folders.describe();
-  const [ending, starting] = [join(slice, 'electorate-1'), join(slice, 'electorate-2')];
+  const ending = join(slice, 'electorate-1');
+  const starting = join(slice, 'electorate-2');
   for (const folder of [ending, starting]) folders.make(folder);
   enableCpu(ending, folders);
   let ended: Promise<void> | null = null;

@@ -44,7 +44,8 @@ function holdIn(refuses: ReadonlySet<keyof CgroupFolders>): {
 }
 
 test('a cgroup that cannot be removed is reported', async (t) => {
-  const [own, mine] = [{ version: 1, folder: root, mount: root } as const, join(root, 'mine')];
+  const own = { version: 1, folder: root, mount: root } as const;
+  const mine = join(root, 'mine');
   const kernel = new FakeKernel(1);
   new TemporaryCgroup(own, mine, kernel).admit(9);
   kernel.stuck.add(9);

@@ -29,11 +29,14 @@ const minGapMs = 60;
 
 /** Samples the descendants of this process. A pause lasts for as long as `findPaused` keeps returning its name. */
 function samplePauses(teardown: Scene['teardown'], findPaused: (pids: number[]) => string[]): Pause[] {
-  const [pauses, open] = [[] as Pause[], new Map<string, Pause>()];
-  let [pids, ticks] = [[] as number[], 0];
+  const pauses = [] as Pause[];
+  const open = new Map<string, Pause>();
+  let pids = [] as number[];
+  let ticks = 0;
   const timer = setInterval(() => {
     if (ticks++ % 10 === 0) pids = treeOf(process.pid);
-    const [paused, nowMs] = [findPaused(pids), sharedNowMs()];
+    const paused = findPaused(pids);
+    const nowMs = sharedNowMs();
     for (const node of open.keys()) if (!paused.includes(node)) open.delete(node);
     for (const node of paused) {
       const pause = open.get(node) ?? { node, fromMs: nowMs, untilMs: nowMs };
@@ -55,7 +58,9 @@ export function stoppedProcesses({ teardown }: Pick<Scene, 'teardown'>): Pause[]
 export const occupiedCpus: PauseMeter = ({ teardown }) => {
   execFileSync('chrt', ['--reset-on-fork', '--fifo', '--pid', '2', `${process.pid}`]);
   teardown(() => execFileSync('chrt', ['--other', '--pid', '0', `${process.pid}`]));
-  const [state, cpu, realtimePriority] = [0, 36, 37];
+  const state = 0;
+  const cpu = 36;
+  const realtimePriority = 37;
   return samplePauses(teardown, (pids) => {
     const busy = pids.map(statOf).filter((stat) => stat[state] === 'R' && stat[realtimePriority] === '1');
     return new Set(busy.map((stat) => stat[cpu])).size === availableParallelism() ? [''] : [];

@@ -28,7 +28,8 @@ export const situations: Record<
 export function reportedPauses(cluster: Cluster): Pause[] {
   const pauses: Pause[] = [];
   cluster.subscribe((event) => {
-    const [node, { atMs }] = [String(event.node), event];
+    const node = String(event.node);
+    const { atMs } = event;
     if (event.type === 'stalled' && event.burdenMs > 0)
       pauses.push({ node, fromMs: atMs - event.burdenMs, untilMs: atMs });
     if (event.type !== 'diskStalled' && event.type !== 'faultHealed') return;

@@ -16,7 +16,9 @@ import { testRequiring } from '../../../support/requirements.js';
 import * as meters from './meters.js';
 import { lengthOf, overlapMs, reportedPauses, situations, type Pause } from './pauses.js';
 
-const [forMs, everyMs, periods] = [100, 400, 5];
+const forMs = 100;
+const everyMs = 400;
+const periods = 5;
 const reported: meters.PauseMeter = ({ cluster }) => reportedPauses(cluster);
 
 /** Each periodic load with its meter, and its pauses per period. `simulated.deep.test.ts` has more targets. */
@@ -99,7 +101,8 @@ for (const [text, [meter, perPeriod]] of Object.entries(periodic))
 for (const [text, [meter, figure, min, max]] of Object.entries(steady))
   withLoad(text).serial(`${text} keeps its ${figure}`, async (t) => {
     await inEachSituation(t, text, meter, async (situation, read) => {
-      const [fromMs, samples] = [sharedNowMs(), [await read()]];
+      const fromMs = sharedNowMs();
+      const samples = [await read()];
       while (sharedNowMs() < fromMs + periods * everyMs) samples.push(await setTimeout(10).then(read));
       const value =
         figure === 'level'

@@ -6,7 +6,8 @@ import { readContention } from '../../../../src/lab/contention/contentions.js';
 import { startContention } from '../../../../src/lab/contention/start-contention.js';
 import { lengthOf, overlapMs, reportedPauses, situations } from './pauses.js';
 
-const [periods, everyMs] = [20, 1000];
+const periods = 20;
+const everyMs = 1000;
 const nodeCounts = { leader: 1, follower: 1, 'current-leader': 1, 'n1:n3': 2, all: 3 };
 /** A node notices a stall from its first missed tick, so it may report a block as this much shorter. */
 const toleranceMs = 16;

@@ -228,13 +228,16 @@ for (const [what, followerRate, backdateHeartbeats] of [
     const clockRates = new Map([[asNodeId('n2'), followerRate]]);
     const world = createWorld({ seed: 6, nodes: 3, core, clockRates, linkDelay: fixedDelay(1) }, told);
     world.run(20_000);
-    const [leader, voter] = [leaderOf(world), world.node(asNodeId('n2'))];
+    const leader = leaderOf(world);
+    const voter = world.node(asNodeId('n2'));
     world.stall(voter.id, 600);
     world.run(300);
     world.propose(leader.id, 'x');
     world.stall(leader.id, 5000);
     world.run(300.5);
-    const [from, to, term] = [voter.id, asNodeId('n3'), asTerm(9)];
+    const from = voter.id;
+    const to = asNodeId('n3');
+    const term = asTerm(9);
     const round = { incarnation: 1, counter: 1 };
     const message = {
       type: 'voteReply',

@@ -96,7 +96,8 @@ function loggedWrite(post: Post, log: Log): SystemGroup['write'] {
   };
   return async (id, signal) => {
     signal.throwIfAborted();
-    const [fromMs, write] = [nowMs(), numberOf(signal)];
+    const fromMs = nowMs();
+    const write = numberOf(signal);
     if (switches.costlyWrite === 'after an await') await Promise.resolve();
     if (switches.costlyWrite !== undefined) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 15);
     let isOk = false;

@@ -64,7 +64,8 @@ function startOfStress(truth: Truth): Span {
 
 function boundsOf(election: Election, led: Entry<'led'>, truth: Truth): Bound[] {
   const { atMs, outageMs } = election;
-  const [electedMs, resolutionMs] = [Number(election.electedMs), Number(election.resolutionMs)];
+  const electedMs = Number(election.electedMs);
+  const resolutionMs = Number(election.resolutionMs);
   // A winner that never said no may have taken over just before the fault, when the old leader had stalled.
   const deposed = truth.all('deposed').find(({ term }) => term === led.term);
   const deniedUntilMs = resolutionMs < electedMs ? led.atMs : (deposed?.atMs ?? Infinity);

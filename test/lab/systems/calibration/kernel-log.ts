@@ -12,8 +12,10 @@ interface Step {
   readonly kills: number;
 }
 
-/** The bit of SIGKILL among the pending signals, and the kernel's flags `PF_EXITING` and `PF_SIGNALED`. */
-const [sigkillBit, exitFlags] = [0x100, 0x404];
+/** The bit of SIGKILL among the pending signals. */
+const sigkillBit = 0x100;
+/** The kernel's flags `PF_EXITING` and `PF_SIGNALED`. */
+const exitFlags = 0x404;
 
 /** Reads from construction until disposal. */
 export class KernelLog implements Disposable {
@@ -59,7 +61,8 @@ export class KernelLog implements Disposable {
   }
 
   #readMembers(): void {
-    const [now, killedBefore] = [{ atMs: nowMs(), isPaused: false }, this.#killed.size];
+    const now = { atMs: nowMs(), isPaused: false };
+    const killedBefore = this.#killed.size;
     for (const pid of this.#members) {
       const state = stateOf(pid);
       now.isPaused ||= state === 'paused';

@@ -17,7 +17,10 @@ const log = logTo(settings.logFile);
 /** The newest term that this member has seen, and the term in which it believes that it leads. */
 let term = 0;
 let ledTerm: number | null = null;
-let [renewals, missedRenewals, tickedMs, followerWrites] = [0, 0, 0, 0];
+let renewals = 0;
+let missedRenewals = 0;
+let tickedMs = 0;
+let followerWrites = 0;
 
 log({ type: 'started', id });
 process.on('exit', () => log({ type: 'exited', id }));

@@ -51,7 +51,8 @@ test('only a few slices are on their way, and queries wait until most have arriv
 
 test('a cancelled call releases its result without fetching the rest', async (t) => {
   const { held, fetcher, requests, hold } = connected();
-  const [result, end] = [hold('x'.repeat(20 * sliceBytes)), new AbortController()];
+  const result = hold('x'.repeat(20 * sliceBytes));
+  const end = new AbortController();
   const fetching = fetcher.fetch(result, { ...call, signal: end.signal });
   end.abort();
   t.is(await fetching, 'abandoned');

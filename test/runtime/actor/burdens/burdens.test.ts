@@ -123,7 +123,8 @@ test('an injected load replaces one of the same kind and keeps other kinds; null
   t.true(poured.length > 0);
   burdens.set(null);
   t.is(loop.waiting, 0);
-  const [hogs, floods] = [blocked.length, poured.length];
+  const hogs = blocked.length;
+  const floods = poured.length;
   loop.advance(1000);
   t.deepEqual([blocked.length, poured.length], [hogs, floods]);
 });

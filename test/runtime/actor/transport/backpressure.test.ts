@@ -13,7 +13,8 @@ import type { Message } from '../../../../src/raft/messages.js';
 import { HeldStore, startLocal } from '../harness.js';
 import { append, appendReply, heartbeat, voteRequest } from '../messages.js';
 
-const [n1, n2] = [asNodeId('n1'), asNodeId('n2')];
+const n1 = asNodeId('n1');
+const n2 = asNodeId('n2');
 /** The quota of one sender is 10 messages in each lane. */
 const mailbox = { control: 80, data: 80 };
 
@@ -57,7 +58,8 @@ function routedLink(t: ExecutionContext): Link & { readonly init: NodeInit } {
 function directLink(t: ExecutionContext): Link {
   const { init, transport } = routedLink(t);
   const { port1, port2 } = new MessageChannel();
-  const [there, back] = [Gate.allocate(), Gate.allocate()];
+  const there = Gate.allocate();
+  const back = Gate.allocate();
   transport.join({ peer: n1, incarnation: 1, outgoing: there, incoming: back, port: port1 });
   const end = { peer: n2, incarnation: 1, outgoing: back, incoming: there, port: port2 };
   const far = new DirectChannel(end, { ...init, id: n1 });

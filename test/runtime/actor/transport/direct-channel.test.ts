@@ -15,7 +15,9 @@ test('messages that enter an open gate can leave it', (t) => {
 
 test('closing a gate returns the number of messages in flight, and lets none leave or enter', (t) => {
   const memory = Gate.allocate();
-  const [sender, receiver, supervisor] = [new Gate(memory), new Gate(memory), new Gate(memory)];
+  const sender = new Gate(memory);
+  const receiver = new Gate(memory);
+  const supervisor = new Gate(memory);
   for (let sent = 0; sent < 5; sent += 1) sender.enter();
   receiver.leave();
   t.is(supervisor.close(), 4);
@@ -38,8 +40,10 @@ test('a sealed gate lets the messages in flight leave, and none enter', (t) => {
 test('once a batch has been received, none of its messages counts as in flight', (t) => {
   const { port1, port2 } = new MessageChannel();
   t.teardown(() => port1.close());
-  const [n1, n2] = [asNodeId('n1'), asNodeId('n2')];
-  const [toN1, toN2] = [Gate.allocate(), Gate.allocate()];
+  const n1 = asNodeId('n1');
+  const n2 = asNodeId('n2');
+  const toN1 = Gate.allocate();
+  const toN2 = Gate.allocate();
   const init = { group: 'group', roster: [n1, n2], mailbox: { control: 16, data: 16 } };
   const open = (id: NodeId, end: Omit<ChannelEnd, 'incarnation'>): DirectChannel =>
     new DirectChannel({ ...end, incarnation: 1 }, { ...init, id } as unknown as NodeInit);

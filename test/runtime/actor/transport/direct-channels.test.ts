@@ -23,7 +23,8 @@ interface Bench {
 async function withLine(t: Parameters<typeof startLocal>[0]): Promise<Bench> {
   const node = await startLocal(t);
   const { port1, port2 } = new MessageChannel();
-  const [outgoing, incoming] = [Gate.allocate(), Gate.allocate()];
+  const outgoing = Gate.allocate();
+  const incoming = Gate.allocate();
   const gates = [new Gate(incoming), new Gate(outgoing)] as const;
   const heard: Message[] = [];
   port2.on('message', (packed: unknown) => {

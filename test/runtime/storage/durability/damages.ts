@@ -35,7 +35,8 @@ type Damage = (bytes: Buffer, dice: Dice, earlier: readonly Buffer[]) => Buffer 
 
 export const damages: Readonly<Record<string, Damage>> = {
   'a flipped bit'(bytes, dice) {
-    const [copy, at] = [Buffer.from(bytes.length === 0 ? [0] : bytes), offsetIn(bytes, dice)];
+    const copy = Buffer.from(bytes.length === 0 ? [0] : bytes);
+    const at = offsetIn(bytes, dice);
     copy.writeUInt8(copy.readUInt8(at) ^ dice.pick([1, 2, 4, 8, 16, 32, 64, 128]), at);
     return copy;
   },

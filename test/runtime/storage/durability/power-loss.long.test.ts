@@ -61,7 +61,8 @@ const overwrites = (text: string): string =>
 const flushes = (path: string): string => `10 fsync(3<${hex(path)}>) = 0`;
 
 test('a power loss keeps any of the sectors that were overwritten since the last flush', (t) => {
-  const [a, b] = ['a'.repeat(512), 'b'.repeat(512)];
+  const a = 'a'.repeat(512);
+  const b = 'b'.repeat(512);
   const calls = [...recorded, overwrites(a + a), flushes('/d/log'), flushes('/d'), overwrites(b + b)];
   t.deepEqual(outcomesOf('log', ...calls), [a + a, a + b, b + a, b + b]);
   t.deepEqual(outcomesOf('log', ...calls, flushes('/d/log')), [b + b]);
@@ -79,7 +80,8 @@ testRequiring('linux', 'strace').serial(
     t.timeout(300_000);
     const folder = await realpath(await mkdtemp(join(tmpdir(), 'electorate-power-loss-')));
     t.teardown(() => rm(folder, { recursive: true }));
-    const [dataDir, trace] = [join(folder, 'data'), join(folder, 'trace')];
+    const dataDir = join(folder, 'data');
+    const trace = join(folder, 'trace');
     const awaited = new Set(['event snapshotInstalled', 'change ends']);
     await liveAndDie('strace', [...tracing, '-o', trace, process.execPath, busy, dataDir], (line, kill) => {
       for (const start of awaited) if (line.startsWith(start)) awaited.delete(start);

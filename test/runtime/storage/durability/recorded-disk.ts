@@ -60,7 +60,8 @@ export class RecordedDisk {
     );
     const isRecorded = (path: string): boolean =>
       states.some((files) => {
-        const [recorded, bytes] = [files.get(path), found.get(path)];
+        const recorded = files.get(path);
+        const bytes = found.get(path);
         if (recorded === undefined || bytes === undefined) return recorded === bytes;
         return recorded.equals(bytes);
       });
@@ -95,7 +96,8 @@ function replay(calls: readonly Call[]): Folder {
   const flushing = new Map<string, () => void>();
   for (const call of calls) {
     const names = call.path === '' ? [] : call.path.split('/');
-    const [parent, found] = [find(names.slice(0, -1)), find(names)];
+    const parent = find(names.slice(0, -1));
+    const found = find(names);
     if (call.type === 'flushed') flushing.get(call.thread)?.();
     flushing.delete(call.thread);
     if (call.type === 'flush' && found !== undefined) {

@@ -16,7 +16,9 @@ async function traceOf(slowCall: string, script: string): Promise<string[]> {
   await using temporary = await temporaryFolder();
   // The trace names files by their real paths.
   const folder = await realpath(temporary.path);
-  const [dataDir, trace, sent] = [join(folder, 'data'), join(folder, 'trace'), join(folder, 'sent')];
+  const dataDir = join(folder, 'data');
+  const trace = join(folder, 'trace');
+  const sent = join(folder, 'sent');
   const paths = [join(dataDir, 'n1', logFolderName, segmentName(1)), join(dataDir, 'n1', 'LOCK'), sent];
   const program = `
     import { openSync, readFileSync } from 'node:fs';
@@ -86,7 +88,8 @@ for (const slowCall of ['pwrite64', 'fdatasync']) {
       );
       /** For each thread that wrote, the numbers of the locks that were held during its calls. 0 is no lock. */
       const locksOf = new Map<string, Set<number>>();
-      let [taken, held] = [0, 0];
+      let taken = 0;
+      let held = 0;
       for (const line of lines) {
         if (line.includes('F_WRLCK')) held = taken += 1;
         if (line.includes('F_UNLCK')) held = 0;

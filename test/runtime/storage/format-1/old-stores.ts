@@ -21,7 +21,8 @@ export async function oldStore(
   const path = join(freshFolder(t), 'n1');
   await using level = new ClassicLevel(path);
   await level.put('owner', storedValue('owner', JSON.stringify({ format: 2, ...owner })));
-  let [state, lastAt] = [nothing, 0];
+  let state = nothing;
+  let lastAt = 0;
   const starts: number[] = [];
   for (const written of batches) {
     const chained = level.batch();

@@ -155,10 +155,8 @@ test('after a failed write, the log accepts no other and is not marked as closed
 });
 
 test('resuming erases a torn write and the files of an interrupted rotation', (t) => {
-  const [log, batches] = [
-    emptyLog(t),
-    [...history(1), batch({ entries: [command(2, 1, 'v'.repeat(2000))] })],
-  ];
+  const log = emptyLog(t);
+  const batches = [...history(1), batch({ entries: [command(2, 1, 'v'.repeat(2000))] })];
   const torn = filesAfter(t, batches).get(segmentName(1))?.subarray(0, -100) ?? Buffer.alloc(0);
   putFiles(
     log.folder,
@@ -213,7 +211,8 @@ test('compaction deletes exactly the segments without a live entry, and keeps th
 });
 
 test('a segment with a live entry is kept when its last write is only a vote', (t) => {
-  const [log, batches] = [emptyLog(t), [...history(1), batch({ hardState: vote(2, 'n3') })]];
+  const log = emptyLog(t);
+  const batches = [...history(1), batch({ hardState: vote(2, 'n3') })];
   putFiles(log.folder, filesAfter(t, batches));
   const writer = resume(log, 1);
   writer.append(markRecord(1));

@@ -49,7 +49,8 @@ function logOf(payloads: readonly string[]): Files {
 }
 
 test('a log that is truncated or zeroed from any byte of its last records keeps the complete ones', (t) => {
-  const [log, batches] = [emptyLog(t), history(3)];
+  const log = emptyLog(t);
+  const batches = history(3);
   const files = filesAfter(t, batches, { isClosed: true });
   const bytes = segment(files, 1);
   const [summaryEnd = 0, ...ends] = endsOf(bytes);
@@ -61,7 +62,8 @@ test('a log that is truncated or zeroed from any byte of its last records keeps 
 });
 
 test('a segment that is cut within its summary is refused, because a crash cannot cause that', (t) => {
-  const [log, files] = [emptyLog(t), filesAfter(t, history(1))];
+  const log = emptyLog(t);
+  const files = filesAfter(t, history(1));
   const bytes = segment(files, 1);
   for (let at = 0; at < (endsOf(bytes)[0] ?? 0); at += byteStep) {
     const cut = replacing(files, 1, bytes.subarray(0, at));
@@ -70,7 +72,8 @@ test('a segment that is cut within its summary is refused, because a crash canno
 });
 
 test('a full segment that is cut at any byte is refused', (t) => {
-  const [log, files] = [emptyLog(t), filesAfter(t, history(3), { segmentBytes })];
+  const log = emptyLog(t);
+  const files = filesAfter(t, history(3), { segmentBytes });
   const bytes = segment(files, 1);
   for (let at = 0; at < decodeSegment(bytes).end; at += byteStep) {
     const cut = replacing(files, 1, bytes.subarray(0, at));
@@ -81,7 +84,8 @@ test('a full segment that is cut at any byte is refused', (t) => {
 for (const isClosed of [false, true]) {
   const where = isClosed ? 'anywhere in a closed log' : 'before the last write of a crashed log';
   test(`with a flipped bit ${where}, the log is refused and unchanged, or complete`, (t) => {
-    const [log, batches] = [emptyLog(t), history(4)];
+    const log = emptyLog(t);
+    const batches = history(4);
     const files = filesAfter(t, batches, { segmentBytes, isClosed });
     t.is(files.size, 2);
     for (const number of [1, 2]) {
@@ -102,7 +106,8 @@ for (const isClosed of [false, true]) {
 }
 
 test('a log without its first, middle, last or only segment is refused, and the error names it', (t) => {
-  const [log, files] = [emptyLog(t), filesAfter(t, history(6), { segmentBytes })];
+  const log = emptyLog(t);
+  const files = filesAfter(t, history(6), { segmentBytes });
   t.is(files.size, 3);
   for (const number of [1, 2, 3]) {
     const message = new RegExp(`0${number}\\.wal\` is missing`, 'u');
@@ -112,7 +117,8 @@ test('a log without its first, middle, last or only segment is refused, and the 
 });
 
 test('any obsolete segments may be missing, because a power loss can undo any of their deletions', (t) => {
-  const [log, batches] = [emptyLog(t), [...history(8), batch({ base: baseAt(6, 6) })]];
+  const log = emptyLog(t);
+  const batches = [...history(8), batch({ base: baseAt(6, 6) })];
   const files = filesAfter(t, batches, { segmentBytes });
   for (const deleted of [[], [1], [2], [3], [1, 2], [1, 3], [2, 3], [1, 2, 3]])
     t.deepEqual(stateOf(log, without(files, ...deleted)), resultOf(batches), `without ${deleted.join()}`);
@@ -125,9 +131,11 @@ test('any obsolete segments may be missing, because a power loss can undo any of
 });
 
 test('an obsolete segment may be damaged in any way, even the one before a segment without writes', (t) => {
-  const [log, batches] = [emptyLog(t), [...history(3), batch({ base: baseAt(3, 3) })]];
+  const log = emptyLog(t);
+  const batches = [...history(3), batch({ base: baseAt(3, 3) })];
   const written = filesAfter(t, [...batches, batch({ hardState: vote(3, 'n2') })], { segmentBytes: 1 });
-  const [last, newest] = [written.size, segment(written, written.size)];
+  const last = written.size;
+  const newest = segment(written, written.size);
   for (const files of [written, replacing(written, last, newest.subarray(0, endsOf(newest)[0]))]) {
     for (let number = 1; number < last; number += 1) {
       const bytes = segment(files, number);
@@ -140,7 +148,8 @@ test('an obsolete segment may be damaged in any way, even the one before a segme
 for (const isClosed of [true, false]) {
   const what = isClosed ? 'any write of a closed log' : 'any write of a killed process';
   test(`with the end file, a cut or zeroed segment that lacks ${what} is refused`, (t) => {
-    const [log, batches] = [emptyLog(t), history(3)];
+    const log = emptyLog(t);
+    const batches = history(3);
     const files = filesAfter(t, batches, { isClosed, hasEndFile: true });
     const bytes = segment(files, 1);
     const [, , , thirdEnd = 0] = endsOf(bytes);
@@ -201,7 +210,8 @@ test('only a recovery accepts a copy of a running log that its end file has over
 });
 
 test('a torn tail is reported with its file, offset and length, and a clean end is not', (t) => {
-  const [log, files] = [emptyLog(t), filesAfter(t, history(2))];
+  const log = emptyLog(t);
+  const files = filesAfter(t, history(2));
   stateOf(log, files);
   t.false('droppedTail' in readLog(log.path));
   const { lastAt, end } = decodeSegment(segment(files, 1));
@@ -211,23 +221,27 @@ test('a torn tail is reported with its file, offset and length, and a clean end 
 });
 
 test('regression: the length of a dropped tail leaves out the padding before it', (t) => {
-  const [log, files] = [emptyLog(t), filesAfter(t, history(2))];
+  const log = emptyLog(t);
+  const files = filesAfter(t, history(2));
   const junk = Buffer.concat([segment(files, 1), Buffer.alloc(100_000), Buffer.alloc(120, 'junk')]);
   stateOf(log, replacing(files, 1, junk));
   t.is(readLog(log.path).droppedTail?.bytes, 120);
 });
 
 test('a segment from a different history is refused', (t) => {
-  const [log, files] = [emptyLog(t), filesAfter(t, history(4), { segmentBytes })];
+  const log = emptyLog(t);
+  const files = filesAfter(t, history(4), { segmentBytes });
   const otherVotes = history(4).map((written, at) => ({ ...written, hardState: vote(at + 1, 'n3') }));
   const mixed = replacing(files, 1, segment(filesAfter(t, otherVotes, { segmentBytes }), 1));
   t.throws(() => stateOf(log, mixed), { code: 'storeLost', message: /does not continue/u });
 });
 
 test('after a crash within a rotation, the unused segment exposes damage to the last write', (t) => {
-  const [log, batches] = [emptyLog(t), history(3)];
+  const log = emptyLog(t);
+  const batches = history(3);
   const files = filesAfter(t, batches, { segmentBytes });
-  const [full, next] = [segment(files, 1), segment(files, 2)];
+  const full = segment(files, 1);
+  const next = segment(files, 2);
   const { lastAt: continuedAt } = decodeSegment(full);
   const crashed = replacing(files, 2, next.subarray(0, endsOf(next)[0]));
   for (let at = continuedAt; at <= full.length; at += byteStep)
@@ -237,7 +251,8 @@ test('after a crash within a rotation, the unused segment exposes damage to the 
 });
 
 test('files that are not segments are neither read nor marked for deletion', (t) => {
-  const [log, draft] = [emptyLog(t), `${segmentName(2)}.new`];
+  const log = emptyLog(t);
+  const draft = `${segmentName(2)}.new`;
   const others = ['.DS_Store', draft].map((name) => [name, Buffer.from('x')] as const);
   t.deepEqual(stateOf(log, new Map([...filesAfter(t, history(2)), ...others])), resultOf(history(2)));
   t.deepEqual(readLog(log.path).tail.leftovers, [draft]);
@@ -252,7 +267,8 @@ test('a value that equals a record of the log is only a value', (t) => {
     '\0\ud800',
   ];
   const entries = values.map((value, at) => command(at + 1, 1, JSON.parse(JSON.stringify(value))));
-  const [log, batches] = [emptyLog(t), entries.map((entry) => batch({ entries: [entry] }))];
+  const log = emptyLog(t);
+  const batches = entries.map((entry) => batch({ entries: [entry] }));
   t.deepEqual(stateOf(log, filesAfter(t, batches, { segmentBytes })), resultOf(batches));
   t.is(readLog(log.path).tail.summary.mark, 0);
 });

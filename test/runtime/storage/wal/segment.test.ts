@@ -41,7 +41,9 @@ test('records of any script are decoded, whatever number of zeros follows them',
 test('every flipped bit is damage before the last record, and a torn end within it', (t) => {
   const payloads = ['first', 'second', 'x'];
   const bytes = segmentOf(payloads);
-  const [firstAt, secondAt, lastAt] = [4, 21, 39];
+  const firstAt = 4;
+  const secondAt = 21;
+  const lastAt = 39;
   for (let at = firstAt; at < bytes.length; at += 1) {
     const kept = payloads.slice(0, Number(at >= secondAt) + Number(at >= lastAt));
     for (let mask = 1; mask < 256; mask *= 2) {

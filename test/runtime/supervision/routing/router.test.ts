@@ -9,7 +9,9 @@ import { asLogIndex, asNodeId, asTerm, type NodeId } from '../../../../src/raft/
 import type { Message } from '../../../../src/raft/messages.js';
 import { FakeLoop } from '../../actor/fake-loop.js';
 
-const [a, b, c] = [asNodeId('a'), asNodeId('b'), asNodeId('c')] as const;
+const a = asNodeId('a');
+const b = asNodeId('b');
+const c = asNodeId('c');
 
 class Bench {
   readonly clock = new FakeLoop();

@@ -108,7 +108,8 @@ test('a later thread uses the saved code, and a rejected cache changes only that
   const path = join(folder.path, 'node.js');
   await writeFile(path, `globalThis.result = require('node:path').join(__dirname, 'a'); // no line break`);
   await utimes(path, 1, 1);
-  const [cache, result] = [createCodeCache(), join(folder.path, 'a')];
+  const cache = createCodeCache();
+  const result = join(folder.path, 'a');
   t.deepEqual(await runOnThread(path, cache), { isWarm: false, result });
   t.deepEqual(await runOnThread(path, cache), { isWarm: true, result });
   await writeFile(path, `globalThis.result = 'another program';`);
@@ -118,7 +119,8 @@ test('a later thread uses the saved code, and a rejected cache changes only that
 
 test('regression: the saved code is not used for a changed file of the same length', async (t) => {
   await using folder = await temporaryFolder();
-  const [path, cache] = [join(folder.path, 'node.js'), createCodeCache()];
+  const path = join(folder.path, 'node.js');
+  const cache = createCodeCache();
   for (const result of [1, 2]) {
     await writeFile(path, `globalThis.result = ${result};`);
     await utimes(path, result, result);
@@ -128,7 +130,8 @@ test('regression: the saved code is not used for a changed file of the same leng
 
 test('the code of a stopped thread is saved too, but does not count as warm', async (t) => {
   await using folder = await temporaryFolder();
-  const [path, cache] = [join(folder.path, 'node.js'), createCodeCache()];
+  const path = join(folder.path, 'node.js');
+  const cache = createCodeCache();
   await writeFile(path, 'globalThis.result = 1;');
   await runOnThread(path, cache, 'stopped');
   t.true(cache.stopped.byteLength > cache.warm.byteLength);

@@ -220,7 +220,8 @@ function drawOther(random: RandomState, timeoutMs: number): Fault | MemberFault 
     const source = pick<Source>(random, ['empty', 'empty', 'removed', 'foreign']);
     return { type: 'impersonate', node, source, stops: drawInt(random, 3) === 0 };
   }
-  const [loss, duplication] = [drawBetween(random, 0, 0.2), drawBetween(random, 0, 0.2)];
+  const loss = drawBetween(random, 0, 0.2);
+  const duplication = drawBetween(random, 0, 0.2);
   const delay = { type: 'longTailed', minMs: 1, maxMs: 4 * timeoutMs } as const;
   return { type: 'degrade', loss, duplication, reordering: 0.5, delay };
 }
