@@ -80,10 +80,18 @@ function withEsbuild(path: string, format: Format): string | null {
 function withTypeScript(path: string, format: Format, isStrict: boolean): string | null {
   const ts = installed<TypeScript>(path, [], 'typescript');
   if (ts?.transpileModule === undefined) return null;
+  const project = compilerOptionsOf(ts, path);
+  // Every supported Node.js understands ES2022. A lower target stays, because the classes of ES5 behave differently.
+  // Every release has compiled for ES2022 after a syntax error, and programs may rely on that too.
+  const { ES2022 } = ts.ScriptTarget;
+  const target = isStrict ? ES2022 : Math.min(project.target ?? ES2022, ES2022);
   const compilerOptions = {
-    ...compilerOptionsOf(ts, path),
-    // Every supported Node.js understands this target. The project's own may be higher.
-    target: 'es2022',
+    ...project,
+    target,
+    // What a lower target emulates must work as in a higher one, and without a further package.
+    downlevelIteration: true,
+    importHelpers: false,
+    noEmitHelpers: false,
     module: format === 'module' ? 'es2022' : 'commonjs',
     sourceMap: false,
   };

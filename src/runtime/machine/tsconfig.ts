@@ -2,9 +2,10 @@
 import { dirname, resolve } from 'node:path';
 
 /** Parsed options, in which the values of TypeScript's enums are numbers. */
-interface CompilerOptions {
+export interface CompilerOptions {
   readonly target?: number;
   readonly module?: number;
+  readonly useDefineForClassFields?: boolean;
 }
 
 interface Project {
@@ -29,7 +30,7 @@ export interface ConfigReader {
  * Returns the options of the project that includes the file, or else those of the nearest `tsconfig.json`. They state
  * how the project treats class fields, so that the caller can choose another target.
  */
-export function compilerOptionsOf(ts: ConfigReader, path: string): object {
+export function compilerOptionsOf(ts: ConfigReader, path: string): CompilerOptions {
   const nearest = ts.findConfigFile(dirname(path), ts.sys.fileExists);
   if (nearest === undefined) return {};
   const { options, fileNames } = projectIncluding(ts, path, nearest) ?? readProject(ts, nearest);

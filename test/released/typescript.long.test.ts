@@ -1,0 +1,102 @@
+/** A TypeScript state machine that any release loaded still loads, with each compiler and each `target` of a project. */
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { packageRoot, runProgram, writeProgram } from '../apps/program.js';
+import { nodeBinary, toolsFolder } from '../apps/tools.js';
+import { testRequiring } from '../support/requirements.js';
+import { buildReleases, fileOf } from './builds.js';
+import { recentReleases } from './releases.js';
+import { history } from './sources.js';
+
+const targets = ['none', 'es5', 'es2015', 'es2021', 'es2022', 'esnext'];
+
+/** What precedes the class of a state machine, and an expression that is 5 if the feature works. */
+const features: Readonly<Record<string, readonly [head: string, expression: string]>> = {
+  plain: ['', '5'],
+  mixin: [
+    'class Five { five() { return 5; } }\nconst mixed: any = Object.assign({}, Five.prototype);',
+    'mixed.five()',
+  ],
+  'called-class': ['class Five { n = 5; }\nconst own: any = {};\n(Five as any).call(own);', 'own.n'],
+  iteration: ['let sum = 0;\nfor (const n of new Set([2, 3])) sum += n;', 'sum'],
+  'array-like': ['let sum = 0;\nfor (const n of { 0: 5, length: 1 } as any) sum += n;', 'sum'],
+  generator: ['function* five() { yield 5; }', '[...five()][0]'],
+  'private-field': ['class Five { #n = 5; get n() { return this.#n; } }', 'new Five().n'],
+  'native-base': ['class Five extends Map<number, number> {}', 'new Five([[0, 5]]).get(0)'],
+  'top-level-await': ['const five = await Promise.resolve(5);', 'five'],
+  decorator: ['const kept = (): void => {};\nclass Five { @kept five() { return 5; } }', 'new Five().five()'],
+  'decorated-native-base': [
+    'const kept = (): void => {};\nclass Five extends Map { @kept five() { return 5; } }',
+    'new Five().five()',
+  ],
+  using: ['{\n  using unused = null;\n}', '5'],
+};
+
+/**
+ * An ES5 class cannot extend a native one, as in the project's own build. Only a release that raised the target loaded
+ * such a class, and that release broke the mixins instead.
+ */
+const raisedTarget = /^1\.3\.0 es5(?:-helpers)?\/native-base$/u;
+
+/** Prints those of the named state machines that work. */
+const program = `const [entry, ...names] = process.argv.slice(2);
+const { Cluster } = await import(entry);
+for (const name of names)
+  try {
+    const stateMachine = new URL(name + '.mts', import.meta.url);
+    const cluster = await Cluster.start({ nodes: 1, engine: 'simulation', stateMachine });
+    const { result } = await cluster.propose(0).finally(() => cluster.stop());
+    if (result === 5) console.log(name);
+  } catch {}
+console.log('end');`;
+
+const projects = new Map<string, object>(
+  targets.map((target) => [target, target === 'none' ? {} : { target }]),
+);
+// The package with the helpers is not installed.
+projects.set('es5-helpers', { target: 'es5', importHelpers: true });
+
+const files: Record<string, string> = { 'load.mjs': program };
+const machines: string[] = [];
+for (const [project, compilerOptions] of projects) {
+  files[`${project}/tsconfig.json`] = JSON.stringify({ compilerOptions });
+  files[`${project}/index.ts`] = '';
+  for (const [feature, [head, expression]] of Object.entries(features)) {
+    // The enum needs a compiler on every Node.js.
+    const machine = `enum Sign { Plus = 1 }\nexport default class { apply() { return Sign.Plus * ${expression}; } }`;
+    files[`${project}/${feature}.mts`] = `${head}\n${machine}`;
+    machines.push(`${project}/${feature}`);
+  }
+}
+
+buildReleases(recentReleases);
+
+for (const compiler of ['typescript', 'tsx', 'vitest'] as const)
+  for (const version of ['20.19.0', 26] as const)
+    testRequiring(history).serial(
+      `with ${compiler} on Node.js ${version}, each state machine that a release loaded still loads`,
+      async (t) => {
+        const installed = join(await toolsFolder(compiler), 'node_modules', compiler);
+        const folder = writeProgram(t, files, { [compiler]: installed });
+        const node = await nodeBinary(version);
+        const working = async (entry: string, names: readonly string[]): Promise<string[]> => {
+          const command = [node, 'load.mjs', pathToFileURL(entry).href, ...names];
+          const { stdout, stderr } = await runProgram(folder, command);
+          const lines = stdout.trimEnd().split('\n');
+          t.is(lines.pop(), 'end', stderr);
+          return lines;
+        };
+
+        const loaded = await working(join(packageRoot, 'dist/src/index.js'), machines);
+        t.true(loaded.includes('es2021/plain'));
+        const failing = machines.filter((name) => !loaded.includes(name));
+        const breaks: string[] = [];
+        for (const release of recentReleases)
+          for (const name of await working(fileOf(release, 'src/index.js'), failing))
+            breaks.push(`${release} ${name}`);
+        t.deepEqual(
+          breaks.filter((each) => !raisedTarget.test(each)),
+          [],
+        );
+      },
+    );
