@@ -185,7 +185,7 @@ export class ReplicaSupervisor {
   #isHostSilent(): boolean {
     // Wall time is safe: a stalled service was unresponsive too, and its next timer clears the report.
     const { lease, options } = this.#init;
-    return sharedNowMs() - new SharedLease(lease).hostHeardMs > options.hostPatienceMs;
+    return new SharedLease(lease).hostBlockedMs(sharedNowMs()) > options.hostPatienceMs;
   }
 
   status(): ProcessStatus {

@@ -226,7 +226,7 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
   #evaluate(): void {
     const { hostPatienceMs, loop, lease, timeoutMs } = this.#deps;
     const nowMs = loop.nowMs();
-    const isHostSilent = nowMs - lease.hostHeardMs > hostPatienceMs;
+    const isHostSilent = lease.hostBlockedMs(nowMs) > hostPatienceMs;
     this.#trackQuorum(nowMs);
     // Never extend the leader lease of a service whose event loop is blocked, whatever the peers reply.
     if (!isHostSilent) this.#grant(nowMs);

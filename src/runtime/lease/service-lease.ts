@@ -107,8 +107,9 @@ export class ServiceLease {
   /** Periodically records in shared memory that the service thread is responsive. */
   #reportLiveness(): void {
     const { hostPatienceMs, loop, lease } = this.#deps;
-    lease.recordHostAlive(loop.nowMs());
-    this.#cancelLiveness = loop.after(Math.min(1_000, hostPatienceMs / 4), () => this.#reportLiveness());
+    const intervalMs = Math.min(1_000, hostPatienceMs / 4);
+    lease.recordHostAlive(loop.nowMs() + intervalMs);
+    this.#cancelLiveness = loop.after(intervalMs, () => this.#reportLiveness());
   }
 
   /** Checks the leader lease now, and again before it can expire, until it ends. */

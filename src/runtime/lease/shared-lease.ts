@@ -17,7 +17,7 @@ export const endReasons = {
 export type EndReason = keyof typeof endReasons;
 
 /**
- * Five 64-bit cells: the term, the lease expiry, the service's last sign of life, the reason for an early
+ * Five 64-bit cells: the term, the lease expiry, when the service's next sign of life is due, the reason for an early
  * end, and the lease length.
  */
 export class SharedLease {
@@ -72,13 +72,14 @@ export class SharedLease {
     return Number(Atomics.load(this.#cells, 0)) === term ? untilMs : 0;
   }
 
-  /** Records that the service thread is responsive. That thread calls this periodically. */
-  recordHostAlive(nowMs: number): void {
-    Atomics.store(this.#cells, 2, toMicroseconds(nowMs));
+  /** Records that the service thread is responsive, and when it will call this again unless it is blocked. */
+  recordHostAlive(nextDueMs: number): void {
+    Atomics.store(this.#cells, 2, toMicroseconds(nextDueMs));
   }
 
-  get hostHeardMs(): number {
-    return Number(Atomics.load(this.#cells, 2)) / 1_000;
+  /** Returns for how long the service has certainly been blocked. A block can begin up to its next sign of life. */
+  hostBlockedMs(nowMs: number): number {
+    return nowMs - Number(Atomics.load(this.#cells, 2)) / 1_000;
   }
 }
 

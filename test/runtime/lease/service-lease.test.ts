@@ -38,6 +38,23 @@ test('a mandate that arrives after the service has resigned from its term never 
   t.is(serviceLease.current, null);
 });
 
+for (const hostPatienceMs of [500, 4_000, 10_000])
+  test(`a block counts from no sooner than its start, with a patience of ${hostPatienceMs} ms`, (t) => {
+    const intervalMs = Math.min(1_000, hostPatienceMs / 4);
+    for (const share of [0, 0.5, 0.99, 1.5]) {
+      const lease = new SharedLease(SharedLease.allocate());
+      const loop = new FakeLoop();
+      const clocks = { calendarMs: () => 0, uptimeMs: () => 0 };
+      const serviceLease = new ServiceLease({ loop, clocks, lease, hostPatienceMs, confirm: () => {} });
+      loop.advance(share * intervalMs);
+      loop.stall(hostPatienceMs);
+      t.true(lease.hostBlockedMs(loop.nowMs()) <= hostPatienceMs);
+      loop.stall(intervalMs + 1);
+      t.true(lease.hostBlockedMs(loop.nowMs()) > hostPatienceMs);
+      serviceLease.close();
+    }
+  });
+
 test('a wall clock adjustment is not taken for a suspension, and does not hide one', (t) => {
   const { begin, machine } = service(t);
   const mandate = begin(1);
