@@ -89,6 +89,7 @@ run_stages_of() {
       stage node dist/bench/partial-failures.js --seed 1 --cases 60
       stage node dist/bench/partial-failures.js --histories --seed 1 --cases 20
       stage node dist/bench/partial-failures.js --seed 713108167 --cases 1
+      stage node dist/bench/partial-failures.js --seed 1394943580 --cases 1
       stage node dist/bench/late-messages.js --seed 1 --cases 60
       stage simulate --seed 1 --seeds 100
       stage simulate --seed 1 --seeds 50 --profile replicas
