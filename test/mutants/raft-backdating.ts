@@ -13,6 +13,7 @@ export const raftBackdating: MutantsByFile = {
       'stalledSinceMs ?? arrivedMs',
       'stalledSinceMs === undefined ? arrivedMs : 0',
     ],
+    ['backdating: an overtaken heartbeat moves the date back', 'Math.max(atMs, last?.atMs ?? atMs)', 'atMs'],
     ['backdating: two leaders share a clock', 'last?.term === term', 'last !== null'],
     [
       'backdating: an overtaken heartbeat becomes the newest',

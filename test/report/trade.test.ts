@@ -301,3 +301,27 @@ test('with several loads, each setting gets its threshold, and is stable only un
     /With design standard: .* failed under stop:200\/.*\nWith design etcd: No false elections up to stop:200\//u,
   );
 });
+
+test('regression: a setting is only as fast as under its worst load', (t) => {
+  const text = textOf(
+    benchOf(
+      underPauses('standard', 50, 140, 0),
+      underPauses('standard', 80, 260, 0),
+      underPauses('etcd', 50, 170, 0),
+      underPauses('etcd', 80, 180, 0),
+    ),
+  );
+  t.regex(text, /Fastest stable.*: etcd\b/u);
+});
+
+test('regression: the confirming command rests for four of its longest timeouts', (t) => {
+  const contention = 'hog:~300/~5000@all';
+  const cells = [
+    caseOf('standard', 240, 9, { contention, electionTimeoutMs: 250 }),
+    caseOf('standard', 990, 0, { contention, electionTimeoutMs: 1000 }),
+  ];
+  t.regex(
+    textOf(benchOf(...cells)),
+    /stress --contention hog:300\/5000@current-leader --election-timeout 250,1000 /u,
+  );
+});

@@ -86,6 +86,16 @@ test('a heartbeat that another has overtaken moves no date back, and spoils no l
   t.true(isNear(dateOf(node), heardMs + 3.15 * h));
 });
 
+test('regression: a heartbeat that arrived first, but is handled last, does not shorten the lease', (t) => {
+  const { node } = stalled(0);
+  node.advance(h);
+  const arrived = node.time;
+  node.advance(h);
+  read(node, 2 * h);
+  node.receive(node.peer('n2').appendEntries({ term: 1, rank: 0, sentMs: originMs + h }), arrived);
+  t.is(dateOf(node), node.nowMs);
+});
+
 test('a heartbeat that is still in the mailbox is dated too, even if it arrived together with an older one', (t) => {
   const { node, heardMs } = stalled(3 * T, { options: { stallGraceMs: 0 } });
   read(node, h, heardMs);
