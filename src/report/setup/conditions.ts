@@ -84,7 +84,6 @@ export function unelectedAlert({ cells }: Result): Block[] {
   return caseAlert(cells, ['unelected'], text);
 }
 
-/** Counts the elections that followed an injected fault. */
 /** Cases are alternatives, so their faults are not added up. */
 function describeTimes(cells: readonly CellResult[]): string {
   const counts = cells.map((each) => countFaults([each])).filter((count) => count > 0);
@@ -94,6 +93,7 @@ function describeTimes(cells: readonly CellResult[]): string {
   return `${Math.min(...counts) < most ? 'up to ' : ''}${times} per case`;
 }
 
+/** Counts the elections that followed an injected fault. */
 function countFaults(cells: readonly CellResult[]): number {
   return cells.reduce((sum, { elections }) => sum + elections.filter(isFaultInduced).length, 0);
 }

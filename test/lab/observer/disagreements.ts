@@ -162,13 +162,16 @@ function checkTotals(
   // The report of several benchmark cases has no such sentence.
   if (scenario.command === 'stress' || result.cells.length === 1) {
     for (const fault of faultsOf(scenario)) {
-      const count = latencies.filter((_, at) => result.cells[at]?.cell.fault === fault).flat().length;
+      const cases = latencies.filter((_, at) => result.cells[at]?.cell.fault === fault);
+      // The sentence on a single kind of fault gives the largest count of a case.
+      const isSum = faultsOf(scenario).length > 1 || fault === 'start';
+      const count = isSum ? cases.flat().length : Math.max(...cases.map(({ length }) => length));
       const sentence =
         faultsOf(scenario).length > 1
           ? new RegExp(`(\\d+) × ${fault}`, 'u')
           : fault === 'start'
             ? /Cold start of (\d+) new/u
-            : new RegExp(`The leader ${verbs[fault]} (\\d+|once)`, 'u');
+            : new RegExp(`The leader ${verbs[fault]} (?:up to )?(\\d+|once)`, 'u');
       check.says(`the number of faults of the kind ${fault}`, sentence, count);
     }
   }
