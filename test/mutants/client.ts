@@ -11,6 +11,14 @@ export const client: MutantsByFile = {
       'const returnMs = 0;',
     ],
   ],
+  'runtime/client/backoff.ts': [
+    ['a refused call always waits a heartbeat interval', 'firstShare = 1 / 16', 'firstShare = 1'],
+    [
+      'the delays of a refused call never start again',
+      'nowMs - this.#retriedMs > this.#heartbeatMs',
+      'this.#delayMs === 0',
+    ],
+  ],
   'runtime/client/requests.ts': [
     ["a reply does not shorten the wait of a caller's held batch", 'this.#pace?.settled(id);', ''],
   ],

@@ -4,6 +4,7 @@
  */
 import type { NodeId } from '../../raft/brands.js';
 import type { Outcome } from '../../raft/effects.js';
+import { Backoff } from '../../runtime/client/backoff.js';
 import type { World } from '../core-simulator/world.js';
 import type { ClientLoad } from '../model/cell.js';
 import type { Run } from '../result/run.js';
@@ -20,8 +21,10 @@ export class SimulatedWriter {
   readonly #waits: Waits;
   /** When each unacknowledged write was due, by its request id, oldest first. */
   readonly #open = new Map<number, number>();
-  /** The open writes that the leader does not have. */
-  #unsent = new Set<number>();
+  /** The open writes that the leader does not have, by the time of their retry. */
+  readonly #unsent = new Map<number, number[]>();
+  /** The delays of each open write that has been refused. */
+  readonly #backoffs = new Map<number, Backoff>();
   #leader: NodeId;
   /** The number of writes that have been due. It is also the id of the last one. */
   #count = 0;
@@ -65,8 +68,9 @@ export class SimulatedWriter {
   /** Sends all open writes to a new leader. */
   elected(leader: NodeId): void {
     this.#leader = leader;
-    this.#unsent = new Set(this.#open.keys());
     this.#retryMs = this.#world.nowMs;
+    this.#unsent.clear();
+    this.#unsent.set(this.#retryMs, [...this.#open.keys()]);
   }
 
   /** Takes a reply of the world. A write that a former leader has refused waits for the next election. */
@@ -106,16 +110,25 @@ export class SimulatedWriter {
   }
 
   #retry(): void {
-    const unsent = this.#unsent;
-    [this.#unsent, this.#retryMs] = [new Set(), Infinity];
-    for (const requestId of unsent)
-      if (!this.#world.propose(this.#leader, null, requestId)) this.#postpone(requestId);
+    const due = this.#unsent.get(this.#retryMs) ?? [];
+    this.#unsent.delete(this.#retryMs);
+    this.#retryMs = Infinity;
+    for (const retryMs of this.#unsent.keys()) this.#retryMs = Math.min(this.#retryMs, retryMs);
+    for (const requestId of due)
+      if (this.#open.has(requestId) && !this.#world.propose(this.#leader, null, requestId))
+        this.#postpone(requestId);
   }
 
-  /** A leader that is unconfirmed, or whose mailbox is full, gets the write again after a heartbeat interval. */
+  /** A leader that is unconfirmed, or whose mailbox is full, gets the write again after the real client's delay. */
   #postpone(requestId: number): void {
-    this.#unsent.add(requestId);
-    this.#retryMs = Math.min(this.#retryMs, this.#world.nowMs + this.#world.options.core.heartbeatMs);
+    const { nowMs, options } = this.#world;
+    const backoff = this.#backoffs.get(requestId) ?? new Backoff(options.core.heartbeatMs);
+    this.#backoffs.set(requestId, backoff);
+    const retryMs = nowMs + backoff.nextDelayMs(nowMs);
+    const due = this.#unsent.get(retryMs) ?? [];
+    due.push(requestId);
+    this.#unsent.set(retryMs, due);
+    this.#retryMs = Math.min(this.#retryMs, retryMs);
   }
 
   #expire(): void {
@@ -128,6 +141,6 @@ export class SimulatedWriter {
 
   #close(requestId: number): void {
     this.#open.delete(requestId);
-    this.#unsent.delete(requestId);
+    this.#backoffs.delete(requestId);
   }
 }

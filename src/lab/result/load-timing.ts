@@ -40,3 +40,14 @@ export function mayDelayPauses(
     return everyMs - forMs >= minRestHeartbeats * heartbeatMs && everyMs / turns - forMs >= heartbeatMs;
   });
 }
+
+/** Whether a simulated leader may refuse writes after each pause, and rest too briefly for a retry at a fixed delay. */
+export function dependsOnRetries(cell: Cell): boolean {
+  if (cell.engine !== 'simulation' || cell.clients === null) return false;
+  const { electionTimeoutMs, heartbeatMs } = cell.cluster;
+  return pauseLoadsOf(cell).some(({ cycle, pauses }) => {
+    if (cycle === undefined || pauses !== 'node') return false;
+    const outlastsLease = cycle.forMs + heartbeatMs >= electionTimeoutMs;
+    return outlastsLease && cycle.everyMs - cycle.forMs <= heartbeatMs;
+  });
+}

@@ -137,6 +137,11 @@ export interface CellResult {
    * on the leader. Absent if neither can matter, and in results of 1.3.0 and earlier, whose failovers were too short.
    */
   readonly faultMethod?: 'corrected' | undefined;
+  /**
+   * Says that the simulated clients repeated a refused write with growing delays. Absent if that cannot matter, and in
+   * results of 1.3.0 and earlier, whose retries could keep step with a load.
+   */
+  readonly retryMethod?: 'backoff' | undefined;
   /** Says that effects of a pause counted even after the run. Only loaded stress tests after 1.1.0 have it. */
   readonly lastPause?: 'judged' | undefined;
   /**

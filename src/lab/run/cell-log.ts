@@ -7,6 +7,7 @@ import { sharedNowMs } from '../../base/time/clock.js';
 import type { ElectorateError } from '../../base/errors.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { keepsFollowerLoaded, meetsUnreadHeartbeats } from '../result/fault-methods.js';
+import { dependsOnRetries } from '../result/load-timing.js';
 import { faultTimingOf } from '../faults/fault-moments.js';
 import { isFaultInduced, type Election, type Timeline } from '../result/election.js';
 import { isLoadedBench, isStressCase, type Cell } from '../model/cell.js';
@@ -281,6 +282,7 @@ export class CellLog {
         pauseMethod: 'corrected' as const,
       }),
       ...(hasFaultMethod && { faultMethod: 'corrected' as const }),
+      ...(dependsOnRetries(this.cell) && { retryMethod: 'backoff' as const }),
       ...(faultTiming && { faultTiming }),
       ...(this.droppedTrials > 0 && { droppedTrials: this.droppedTrials }),
       ...(this.#suspensionsMs.length > 0 && { suspensionsMs: [...this.#suspensionsMs] }),

@@ -7,6 +7,7 @@ import { onAbort, timeLimit } from '../../base/pending-calls.js';
 import type { NodeId } from '../../raft/brands.js';
 import { longestTimeout } from '../../raft/options.js';
 import type { Leader } from '../supervision/leader-view.js';
+import { Backoff } from './backoff.js';
 import type { CallOptions } from './call-options.js';
 import type { Nodes } from './nodes.js';
 import { mayRetryElsewhere } from './leader-calls.js';
@@ -33,6 +34,7 @@ export async function followLeader<T>(
   options: FollowOptions,
 ): Promise<T> {
   const { signal, isBackground = false } = options;
+  const backoff = new Backoff(nodes.options.heartbeatMs);
   for (;;) {
     const leader = await (isBackground
       ? nodes.until(() => nodes.current, { signal })
@@ -55,7 +57,7 @@ export async function followLeader<T>(
       if (!(error instanceof ElectorateError)) throw error;
       // These requests are rare, so they wait out a flood of proposals or reads instead of sharing its refusal.
       if (error.code === 'leaderUnconfirmed' || error.code === 'mailboxFull')
-        await nodes.nextHeartbeat({ signal });
+        await nodes.backOff(backoff, { signal });
       else if (mayRetryElsewhere(error, leader)) nodes.view.retire(leader);
       else throw error;
     }

@@ -11,6 +11,7 @@ import type { NodeId } from '../../raft/brands.js';
 import type { Proposal } from '../../raft/log.js';
 import { longestTimeout } from '../../raft/options.js';
 import { Admission } from './admission.js';
+import { Backoff } from './backoff.js';
 import { outcomeUnknown } from './call-errors.js';
 import type { Applied } from './call-results.js';
 import { ResultWindow } from './result-window.js';
@@ -30,7 +31,7 @@ interface KnownNodes {
   readonly failures: Failures;
   remote(id: NodeId): RemoteNode;
   findLeader(check: () => Leader | null, options: CallOptions): Promise<Leader>;
-  nextHeartbeat(options: CallOptions): Promise<void>;
+  backOff(backoff: Backoff, options: CallOptions): Promise<void>;
 }
 
 /** The calls of one client to the leader. */
@@ -55,6 +56,7 @@ export class LeaderCalls {
    * request had no effect.
    */
   async ask<T>(ask: (leader: RemoteNode) => Promise<T>, options: CallOptions): Promise<T> {
+    let backoff: Backoff | undefined;
     for (;;) {
       options.signal?.throwIfAborted();
       this.#nodes.failures.checkQuorum();
@@ -66,7 +68,8 @@ export class LeaderCalls {
         if (!(error instanceof ElectorateError)) throw error;
         // An outage abandons the requests of a leader that is still in office, and that must not be forgotten.
         if (error.code === 'nodeDown') this.#nodes.failures.checkQuorum();
-        if (error.code === 'leaderUnconfirmed') await this.#nodes.nextHeartbeat(options);
+        backoff ??= new Backoff(this.#nodes.options.heartbeatMs);
+        if (error.code === 'leaderUnconfirmed') await this.#nodes.backOff(backoff, options);
         else if (mayRetryElsewhere(error, leader)) this.#nodes.view.retire(leader);
         else throw error;
       }
@@ -128,6 +131,7 @@ export class LeaderCalls {
    */
   async #propose(proposal: Proposal, options: CallOptions, isRetry: boolean): Promise<Applied<unknown>> {
     let leaderlessSinceMs: number | null = null;
+    let backoff: Backoff | undefined;
     for (;;) {
       options.signal?.throwIfAborted();
       this.#nodes.failures.checkQuorum();
@@ -148,7 +152,8 @@ export class LeaderCalls {
           throw outcomeUnknown(leader.id, 'the call was cancelled', error);
         if (!(error instanceof ElectorateError)) throw error;
         const isBusy = error.code === 'leaderUnconfirmed' || (isRetry && error.code === 'mailboxFull');
-        if (isBusy) await this.#nodes.nextHeartbeat(options);
+        backoff ??= new Backoff(this.#nodes.options.heartbeatMs);
+        if (isBusy) await this.#nodes.backOff(backoff, options);
         else if (mayRetryElsewhere(error, leader)) this.#nodes.view.retire(leader);
         else throw error;
       }

@@ -9,6 +9,7 @@ import type { NodeStatus } from '../actor/node-status.js';
 import type { ClusterEvent, SupervisorEvent } from '../supervision/events.js';
 import { nodeDown } from './call-errors.js';
 import type { KeepAlive } from './keep-alive.js';
+import type { Backoff } from './backoff.js';
 import { Failures } from './failures.js';
 import { LeaderView, type Leader } from '../supervision/leader-view.js';
 import { PendingCalls, onAbort, timeLimit, type RaceOptions } from '../../base/pending-calls.js';
@@ -307,15 +308,11 @@ export class Nodes {
     return await this.#keepAlive.during(this.until(find, { signal }));
   }
 
-  /**
-   * Waits one heartbeat interval. By then an unconfirmed leader has usually heard from a quorum or stepped
-   * down.
-   */
-  async nextHeartbeat({ signal }: CallOptions): Promise<void> {
-    const { platform, options } = this;
-    await this.race(() => new Promise<void>((resolve) => platform.after(options.heartbeatMs, resolve)), {
-      signal,
-    });
+  /** Waits before a call is repeated, so that an unconfirmed leader can hear from a quorum or step down. */
+  async backOff(backoff: Backoff, { signal }: CallOptions): Promise<void> {
+    const { platform } = this;
+    const delayMs = backoff.nextDelayMs(platform.nowMs());
+    await this.race(() => new Promise<void>((resolve) => platform.after(delayMs, resolve)), { signal });
   }
 }
 

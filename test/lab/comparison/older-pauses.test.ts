@@ -82,6 +82,24 @@ test('a benchmark of 1.3.0 under a load on a follower is not judged', (t) => {
   t.false(passes({ ...older, faultMethod: 'corrected' }, slower));
 });
 
+for (const [options, isExcused] of [
+  [{}, true],
+  [{ contention: 'stop:140/150@current-leader' }, true],
+  [{ contention: 'hog:100/110@current-leader' }, false],
+  [{ contention: 'hog:140/300@current-leader' }, false],
+  [{ contention: 'disk:140/150@current-leader' }, false],
+  [{ clients: 0 }, false],
+] as const)
+  test(`a simulated baseline of 1.3.0 with ${JSON.stringify(options)} excuses ${isExcused ? 'its locked retries' : 'no false election'}`, (t) => {
+    const loaded = { contention: 'hog:140/150@current-leader', clients: 1, ...options };
+    const older = { ...caseOf(loaded, 100, 100), pauseMethod: 'corrected' } as const;
+    const newer = (latencyMs: number, falseElections: number) =>
+      ({ ...caseOf(loaded, latencyMs, falseElections), retryMethod: 'backoff' }) as const;
+    t.is(passes(older, newer(100, 400)), isExcused);
+    t.false(passes(older, newer(400, 100)));
+    t.false(passes({ ...older, retryMethod: 'backoff' }, newer(100, 400)));
+  });
+
 function passes(a: CellResult, b: CellResult): boolean {
   return hasPassed(compareCases([resultWith(a)], [resultWith({ ...b, pauseMethod: 'corrected' })], 0));
 }

@@ -1,5 +1,5 @@
 /**
- * The core simulator must lose the same share of its leaders as a scripted cluster in virtual time, which has the real
+ * The core simulator must lose the same share of its leaders, and give the same write p99, as a scripted cluster in virtual time, which has the real
  * actors, supervisor, client and schedule. An exact period with a long rest has no row, because only the core simulator
  * keeps that from locking onto the heartbeats.
  */
@@ -21,6 +21,8 @@ const rows: readonly (readonly [Design, string, number, 'none' | 'some' | 'all']
   ['standard', 'hog:450/~1500@current-leader', 20, 'none'],
   ['standard', 'hog:480/~2400@all', 0, 'some'],
   ['standard', 'hog:440/470@current-leader', 0, 'none'],
+  ['standard', 'hog:450/500@current-leader', 50, 'none'],
+  ['standard', 'hog:475/500@current-leader', 10, 'none'],
   ['standard', 'hog:440/560@current-leader', 0, 'none'],
   ['standard', 'hog:470/650@current-leader', 0, 'some'],
   ['standard', 'hog:600/900@current-leader', 200, 'all'],
@@ -46,9 +48,14 @@ for (const [design, contention, intervalMs, share] of rows)
         ...(intervalMs === 0 ? { clients: 0 } : { clients: 1, clientIntervalMs: intervalMs }),
       });
       const core = Number(cells[1]?.summary.falseElections);
-      const scripted = await lostInScript(cluster, contention, durationMs, intervalMs);
+      const { lost: scripted, p99Ms } = await runScript(cluster, contention, durationMs, intervalMs);
       const about = `${core} in the core simulator, ${scripted} in the script`;
       t.log(about);
+      if (intervalMs > 0) {
+        const coreP99Ms = Number(cells[1]?.runs[0]?.clients?.latency?.p99Ms);
+        t.log(`write p99: ${coreP99Ms} ms in the core simulator, ${p99Ms} ms in the script`);
+        t.true(Math.abs(coreP99Ms - p99Ms) <= 0.2 * p99Ms);
+      }
       if (share !== 'some')
         return void t.deepEqual([core, scripted], share === 'all' ? [periods, periods] : [0, 0]);
       const mean = Math.min(0.9, (core + scripted) / 2 / periods);
@@ -57,12 +64,12 @@ for (const [design, contention, intervalMs, share] of rows)
     },
   );
 
-async function lostInScript(
+async function runScript(
   options: Parameters<typeof Cluster.start>[0],
   contention: string,
   durationMs: number,
   intervalMs: number,
-): Promise<number> {
+): Promise<{ lost: number; p99Ms: number }> {
   await using cluster = await Cluster.start({
     ...options,
     engine: 'simulation',
@@ -77,17 +84,18 @@ async function lostInScript(
     seed,
   });
   const schedule = new WriteSchedule(0, intervalMs, seed);
-  const writes: Promise<unknown>[] = [];
+  const writes: Promise<number>[] = [];
   let nowMs = 0;
   const writesUntilMs = intervalMs > 0 ? durationMs : 0;
   for (let next = 0; schedule.dueMs(next) < writesUntilMs; next += 1) {
     await cluster.sleep(schedule.dueMs(next) - nowMs);
     nowMs = schedule.dueMs(next);
-    writes.push(cluster.propose(null));
+    const dueMs = cluster.now();
+    writes.push(cluster.propose(null).then(() => cluster.now() - dueMs));
   }
   await cluster.sleep(durationMs - nowMs);
   await load.end();
-  await Promise.all(writes);
+  const latenciesMs = (await Promise.all(writes)).toSorted((a, b) => a - b);
   await cluster.sleep(1500);
-  return lost;
+  return { lost, p99Ms: Number(latenciesMs[Math.ceil(0.99 * latenciesMs.length) - 1]) };
 }
