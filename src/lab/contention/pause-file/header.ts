@@ -32,6 +32,7 @@ export const defaultUnitsMs: Readonly<Record<Role, number>> = { start: 1000, len
 
 const exampleNames = { start: 'start_s', length: 'duration_ms' };
 const pausePattern = /\b(?:paused?|stall|stalled|stw|freeze)\b/u;
+const unitWordPattern = /^(?:units?|uom|einheit|unité)$/u;
 
 /** Whether these fields name both when a pause began and how long it lasted. */
 export function namesBothColumns(fields: readonly string[]): boolean {
@@ -46,40 +47,59 @@ export function namesBothColumns(fields: readonly string[]): boolean {
  * @throws {UnreadablePauses}
  */
 export function columnsOf(header: readonly string[], firstRow: readonly string[], offset: number): Columns {
-  const all = header.map((text, index) => ({ ...columnNameOf(text), index, sample: firstRow[index] ?? '' }));
-  const named = all.filter(({ text }) => text !== '');
+  const named = namedColumnsOf(header, firstRow);
   const unitColumns = named.length > 2 ? named.filter(givesUnits) : [];
   const candidates = named.filter((candidate) => !unitColumns.includes(candidate));
   const namedStart = bestFor('start', candidates, offset);
   const namedLength = bestFor('length', candidates, offset);
   const others = candidates.filter((candidate) => candidate !== namedStart && candidate !== namedLength);
-  const start = columnOf('start', namedStart ?? others.shift(), offset);
-  const length = columnOf('length', namedLength ?? others.shift(), offset);
+  const startCandidate = namedStart ?? others.shift();
+  const lengthCandidate = namedLength ?? others.shift();
+  const start = columnOf('start', startCandidate, offset);
+  const length = columnOf('length', lengthCandidate, offset);
 
   const startUnits = unitColumns.find((column) => givesUnitsOf(column, namedStart));
-  const lengthUnits =
-    unitColumns.find((column) => givesUnitsOf(column, namedLength)) ??
-    unitColumns.find((column) => column !== startUnits && column.words.length === 1) ??
-    unitColumns.find((column) => column !== startUnits && length.unitMs === undefined && isAboutTime(column));
+  const otherUnitColumns = unitColumns.filter((column) => column !== startUnits);
+  let lengthUnits = unitColumns.find((column) => givesUnitsOf(column, namedLength));
+  lengthUnits ??= otherUnitColumns.find((column) => column.words.length === 1);
+  if (length.unitMs === undefined) lengthUnits ??= otherUnitColumns.find(isAboutTime);
   const unitIndex = lengthUnits?.index;
-  if (startUnits === undefined || unitMsOf(startUnits.sample) === (start.unitMs ?? defaultUnitsMs.start))
+
+  const startUnitMs = start.unitMs ?? defaultUnitsMs.start;
+  if (startUnits === undefined || unitMsOf(startUnits.sample) === startUnitMs)
     return { start, length, unitIndex };
   const cause = `${quoted(startUnits.text)} cannot give the unit of the starts; name it in a header such as start_ms`;
-  return { start: { ...start, unitError: new UnreadablePauses(cause, offset) }, length, unitIndex };
+  const unitError = new UnreadablePauses(cause, offset);
+  return { start: { ...start, unitError }, length, unitIndex };
+}
+
+function namedColumnsOf(header: readonly string[], firstRow: readonly string[]): Candidate[] {
+  const columns: Candidate[] = [];
+  for (const [index, text] of header.entries()) {
+    if (text === '') continue;
+    const sample = firstRow[index] ?? '';
+    columns.push({ ...columnNameOf(text), index, sample });
+  }
+  return columns;
 }
 
 function givesUnits({ text, words, sample }: Candidate): boolean {
   if (/^units?$/iu.test(text)) return true;
-  return /^(?:units?|uom|einheit|unité)$/u.test(words.at(-1) ?? '') && unitMsOf(sample) !== undefined;
+  return unitWordPattern.test(words.at(-1) ?? '') && unitMsOf(sample) !== undefined;
 }
 
 /** Whether a column such as `duration_unit` is named after another. */
 function givesUnitsOf(unitColumn: Candidate, column: Candidate | undefined): boolean {
-  return unitColumn.words.slice(0, -1).join(' ') === column?.words.join(' ');
+  return unitSubjectOf(unitColumn) === column?.words.join(' ');
 }
 
 function isAboutTime(unitColumn: Candidate): boolean {
-  return columnNameOf(unitColumn.words.slice(0, -1).join(' ')).isPlain;
+  return columnNameOf(unitSubjectOf(unitColumn)).isPlain;
+}
+
+/** Returns the `duration` of `duration_unit`. */
+function unitSubjectOf(unitColumn: Candidate): string {
+  return unitColumn.words.slice(0, -1).join(' ');
 }
 
 function bestFor(role: Role, candidates: readonly Candidate[], offset: number): Candidate | undefined {

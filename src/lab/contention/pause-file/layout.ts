@@ -42,7 +42,8 @@ export function layoutOf(text: string): Layout {
   while (offset < text.length && above.length < maxLeadingLines) {
     const line = lineFrom(text, offset);
     offset = line.nextOffset;
-    if (!/[^\s,;|"]/u.test(line.text) || rulePattern.test(line.text)) continue;
+    const hasContent = /[^\s,;|"]/u.test(line.text);
+    if (!hasContent || rulePattern.test(line.text)) continue;
     const layout = isComment(line) ? null : layoutAt(text, line, above);
     if (layout !== null) return layout;
     above.push(line);
@@ -53,16 +54,17 @@ export function layoutOf(text: string): Layout {
 /** Returns the layout if the line is a row with two values. The lines above it are then titles, comments or a header. */
 function layoutAt(text: string, row: Line, above: readonly Line[]): Layout | null {
   const fitting = delimiters.filter((delimiter) => hasTwoValues(row, delimiter));
-  const pairDelimiters = fitting.filter((delimiter) => widthOf(row, delimiter) === 2);
-  const pairDelimiter =
-    pairDelimiters.find((each) => split(row, each).every(isReadable)) ?? pairDelimiters[0];
+  const pairDelimiter = pairDelimiterOf(row, fitting);
   const pair = pairDelimiter === undefined ? undefined : pairOfNamesAmong(above);
   for (const delimiter of fitting) {
     const header = headerAmong(above, row, delimiter);
     if (header === undefined) continue;
+    const namesBoth = namesBothColumns(header.names);
     // A header that has another delimiter than the rows beats a title above it.
-    if (pair !== undefined && pair.line.offset > header.line.offset && !namesBothColumns(header.names)) break;
-    if (pair?.line === header.line && (delimiter !== pairDelimiter || !namesBothColumns(header.names))) break;
+    const isAbovePair = pair !== undefined && pair.line.offset > header.line.offset;
+    if (isAbovePair && !namesBoth) break;
+    const isPairLine = pair?.line === header.line;
+    if (isPairLine && (delimiter !== pairDelimiter || !namesBoth)) break;
     return layoutBelow(header, above, row, delimiter);
   }
   if (pairDelimiter !== undefined) {
@@ -71,9 +73,16 @@ function layoutAt(text: string, row: Line, above: readonly Line[]): Layout | nul
   }
   // A title such as "Pauses of 2 nodes in 2027" has two values too, but begins with a word.
   const [likeliest] = fitting;
-  if (likeliest === undefined || !/^\W*\d/u.test(row.text)) return null;
+  if (likeliest === undefined || !beginsWithNumber(row)) return null;
   if (likeliest === ' ' && !split(row, ' ').every(isValue)) return null;
   throw tooManyColumns(row, widthOf(row, likeliest));
+}
+
+/** Returns the delimiter that splits a row into just two fields. One that makes both readable is preferred. */
+function pairDelimiterOf(row: Line, fitting: readonly string[]): string | undefined {
+  const pairDelimiters = fitting.filter((delimiter) => widthOf(row, delimiter) === 2);
+  const readable = pairDelimiters.find((delimiter) => split(row, delimiter).every(isReadable));
+  return readable ?? pairDelimiters[0];
 }
 
 function layoutBelow({ line, names }: Header, above: readonly Line[], row: Line, delimiter: string): Layout {
@@ -117,9 +126,15 @@ function samplePairs(text: string, firstOffset: number, delimiter: string): [str
 }
 
 function rises(fields: readonly string[]): boolean {
-  const values = fields.map((field) => parseTimestamp(field)?.ms ?? parseAmount(field)?.value ?? 0);
+  const values = fields.map(numberOf);
   const neverFalls = values.every((value, at) => value >= (values[at - 1] ?? value));
   return neverFalls && values[0] !== values.at(-1);
+}
+
+function numberOf(field: string): number {
+  const timestamp = parseTimestamp(field);
+  if (timestamp !== null) return timestamp.ms;
+  return parseAmount(field)?.value ?? 0;
 }
 
 /** Returns the layout of rows with two values, above which no header has their delimiter. */
@@ -134,20 +149,22 @@ function layoutOfPairs(
   const length = { index: fields.findLastIndex(isValue) };
   const width = length.index + 1;
   // A mistyped row must not pass for a title.
-  const { offset } = above.find((line) => resemblesRow(line, delimiter)) ?? row;
+  const firstRow = above.find((line) => resemblesRow(line, delimiter)) ?? row;
+  const { offset } = firstRow;
   if (header === undefined) return { start, length, delimiter, offset, width, header: null, titles: above };
   const names = fields.map(() => '');
   names[start.index] = header.names[0] ?? '';
   names[length.index] = header.names[1] ?? '';
-  return { ...layoutBelow({ line: header.line, names }, above, row, delimiter), offset };
+  const layout = layoutBelow({ line: header.line, names }, above, row, delimiter);
+  return { ...layout, offset };
 }
 
 function whyNoTable(lines: readonly Line[]): UnreadablePauses {
-  const row = lines.find(({ text }) => /^\W*\d/u.test(text)) ?? lines.find(({ text }) => /\d/u.test(text));
+  const row = lines.find(beginsWithNumber) ?? lines.find(({ text }) => /\d/u.test(text));
   if (row === undefined) return new UnreadablePauses('the file is empty, or lists no pause');
-  const delimiter = delimiters.find((each) => hasTwoValues(row, each));
-  if (delimiter !== undefined) return tooManyColumns(row, widthOf(row, delimiter));
-  const hasOneColumn = delimiters.every((each) => widthOf(row, each) === 1);
+  const likeliest = delimiters.find((delimiter) => hasTwoValues(row, delimiter));
+  if (likeliest !== undefined) return tooManyColumns(row, widthOf(row, likeliest));
+  const hasOneColumn = delimiters.every((delimiter) => widthOf(row, delimiter) === 1);
   const problem = hasOneColumn ? 'has only one column' : 'is no such row';
   return new UnreadablePauses(
     `a row gives when a pause began, in seconds or ISO 8601, and how long it lasted, as in 12.5,80; ${quoted(row.text)} ${problem}`,
@@ -160,6 +177,10 @@ function tooManyColumns({ offset }: Line, width: number): UnreadablePauses {
     `a file with ${width} columns needs a header that names "start" and "duration"`,
     offset,
   );
+}
+
+function beginsWithNumber({ text }: Line): boolean {
+  return /^\W*\d/u.test(text);
 }
 
 function hasTwoValues(line: Line, delimiter: string): boolean {

@@ -46,38 +46,53 @@ const otherQuantityPattern =
 const modifierPattern = /^(?:length|len|used|free|total|max|min|avg|mean)$/u;
 /** A name that ends with one of these words is a time, whatever comes before it. */
 const timeWordPattern = /^(?:duration|dur|paused?|stall|stw|freeze|lag|latency|delay|wait|time|timestamp)$/u;
+/** A unit may follow these words too. */
+const beforeUnitPattern = /^(?:in|length|elapsed|dauer)$/u;
+const unitLabelPattern = /\b(?:units?|duration)="?([\p{L}.-]+)/iu;
+const bracketedWordPattern = /(?<=[([] ?(?:in )?)[\p{L}\uFFFD]+(?=\.? ?[)\]])/gu;
+const camelCaseBorder = /(?<=[a-z])(?=[A-Z])/gu;
+/** The camel case of `milliSeconds` and `mSec` separates no words. */
+const splitPrefixPattern = /(?<!\p{L})(milli|micro|nano|[muµn])[ _-](?=s(?:ecs?|econds?)?(?!\p{L}))/gu;
+/** The count of a histogram does not have the unit of its metric. */
+const histogramCountPattern = /_\p{L}*seconds_count/gu;
+/** The words `node's`, `k8s`, `max5m` and `s3` have no unit, but `p99s` has. */
+const falseUnitPattern =
+  /(?<=\p{L})['’]s|(?<=\p{L}\d{1,3})(?:[mhd]|(?<!p\d+)s)(?!\p{L})|(?<!\p{L})(?:[smhd]|[nu]s)(?=\d)/gu;
+const wordPattern = /[\p{L}\uFFFD]+|[%/]/gu;
+const pluralPattern = /^(?:req|msg|(?!temps).{3,}s)$/u;
+const prepositionPattern = / (?:at|before|after|during|per) /u;
+const bytesOrRatePattern = /\b(?:offset|length|len) b$|\bper (?:s|sec|second)$/u;
 
 /** Reads a name. A unit in brackets wins over one among the words. */
 export function nameUnitOf(name: string): NameUnit {
   const text = withoutSelectors(name);
-  const quantityUnits: string[] = [];
-  const withoutQuantities = text.replaceAll(quantityPattern, (quantity, unit: string) => {
-    if (unitMsOf(unit) !== undefined) quantityUnits.push(unit);
-    else if (!isOtherUnit(unit)) return quantity;
-    return ' ';
-  });
-  const allWords = wordsOf(withoutQuantities);
+  const { rest, quantityUnits } = withoutQuantities(text);
+  const allWords = wordsOf(rest);
   const units = bracketedUnits(text) ?? unitsAmong(allWords);
   const words = allWords.filter((word) => !units.includes(word) && word !== 'in');
   const unitsMs = new Set(units.map(unitMsOf));
   if (unitsMs.size > 1 || scalingPattern.test(text))
     return { words, unitMs: undefined, fault: 'unclearUnit' };
   const [unitMs] = unitsMs;
-  if (unitMs !== undefined)
-    return { words, unitMs, fault: endsInStrayLetter(text, units) ? 'strayLetter' : undefined };
+  if (unitMs !== undefined) {
+    const fault = endsInStrayLetter(text, units) ? 'strayLetter' : undefined;
+    return { words, unitMs, fault };
+  }
   if (measuresNoTime(words)) return { words, unitMs, fault: 'notTime' };
-  // A threshold in ms, as in `pause (>10 ms)`, agrees with the default unit of a length.
-  if (quantityUnits.length > 0 && quantityUnits.every((unit) => unitMsOf(unit) === 1))
-    return { words, unitMs: 1, fault: undefined };
-  if (quantityUnits.length > 0) return { words, unitMs, fault: 'unclearUnit' };
-  return { words, unitMs, fault: /[([]/u.test(text) ? 'unknownBrackets' : undefined };
+  if (quantityUnits.length > 0) {
+    // A threshold in ms, as in `pause (>10 ms)`, agrees with the default unit of a length.
+    if (quantityUnits.every((unit) => unitMsOf(unit) === 1)) return { words, unitMs: 1, fault: undefined };
+    return { words, unitMs, fault: 'unclearUnit' };
+  }
+  const hasBrackets = /[([]/u.test(text);
+  return { words, unitMs, fault: hasBrackets ? 'unknownBrackets' : undefined };
 }
 
 /** Removes labels, ranges and periods from a name or a title. A label such as `unit="s"` leaves its value. */
 export function withoutSelectors(text: string): string {
   let rest = text;
   for (const pattern of selectorPatterns) rest = rest.replaceAll(pattern, '');
-  const labeledUnit = /\b(?:units?|duration)="?([\p{L}.-]+)/iu.exec(text)?.[1] ?? '';
+  const labeledUnit = unitLabelPattern.exec(text)?.[1] ?? '';
   return isUnit(labeledUnit) ? `${rest} (${labeledUnit})` : rest;
 }
 
@@ -94,19 +109,13 @@ export function isOtherUnit(word: string): boolean {
 /** Returns the words of a text in lower case, with `per` for the slash of a rate. */
 export function wordsOf(text: string): string[] {
   const spaced = text
-    .replaceAll(/(?<=[a-z])(?=[A-Z])/gu, ' ')
+    .replaceAll(camelCaseBorder, ' ')
     .toLowerCase()
-    // The camel case of `milliSeconds` and `mSec` separates no words.
-    .replaceAll(/(?<!\p{L})(milli|micro|nano|[muµn])[ _-](?=s(?:ecs?|econds?)?(?!\p{L}))/gu, '$1')
-    // The count of a histogram does not have the unit of its metric.
-    .replaceAll(/_\p{L}*seconds_count/gu, '_count')
-    // The words `node's`, `k8s`, `max5m` and `s3` have no unit, but `p99s` has.
-    .replaceAll(
-      /(?<=\p{L})['’]s|(?<=\p{L}\d{1,3})(?:[mhd]|(?<!p\d+)s)(?!\p{L})|(?<!\p{L})(?:[smhd]|[nu]s)(?=\d)/gu,
-      '',
-    );
+    .replaceAll(splitPrefixPattern, '$1')
+    .replaceAll(histogramCountPattern, '_count')
+    .replaceAll(falseUnitPattern, '');
   const words: string[] = [];
-  for (const word of spaced.match(/[\p{L}\uFFFD]+|[%/]/gu) ?? []) {
+  for (const word of spaced.match(wordPattern) ?? []) {
     const previous = words.at(-1) ?? '';
     const [, stem = '', suffix = ''] = gluedPattern.exec(word) ?? [];
     if (suffix === 'time' || unitMsOf(suffix) !== undefined) words.push(stem, suffix);
@@ -118,11 +127,25 @@ export function wordsOf(text: string): string[] {
 
 /** A slash makes a rate of a unit or a plural, as in `requests/s`. After another word it gives the unit, as in `t/s`. */
 function isRateOf(word: string): boolean {
-  return isUnit(word) || /^(?:req|msg|(?!temps).{3,}s)$/u.test(word);
+  return isUnit(word) || pluralPattern.test(word);
+}
+
+/** Removes the numbers that have a unit, and returns the units of time that they had. */
+function withoutQuantities(text: string): {
+  readonly rest: string;
+  readonly quantityUnits: readonly string[];
+} {
+  const quantityUnits: string[] = [];
+  const rest = text.replaceAll(quantityPattern, (quantity, unit: string) => {
+    if (!isUnit(unit)) return quantity;
+    if (unitMsOf(unit) !== undefined) quantityUnits.push(unit);
+    return ' ';
+  });
+  return { rest, quantityUnits };
 }
 
 function bracketedUnits(text: string): string[] | null {
-  const words = text.toLowerCase().match(/(?<=[([] ?(?:in )?)[\p{L}\uFFFD]+(?=\.? ?[)\]])/gu) ?? [];
+  const words = text.toLowerCase().match(bracketedWordPattern) ?? [];
   // In `pause_ms (min)`, the word in brackets is a statistic.
   const units = words.filter((word) => unitMsOf(word) !== undefined && !weakUnitPattern.test(word));
   return units.length > 0 ? units : null;
@@ -140,17 +163,19 @@ function unitsAmong(words: readonly string[]): string[] {
 
 /** Whether a letter such as `d` may be no unit, because it does not follow a word for a time. */
 function endsInStrayLetter(text: string, units: readonly string[]): boolean {
-  if (!units.every((unit) => /^[mhd]$/u.test(unit)) || /[)\]]$/u.test(text)) return false;
+  const hasOnlyLetters = units.every((unit) => /^[mhd]$/u.test(unit));
+  const endsInBracket = /[)\]]$/u.test(text);
+  if (!hasOnlyLetters || endsInBracket) return false;
   const previous = wordsOf(text).at(-2) ?? '';
-  return !timeWordPattern.test(previous) && !/^(?:in|length|elapsed|dauer)$/u.test(previous);
+  return !timeWordPattern.test(previous) && !beforeUnitPattern.test(previous);
 }
 
 function measuresNoTime(words: readonly string[]): boolean {
   const phrase = words.join(' ');
   // `Heap after pause` measures the heap.
-  const [subject = ''] = phrase.split(/ (?:at|before|after|during|per) /u);
+  const [subject = ''] = phrase.split(prepositionPattern);
   const noun = subject.split(' ').findLast((word) => !modifierPattern.test(word)) ?? '';
   if (timeWordPattern.test(noun)) return false;
   if (otherQuantityPattern.test(noun) || words.some(isOtherUnit)) return true;
-  return /\b(?:offset|length|len) b$|\bper (?:s|sec|second)$/u.test(phrase);
+  return bytesOrRatePattern.test(phrase);
 }

@@ -18,6 +18,22 @@ interface Table extends Columns {
 /** `all` stands for both columns, and `any` for a vague subject such as "values", which usually means the lengths. */
 type Subject = Role | 'all' | 'any';
 
+/** A part of a line that may give a unit. */
+interface Clause {
+  readonly text: string;
+  readonly words: readonly string[];
+  /** The column that the clause stands for, if its line has a clause for each. */
+  readonly column: Role | undefined;
+}
+
+/** A unit, and the words around it in its clause. */
+interface Mention {
+  readonly unit: string;
+  /** The words before the unit, without `in`. */
+  readonly before: readonly string[];
+  readonly next: string | undefined;
+}
+
 interface Note {
   readonly subject: Subject;
   readonly unit: string;
@@ -70,43 +86,51 @@ export function contradictionOf(
 }
 
 function notesOf(line: Line, table: Table): Note[] {
-  const text = withoutSelectors(line.text.replace(commentPattern, '')).slice(0, maxNoteLength);
-  const clauses = clausesOf(text.replaceAll(fileNamePattern, '').replaceAll('"', ''), table);
-  const namesStart = subjectOf(wordsOf(clauses[table.start.index] ?? '').slice(0, 1), table) === 'start';
+  const clauses = clausesOf(line, table);
+  const startWords = clauses[table.start.index]?.words ?? [];
+  const namesStart = subjectOf(startWords.slice(0, 1), table) === 'start';
   const notes: Note[] = [];
-  for (const [position, clause] of clauses.entries()) {
-    // A line with a clause for each column may be a header with unknown names, or a row of units.
-    const column = clauses.length === table.width ? roleAt(position, table) : undefined;
-    const words = wordsOf(clause);
-    for (const [at, unit] of words.entries()) {
+  for (const clause of clauses) {
+    for (const [at, unit] of clause.words.entries()) {
       if (!isUnit(unit)) continue;
-      const before = words.slice(0, at).filter((word) => word !== 'in');
-      const followsName = at === words.length - 1 && subjectOf(before, table) !== undefined;
-      if (!isStated(unit, clause, followsName)) continue;
-      let subjects: (Subject | undefined)[];
-      if (isOtherUnit(unit)) subjects = [subjectOf(before, table)];
-      else if (words[at + 1] === 'since') subjects = ['start'];
-      else if (allColumnsPattern.test(before.join(' '))) subjects = ['all'];
-      else if (before.length === 0) subjects = [column ?? 'any'];
-      // The ending of `node(s)` is a plural, unless the word names a column.
-      else if (unit === 's' && /\p{L}\(s\)/u.test(clause)) subjects = [subjectOf(before, table)];
-      else subjects = nearestSubjectsOf(before, table);
-      if (table.header === null && (namesStart || !isOtherUnit(unit))) subjects[0] ??= column;
-      for (const subject of subjects) if (subject !== undefined) notes.push({ subject, unit, line });
+      const before = clause.words.slice(0, at).filter((word) => word !== 'in');
+      const next = clause.words[at + 1];
+      const followsName = next === undefined && subjectOf(before, table) !== undefined;
+      if (!isStated(unit, clause.text, followsName)) continue;
+      const subjects = subjectsOf({ unit, before, next }, clause, table);
+      const positionDecides = table.header === null && (namesStart || !isOtherUnit(unit));
+      if (positionDecides) subjects[0] ??= clause.column;
+      for (const subject of subjects) {
+        if (subject !== undefined) notes.push({ subject, unit, line });
+      }
     }
   }
   return notes;
 }
 
+function clausesOf(line: Line, table: Table): Clause[] {
+  const uncommented = line.text.replace(commentPattern, '');
+  const beginning = withoutSelectors(uncommented).slice(0, maxNoteLength);
+  const prose = beginning.replaceAll(fileNamePattern, '').replaceAll('"', '');
+  const texts = splitIntoClauses(prose, table);
+  // A line with a clause for each column may be a header with unknown names, or a row of units.
+  const matchesColumns = texts.length === table.width;
+  return texts.map((text, position) => {
+    const column = matchesColumns ? roleAt(position, table) : undefined;
+    return { text, words: wordsOf(text), column };
+  });
+}
+
 /** Single spaces separate clauses only in a line that looks like a header, or has nothing but units. */
-function clausesOf(text: string, { width }: Table): readonly string[] {
+function splitIntoClauses(text: string, { width }: Table): readonly string[] {
   const clauses = text.split(clauseBorder).filter((clause) => clause.trim() !== '');
   if (clauses.length > 1) return clauses;
   const names = split({ text, offset: 0 }, ' ');
   if (names.length !== width) return clauses;
   if (names.every(isUnit)) return names;
-  if (/:|\b(?:in|times)\b/u.test(text) || pauseTimePattern.test(wordsOf(text).slice(0, 2).join(' ')))
-    return clauses;
+  if (/:|\b(?:in|times)\b/u.test(text)) return clauses;
+  const firstWords = wordsOf(text).slice(0, 2);
+  if (pauseTimePattern.test(firstWords.join(' '))) return clauses;
   return /[_([%]/u.test(text) ? names : clauses;
 }
 
@@ -117,13 +141,24 @@ function clausesOf(text: string, { width }: Table): readonly string[] {
  */
 function isStated(unit: string, clause: string, followsName: boolean): boolean {
   const text = clause.trim().toLowerCase();
-  const hasAny = (forms: readonly string[]): boolean => new RegExp(forms.join('|'), 'u').test(text);
   const quantity = `(?<![\\p{L}\\d])\\d+ ?${unit}(?!\\p{L})`;
   const countedPlural = String.raw`\d [\p{L} ]*\p{L}\(s\)`;
   const setting = `${unit}[)\\]]? ?[:=] ?\\d`;
-  if (hasAny([quantity, countedPlural, setting])) return false;
+  if (matchesAny(text, [quantity, countedPlural, setting])) return false;
   if (followsName && text.endsWith(unit)) return true;
   if (text === unit || unit === '%') return true;
+  if (matchesAny(text, statedFormsOf(unit))) return true;
+  const camelCaseEnding = new RegExp(`[a-z]${capitalized(unit)}$`, 'u');
+  return camelCaseEnding.test(clause);
+}
+
+function matchesAny(text: string, forms: readonly string[]): boolean {
+  const pattern = new RegExp(forms.join('|'), 'u');
+  return pattern.test(text);
+}
+
+/** Returns the sources of the patterns in which a word is the unit of something. */
+function statedFormsOf(unit: string): string[] {
   const forms = [
     `[([] ?${unit}\\.? ?[)\\]]`,
     `\\b(?:in|en) ${unit}(?: ?[^\\p{L}\\d -]| and | since |$)`,
@@ -133,26 +168,40 @@ function isStated(unit: string, clause: string, followsName: boolean): boolean {
     forms.push(`_${unit}(?!\\p{L})`, `(?:\\bare|\\bis|[:=]) ?${unit}$`);
   // Unlike `us` or `second`, these words have no other meaning.
   if (/(?:seconds|secs?)$/u.test(unit)) forms.push(`\\bin ${unit}`, `${unit}$`);
-  return hasAny(forms) || new RegExp(`[a-z]${capitalized(unit)}$`, 'u').test(clause);
+  return forms;
 }
 
 function capitalized(word: string): string {
   return word.charAt(0).toUpperCase() + word.slice(1);
 }
 
+/** Returns what a stated unit belongs to. */
+function subjectsOf({ unit, before, next }: Mention, clause: Clause, table: Table): (Subject | undefined)[] {
+  if (isOtherUnit(unit)) return [subjectOf(before, table)];
+  if (next === 'since') return ['start'];
+  if (allColumnsPattern.test(before.join(' '))) return ['all'];
+  if (before.length === 0) return [clause.column ?? 'any'];
+  // The ending of `node(s)` is a plural, unless the word names a column.
+  if (unit === 's' && /\p{L}\(s\)/u.test(clause.text)) return [subjectOf(before, table)];
+  return nearestSubjectsOf(before, table);
+}
+
 /** Returns the column that the last of these words name. */
 function subjectOf(words: readonly string[], table: Table): Subject | undefined {
   const phrase = words.slice(-2).join(' ');
-  const position = table.header?.findIndex((name) => name !== '' && name.toLowerCase() === words.at(-1));
-  const known = subjectPatterns.find(([, pattern]) => pattern.test(phrase));
-  if (position === undefined || position < 0) return known?.[0];
-  if (known?.[0] === 'length' && words.at(-1) === 'time') return 'length';
+  const lastWord = words.at(-1);
+  const position = table.header?.findIndex((name) => name !== '' && name.toLowerCase() === lastWord);
+  const match = subjectPatterns.find(([, pattern]) => pattern.test(phrase));
+  const knownSubject = match?.[0];
+  if (position === undefined || position < 0) return knownSubject;
+  if (knownSubject === 'length' && lastWord === 'time') return 'length';
   return roleAt(position, table);
 }
 
 /** Finds the subjects of clauses such as `pauses of node A in seconds` and `start and duration in ms`. */
 function nearestSubjectsOf(words: readonly string[], table: Table): (Subject | undefined)[] {
-  for (let end = words.length; end > Math.max(0, words.length - maxSubjectDistance); end -= 1) {
+  const earliest = Math.max(0, words.length - maxSubjectDistance);
+  for (let end = words.length; end > earliest; end -= 1) {
     if (settingPattern.test(words[end - 1] ?? '')) break;
     const subject = subjectOf(words.slice(0, end), table);
     if (subject === undefined) continue;
@@ -164,5 +213,6 @@ function nearestSubjectsOf(words: readonly string[], table: Table): (Subject | u
 
 function roleAt(position: number, { start, length }: Columns): Role | undefined {
   if (position === start.index) return 'start';
-  return position === length.index ? 'length' : undefined;
+  if (position === length.index) return 'length';
+  return undefined;
 }
