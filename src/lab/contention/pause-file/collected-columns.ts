@@ -41,20 +41,22 @@ export class AmountColumn {
     const amount = parseAmount(text);
     if (amount === null) return null;
     const { value, unitMs = this.#unitMs, decimalMark, isAmbiguous } = amount;
-    if (decimalMark !== undefined && isAmbiguous) {
-      if (!this.#ambiguous.has(decimalMark)) this.#ambiguous.set(decimalMark, { rows: [], text, offset });
-      this.#ambiguous.get(decimalMark)?.rows.push(this.#valuesMs.length);
-    } else if (decimalMark !== undefined) this.decimalMarks.add(decimalMark);
+    if (decimalMark !== undefined) {
+      if (isAmbiguous) this.#addAmbiguousRow(decimalMark, text, offset);
+      else this.decimalMarks.add(decimalMark);
+    }
     if (amount.unitMs === undefined) this.hasBareNumber = true;
     this.#usedUnitsMs.add(unitMs);
-    this.#valuesMs.push(value * unitMs);
-    return value * unitMs;
+    const valueMs = value * unitMs;
+    this.#valuesMs.push(valueMs);
+    return valueMs;
   }
 
   /** The symbol of the unit that all values have, or null if they differ. */
   get unit(): string | null {
+    if (this.#usedUnitsMs.size > 1) return null;
     const [unitMs = this.#unitMs] = this.#usedUnitsMs;
-    return this.#usedUnitsMs.size > 1 ? null : unitSymbolOf(unitMs);
+    return unitSymbolOf(unitMs);
   }
 
   /** Whether every value is ambiguous with this mark, as in a column with a fixed number of three decimals. */
@@ -69,17 +71,31 @@ export class AmountColumn {
    * @throws {UnreadablePauses}
    */
   finish(otherMarks: ReadonlySet<Mark>, defaultMark: Mark): number[] {
-    const known = this.decimalMarks.size > 0 ? this.decimalMarks : otherMarks;
+    const knownMarks = this.decimalMarks.size > 0 ? this.decimalMarks : otherMarks;
     for (const [mark, { rows, text, offset }] of this.#ambiguous) {
-      if (known.has(mark) || (known.size === 0 && mark === defaultMark)) continue;
-      if (known.size === 0)
+      if (knownMarks.has(mark)) continue;
+      if (knownMarks.size === 0) {
+        if (mark === defaultMark) continue;
+        const asThousands = text.replace(mark, '');
+        const asDecimal = text.replace(mark, defaultMark);
         throw new UnreadablePauses(
-          `${quoted(text)} is ambiguous; write ${text.replace(mark, '')} or ${text.replace(mark, defaultMark)}`,
+          `${quoted(text)} is ambiguous; write ${asThousands} or ${asDecimal}`,
           offset,
         );
+      }
       for (const row of rows) this.#valuesMs[row] = 1000 * (this.#valuesMs[row] as number);
     }
     return this.#valuesMs;
+  }
+
+  /** Call it before the value of the row is added. */
+  #addAmbiguousRow(mark: Mark, text: string, offset: number): void {
+    let ambiguous = this.#ambiguous.get(mark);
+    if (ambiguous === undefined) {
+      ambiguous = { rows: [], text, offset };
+      this.#ambiguous.set(mark, ambiguous);
+    }
+    ambiguous.rows.push(this.#valuesMs.length);
   }
 }
 
@@ -106,8 +122,9 @@ export class StartColumn {
   add(text: string, offset: number): void {
     const timestamp = parseTimestamp(text);
     let clock: Clock = 'elapsed';
-    if (timestamp === null) this.#addNumber(text, offset);
-    else {
+    if (timestamp === null) {
+      this.#addNumber(text, offset);
+    } else {
       this.#timestampsMs.push(timestamp.ms);
       clock = timestamp.hasZone ? 'utc' : 'local';
     }

@@ -14,6 +14,13 @@ export const commentPattern: RegExp = /^\s*(?:#+|\/\/)/u;
 /** Matches a line that only separates others, as below the header of a Markdown table. */
 export const rulePattern: RegExp = /^[\s|:+]*[-=]{2}[-=\s|:+]*$/u;
 
+const quotedFieldPattern = /^(["'])(.*)\1$/u;
+/** Matches a word in brackets, a time of day, the name of a zone or a percent sign. */
+const continuationPattern = /^[([].*[)\]]$|^\d\d?:\d\d|^(?:UTC|GMT|%)$/u;
+const zoneOffsetPattern = /^[-+]\d\d:?\d\d$/u;
+const twoWordNamePattern = /^(?:start time|pause (?:time|duration|length))/iu;
+const otherDateOrTimePattern = /^\d+[-/.:]\w+[-/.:]\d[-+\d:.,TZ APM]*$/iu;
+
 /** This many characters suffice to tell a title, a header and a row apart. */
 const maxLineLength = 10_000;
 /** The search for a header splits every line above each line that may be a row. */
@@ -23,7 +30,8 @@ const fieldsByLine = new WeakMap<Line, Map<string, readonly string[]>>();
 export function lineFrom(text: string, offset: number): Line & { readonly nextOffset: number } {
   const lineFeedAt = text.indexOf('\n', offset);
   const end = lineFeedAt < 0 ? text.length : lineFeedAt;
-  return { text: text.slice(offset, Math.min(end, offset + maxLineLength)), offset, nextOffset: end + 1 };
+  const keptEnd = Math.min(end, offset + maxLineLength);
+  return { text: text.slice(offset, keptEnd), offset, nextOffset: end + 1 };
 }
 
 /** Returns the fields of a line. A header may be a comment, so the mark of a comment is dropped. */
@@ -32,7 +40,8 @@ export function split(line: Line, delimiter: string): readonly string[] {
   fieldsByLine.set(line, byDelimiter);
   let fields = byDelimiter.get(delimiter);
   if (fields === undefined) {
-    const { data } = parse<string[]>(line.text.replace(commentPattern, ''), { delimiter, newline: '\n' });
+    const text = line.text.replace(commentPattern, '');
+    const { data } = parse<string[]>(text, { delimiter, newline: '\n' });
     fields = tidyFields(data[0] ?? [], delimiter);
     byDelimiter.set(delimiter, fields);
   }
@@ -69,13 +78,23 @@ export function tidyFields(rawFields: readonly string[], delimiter: string): str
   for (const piece of pieces) {
     const commentAt = piece.includes('#') ? piece.search(commentStart) : -1;
     const uncommented = commentAt < 0 ? piece : piece.slice(0, commentAt);
-    const field = uncommented.trim().replace(/^(["'])(.*)\1$/u, '$2');
-    if (isSpaced && continues(fields.at(-1), field)) fields.push(`${fields.pop()} ${field}`);
-    else if (!isSpaced || field !== '') fields.push(field);
+    const field = uncommented.trim().replace(quotedFieldPattern, '$2');
+    if (isSpaced) addWord(fields, field);
+    else fields.push(field);
     if (commentAt >= 0) break;
   }
   while (fields.at(-1) === '') fields.pop();
   return fields;
+}
+
+/** Adds a word to the fields of a row that spaces separate. */
+function addWord(fields: string[], word: string): void {
+  if (continues(fields.at(-1), word)) {
+    const previous = fields.pop();
+    fields.push(`${previous} ${word}`);
+  } else if (word !== '') {
+    fields.push(word);
+  }
 }
 
 /**
@@ -84,16 +103,15 @@ export function tidyFields(rawFields: readonly string[], delimiter: string): str
  */
 function continues(previous: string | undefined, word: string): boolean {
   if (previous === undefined) return false;
-  if (/^[([].*[)\]]$|^\d\d?:\d\d|^(?:UTC|GMT|%)$/u.test(word)) return true;
-  if (previous.includes(':') && /^[-+]\d\d:?\d\d$/u.test(word)) return true;
-  if (/^(?:start time|pause (?:time|duration|length))/iu.test(`${previous} ${word}`))
-    return !previous.includes(' ');
+  if (continuationPattern.test(word)) return true;
+  if (previous.includes(':') && zoneOffsetPattern.test(word)) return true;
+  if (twoWordNamePattern.test(`${previous} ${word}`)) return !previous.includes(' ');
   return /\d$/u.test(previous) && unitMsOf(word) !== undefined;
 }
 
 /** A date or a time of day in another format counts too, so that its row is refused for that reason. */
 export function isValue(field: string): boolean {
-  return isReadable(field) || /^\d+[-/.:]\w+[-/.:]\d[-+\d:.,TZ APM]*$/iu.test(field);
+  return isReadable(field) || otherDateOrTimePattern.test(field);
 }
 
 /** Whether a field is a number or an ISO 8601 timestamp. */

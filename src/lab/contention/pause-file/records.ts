@@ -32,7 +32,7 @@ export function visitTable(text: string, layout: Layout, visitor: TableVisitor):
 
 /** Visits the whole rows of one piece of the text, and returns where the next piece begins. */
 function visitPiece(text: string, pieceOffset: number, layout: Layout, visitor: TableVisitor): number {
-  const { delimiter, header } = layout;
+  const { delimiter } = layout;
   const piece = text.slice(pieceOffset, pieceOffset + maxRowLength);
   const isLastPiece = pieceOffset + piece.length === text.length;
   // The parser drops a byte order mark, which a joined file can have anywhere, and does not count it.
@@ -49,14 +49,19 @@ function visitPiece(text: string, pieceOffset: number, layout: Layout, visitor: 
       if (!isLastPiece && end >= pieceOffset + piece.length) return;
       if (errors.length > 0) throw new UnreadablePauses('a quotation mark has no counterpart', offset);
       const fields = tidyFields(data, delimiter);
-      const isHeader = header?.every((name, at) => name === fields[at]) === true;
       if (commentPattern.test(fields[0] ?? '')) visitor.comment(lineFrom(text, offset));
-      else if (fields.length > 0 && !isHeader && !isRule(fields)) visitor.row(fields, offset);
+      else if (isRow(fields, layout)) visitor.row(fields, offset);
       // The parser passes over comments without a step.
       offset = skipComments(text, Math.max(offset, end), visitor);
     },
   });
   return isLastPiece ? text.length : offset;
+}
+
+function isRow(fields: readonly string[], { header }: Layout): boolean {
+  if (fields.length === 0) return false;
+  const repeatsHeader = header !== null && header.every((name, at) => name === fields[at]);
+  return !repeatsHeader && !isRule(fields);
 }
 
 function isRule(fields: readonly string[]): boolean {

@@ -50,11 +50,13 @@ export function parseRows(text: string): Rows {
       addRow(fields, offset, layout, starts, lengths);
     },
     comment(line) {
-      if (count > 0 && comments.size < maxComments && !comments.has(line.text)) comments.set(line.text, line);
+      if (count === 0 || comments.size >= maxComments) return;
+      if (!comments.has(line.text)) comments.set(line.text, line);
     },
   });
-  if (starts.amounts.hasBareNumber) checkUnit('start', layout, [...comments.values()]);
-  if (lengths.hasBareNumber) checkUnit('length', layout, [...comments.values()]);
+  const laterComments = [...comments.values()];
+  if (starts.amounts.hasBareNumber) checkUnit('start', layout, laterComments);
+  if (lengths.hasBareNumber) checkUnit('length', layout, laterComments);
   const defaultMark = defaultMarkOf(starts.amounts, layout.delimiter);
   return {
     startsMs: starts.finish(lengths.decimalMarks, defaultMark),
@@ -68,7 +70,11 @@ export function parseRows(text: string): Rows {
 /** Returns the number of the line that has this position of the text. */
 export function lineAt(text: string, offset: number): number {
   let line = 1;
-  for (let at = text.indexOf('\n'); at >= 0 && at < offset; at = text.indexOf('\n', at + 1)) line += 1;
+  let lineFeedAt = text.indexOf('\n');
+  while (lineFeedAt >= 0 && lineFeedAt < offset) {
+    line += 1;
+    lineFeedAt = text.indexOf('\n', lineFeedAt + 1);
+  }
   return line;
 }
 

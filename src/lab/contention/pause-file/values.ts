@@ -27,7 +27,8 @@ export function unitMsOf(word: string): number | undefined {
 
 /** Returns the symbol of the unit that lasts this many ms, or null if there is none. */
 export function unitSymbolOf(unitMs: number): string | null {
-  return ['ns', 'µs', 'ms', 's', 'min', 'h', 'd'].find((symbol) => unitMsOf(symbol) === unitMs) ?? null;
+  const symbols = ['ns', 'µs', 'ms', 's', 'min', 'h', 'd'];
+  return symbols.find((symbol) => unitMsOf(symbol) === unitMs) ?? null;
 }
 
 const isoTimestamp =
@@ -37,12 +38,21 @@ const isoTimestamp =
 export function parseTimestamp(text: string): { readonly ms: number; readonly hasZone: boolean } | null {
   const match = isoTimestamp.exec(text);
   if (match === null) return null;
-  const part = (at: number): number => Number(match[at] ?? 0);
-  const midnight = new Date(Date.UTC(part(1), part(2) - 1, part(3)));
-  if (midnight.getUTCMonth() !== part(2) - 1 || part(4) > 24 || part(5) > 59 || part(6) > 60) return null;
-  const zoneMinutes = (match[9] === '-' ? -1 : 1) * (60 * part(10) + part(11));
-  const seconds = 60 * (60 * part(4) + part(5) - zoneMinutes) + part(6) + Number(`0.${match[7] ?? 0}`);
-  return { ms: midnight.getTime() + 1000 * seconds, hasZone: match[8] !== undefined };
+  const [, year, month, day, hour, minute, second = '0', fraction = '0', zone] = match;
+  const monthIndex = Number(month) - 1;
+  const midnight = new Date(Date.UTC(Number(year), monthIndex, Number(day)));
+  if (midnight.getUTCMonth() !== monthIndex) return null;
+  if (Number(hour) > 24 || Number(minute) > 59 || Number(second) > 60) return null;
+  const utcMinutes = 60 * Number(hour) + Number(minute) - zoneMinutesOf(match);
+  const utcSeconds = 60 * utcMinutes + Number(second) + Number(`0.${fraction}`);
+  return { ms: midnight.getTime() + 1000 * utcSeconds, hasZone: zone !== undefined };
+}
+
+/** Returns how far the zone of a timestamp is ahead of UTC. */
+function zoneMinutesOf(match: RegExpExecArray): number {
+  const [sign, hours = '0', minutes = '0'] = match.slice(-3);
+  const distanceMinutes = 60 * Number(hours) + Number(minutes);
+  return sign === '-' ? -distanceMinutes : distanceMinutes;
 }
 
 /** A decimal mark. */
@@ -62,24 +72,30 @@ const decimalMarksByGroupMark = new Map<string | undefined, Mark>([
   [',', '.'],
 ]);
 
+const maxAmountLength = 64;
+
 /** The plain digits come before the grouped ones, so a single mark is first taken for the decimal mark. */
 const amountPattern =
   /^([-+−]?)(?=[.,]?\d)(\d*|\d{1,3}([.,'’\s])\d{3}(?:\3\d{3})*)(?:([.,])(\d*))?(e[-+]?\d+)?\s?([\p{L}\uFFFD]*)$/iu;
 
 /** Parses a number with an optional unit of time, or returns null. */
 export function parseAmount(text: string): Amount | null {
-  const match = text.length > 64 ? null : amountPattern.exec(text);
+  if (text.length > maxAmountLength) return null;
+  const match = amountPattern.exec(text);
   if (match === null) return null;
   const [, sign, whole = '', groupMark, decimalMark, fraction = '', exponent = '', unit = ''] = match;
   const unitMs = unitMsOf(unit);
+  if (unit !== '' && unitMs === undefined) return null;
   const digits = groupMark === undefined ? whole : whole.replaceAll(groupMark, '');
   const size = Number(`${digits}.${fraction}${exponent}`);
-  if ((unit !== '' && unitMs === undefined) || !Number.isFinite(size)) return null;
+  if (!Number.isFinite(size)) return null;
   if (groupMark !== undefined && groupMark === decimalMark) return null;
+  const isPositive = sign === '' || sign === '+';
+  const mayBeFirstGroup = /^[1-9]\d{0,2}$/u.test(whole);
   return {
-    value: sign === '' || sign === '+' ? size : -size,
+    value: isPositive ? size : -size,
     unitMs,
     decimalMark: (decimalMark as Mark | undefined) ?? decimalMarksByGroupMark.get(groupMark),
-    isAmbiguous: fraction.length === 3 && exponent === '' && /^[1-9]\d{0,2}$/u.test(whole),
+    isAmbiguous: fraction.length === 3 && exponent === '' && mayBeFirstGroup,
   };
 }
