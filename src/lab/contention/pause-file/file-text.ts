@@ -49,12 +49,15 @@ function* piecesOf(file: SizedFile): Generator<string> {
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   let followsReturn = false;
   for (const bytes of chunksOf(file)) {
-    if (decoder === undefined && bytes.subarray(0, 2).equals(gzipMagic))
-      throw new UnreadablePauses('the file is compressed; unpack it with gunzip first');
-    decoder ??= new TextDecoder(encodingOf(bytes));
+    if (decoder === undefined) {
+      const isCompressed = bytes.subarray(0, 2).equals(gzipMagic);
+      if (isCompressed) throw new UnreadablePauses('the file is compressed; unpack it with gunzip first');
+      decoder = new TextDecoder(encodingOf(bytes));
+    }
     const piece = decoder.decode(bytes, { stream: true });
     const endsLineAgain = followsReturn && piece.startsWith('\n');
-    yield piece.slice(endsLineAgain ? 1 : 0).replaceAll(/\r\n?/gu, '\n');
+    const newText = endsLineAgain ? piece.slice(1) : piece;
+    yield newText.replaceAll(/\r\n?/gu, '\n');
     followsReturn = piece.endsWith('\r');
   }
   yield decoder?.decode() ?? '';
@@ -67,7 +70,8 @@ function* chunksOf({ path, size }: SizedFile): Generator<Buffer> {
   try {
     descriptor = openSync(path, 'r');
     for (let position = 0; position < size;) {
-      const length = readSync(descriptor, chunk, 0, Math.min(pieceBytes, size - position), position);
+      const wantedBytes = Math.min(pieceBytes, size - position);
+      const length = readSync(descriptor, chunk, 0, wantedBytes, position);
       if (length === 0) return;
       yield chunk.subarray(0, length);
       position += length;

@@ -48,13 +48,22 @@ export function scanGcLog(lines: Iterable<string>): GcLog | null {
     const stop = parseStop(line);
     if (stop !== null) timeline.add(stop);
     if (timeline.count > 0) continue;
-    const known = logsWithoutStops.find(([pattern]) => pattern.test(line));
-    if (known === undefined) continue;
-    cause ??= known[1];
+    const lineCause = causeOf(line);
+    if (lineCause === undefined) continue;
+    cause ??= lineCause;
     lineCount += 1;
   }
   if (timeline.count > 0) return { lineCount: timeline.count, stops: stopsOf(timeline) };
-  return cause === undefined ? null : { lineCount, stops: new UnreadablePauses(cause) };
+  if (cause === undefined) return null;
+  return { lineCount, stops: new UnreadablePauses(cause) };
+}
+
+/** Returns what to say of a log that has this line but no stop, or undefined if no collector wrote the line. */
+function causeOf(line: string): string | undefined {
+  for (const [pattern, cause] of logsWithoutStops) {
+    if (pattern.test(line)) return cause;
+  }
+  return undefined;
 }
 
 function stopsOf(timeline: StopTimeline): GcLog['stops'] {

@@ -53,7 +53,8 @@ export function parseStop(line: string): Stop | null {
 }
 
 function timeOf(decorators: string): FileTime | null {
-  const date = parseTimestamp(datePattern.exec(decorators)?.[1] ?? '');
+  const dateText = datePattern.exec(decorators)?.[1] ?? '';
+  const date = parseTimestamp(dateText);
   if (date !== null) return { ms: date.ms, clock: 'utc' };
   for (const [decorator, unitMs, clock] of timePatterns) {
     const match = decorator.exec(decorators);

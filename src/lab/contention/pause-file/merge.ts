@@ -30,7 +30,8 @@ export function merged({ startsMs, lengthsMs }: ListedPauses): MergedPauses {
     endsUs[count] = startUs + lengthUsOf(row);
     count += 1;
   }
-  return { ...union(startsUs.subarray(0, count), endsUs.subarray(0, count)), originMs, longestSingleUs };
+  const disjoint = union(startsUs.subarray(0, count), endsUs.subarray(0, count));
+  return { ...disjoint, originMs, longestSingleUs };
 }
 
 /**

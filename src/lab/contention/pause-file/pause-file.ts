@@ -20,7 +20,8 @@ export function withoutPauses(file: PauseFile): PauseFile {
 export function describePauseFile(file: PauseFile): string {
   const { name, count, durationMs, longestMs, longestSingleMs } = file;
   const { unit, unitMs } = durationUnitOf(durationMs);
-  const duration = `${Number((durationMs / unitMs).toPrecision(3))} ${unit}`;
+  const roundedDuration = Number((durationMs / unitMs).toPrecision(3));
+  const duration = `${roundedDuration} ${unit}`;
   const pauses = `${counted(count, 'pause')} in ${duration} from ${name}${describeSource(file)}`;
   const longest = `the longest lasted ${inMs(longestMs)}${describeLongestStart(file)}`;
   if (longestSingleMs === undefined) return `${pauses}; ${longest}`;
@@ -49,5 +50,6 @@ function describeLongestStart({ longestStartMs, clock }: PauseFile): string {
     .toISOString()
     .replace('T', ' ')
     .replace(/\.\d+Z$/u, '');
-  return `, at ${timestamp}${clock === 'utc' ? ' UTC' : ''}`;
+  const zone = clock === 'utc' ? ' UTC' : '';
+  return `, at ${timestamp}${zone}`;
 }

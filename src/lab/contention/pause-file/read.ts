@@ -26,20 +26,23 @@ export class PauseFileReader {
    * @throws {ElectorateError} `invalidOption`
    */
   filesOf({ generators }: Contention): ReadPauseFile[] {
-    const files = generators.flatMap((load) => {
-      if (!('fileName' in load)) return [];
+    const files = new Set<ReadPauseFile>();
+    for (const load of generators) {
+      if (!('fileName' in load)) continue;
       const file = this.#files.get(load.fileName) ?? readPauseFile(load.fileName, load.text);
       this.#files.set(load.fileName, file);
-      return file;
-    });
-    return [...new Set(files)];
+      files.add(file);
+    }
+    return [...files];
   }
 }
 
 /** @param load The load that names the file, for error messages. */
 function readPauseFile(name: string, load: string): ReadPauseFile {
   try {
-    return summarize(name, readListed(findFile(name, load)), load);
+    const file = findFile(name, load);
+    const listed = readListed(file);
+    return summarize(name, listed, load);
   } catch (error) {
     if (!(error instanceof UnreadablePauses)) throw error;
     return refuseOption('contention', load, `to name a file of pauses (${error.message})`);

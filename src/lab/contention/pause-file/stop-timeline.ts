@@ -64,8 +64,8 @@ export class StopTimeline {
       lengthsMs: this.#lengthsMs.subarray(0, this.#count),
       source: { format: 'jvm' },
       fileTimeOf(startMs) {
-        const { firstEnd, firstEndMs } =
-          parts.findLast(({ fromMs }) => fromMs < startMs) ?? (parts[0] as Part);
+        const part = parts.findLast(({ fromMs }) => fromMs < startMs) ?? (parts[0] as Part);
+        const { firstEnd, firstEndMs } = part;
         return { ms: firstEnd.ms + (startMs - firstEndMs), clock: firstEnd.clock };
       },
     };

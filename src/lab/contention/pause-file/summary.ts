@@ -24,38 +24,30 @@ export function summarize(name: string, listed: ListedPauses, load: string): Rea
   const spanMs = (endsUs.at(-1) ?? 0) / 1000;
   const isLog = listed.source.format === 'jvm';
   if (count === 0) throw new UnreadablePauses('the file lists no pause with a length above 0');
-  if (!(spanMs <= weekMs)) {
-    const remedy = isLog
-      ? 'keep only a part of the log'
-      : 'starts are seconds unless the header names a unit';
-    throw new UnreadablePauses(
-      `the pauses span ${Math.ceil(spanMs / dayMs)} days, which is over a week; ${remedy}`,
-    );
-  }
-  if (count === 1) {
-    const target = load.slice(load.indexOf(':') + 1 + name.length) || '@current-leader';
-    const fixed = `${load.split(':')[0]}:${spanMs}/~${spanMs < hourMs ? '1h' : '1d'}${target}`;
-    const remedy = isLog ? 'stops count as one; record for longer, or' : 'rows count as one;';
-    throw new UnreadablePauses(
-      `one pause has no rate, and overlapping ${remedy} use a load such as ${fixed}`,
-    );
-  }
-  const lengthsMs = shared(count, (at) => ((endsUs[at] as number) - (startsUs[at] as number)) / 1000);
+  if (!(spanMs <= weekMs)) throw spanTooLong(spanMs, isLog);
+  if (count === 1) throw onlyOnePause(name, load, spanMs, isLog);
+
+  const lengthsMs = sharedArray(count, (at) => {
+    const lengthUs = (endsUs[at] as number) - (startsUs[at] as number);
+    return lengthUs / 1000;
+  });
   const pausedMs = lengthsMs.reduce((sum, ms) => sum + ms);
   const meanRestMs = (spanMs - pausedMs) / (count - 1);
-  const startsMs = shared(count, (at) => meanRestMs + (startsUs[at] as number) / 1000);
+  const startsMs = sharedArray(count, (at) => meanRestMs + (startsUs[at] as number) / 1000);
   const durationMs = Math.ceil(spanMs + meanRestMs);
   const longestMs = lengthsMs.reduce((longest, ms) => Math.max(longest, ms));
   const longestStartUs = startsUs[lengthsMs.indexOf(longestMs)] as number;
+  const longestStartMs = pauses.originMs + longestStartUs / 1000;
+  const hash = createHash('sha256').update(startsMs).update(lengthsMs);
   return {
     name,
-    digest: createHash('sha256').update(startsMs).update(lengthsMs).digest('hex').slice(0, 16),
+    digest: hash.digest('hex').slice(0, 16),
     count,
     durationMs,
     longestMs,
     meanMs: pausedMs / count,
     ...listed.source,
-    ...longestStartOf(listed, pauses.originMs + longestStartUs / 1000),
+    ...longestStartOf(listed, longestStartMs),
     ...longestSingleOf(pauses, longestMs),
     maximaMs: maximaOf(startsUs, lengthsMs, durationMs),
     startsMs,
@@ -63,8 +55,28 @@ export function summarize(name: string, listed: ListedPauses, load: string): Rea
   };
 }
 
-function shared(length: number, valueAt: (at: number) => number): Float64Array {
-  const array = new Float64Array(new SharedArrayBuffer(length * Float64Array.BYTES_PER_ELEMENT));
+function spanTooLong(spanMs: number, isLog: boolean): UnreadablePauses {
+  const days = Math.ceil(spanMs / dayMs);
+  const remedy = isLog ? 'keep only a part of the log' : 'starts are seconds unless the header names a unit';
+  return new UnreadablePauses(`the pauses span ${days} days, which is over a week; ${remedy}`);
+}
+
+/** Suggests a load that repeats the pause, with the kind and the target of the given load. */
+function onlyOnePause(name: string, load: string, lengthMs: number, isLog: boolean): UnreadablePauses {
+  const [kind] = load.split(':');
+  const nameEnd = load.indexOf(':') + 1 + name.length;
+  const target = load.slice(nameEnd) || '@current-leader';
+  const period = lengthMs < hourMs ? '1h' : '1d';
+  const suggestion = `${kind}:${lengthMs}/~${period}${target}`;
+  const remedy = isLog ? 'stops count as one; record for longer, or' : 'rows count as one;';
+  return new UnreadablePauses(
+    `one pause has no rate, and overlapping ${remedy} use a load such as ${suggestion}`,
+  );
+}
+
+function sharedArray(length: number, valueAt: (at: number) => number): Float64Array {
+  const buffer = new SharedArrayBuffer(length * Float64Array.BYTES_PER_ELEMENT);
+  const array = new Float64Array(buffer);
   for (let at = 0; at < length; at += 1) array[at] = valueAt(at);
   return array;
 }
@@ -83,7 +95,9 @@ function longestSingleOf(
 ): Pick<PauseFile, 'longestSingleMs'> {
   const longestSingleMs = longestSingleUs / 1000;
   const addedMs = longestMs - longestSingleMs;
-  return addedMs > Math.max(noticeableMs, noticeableShare * longestSingleMs) ? { longestSingleMs } : {};
+  const thresholdMs = Math.max(noticeableMs, noticeableShare * longestSingleMs);
+  if (addedMs > thresholdMs) return { longestSingleMs };
+  return {};
 }
 
 function maximaOf(startsUs: Float64Array, lengthsMs: Float64Array, durationMs: number): number[] {
