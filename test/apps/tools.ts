@@ -30,6 +30,10 @@ const packages = {
   tsx: 'tsx@4.23.16',
   // Version 5 is the last that fully supports the `node10` module resolution.
   typescript: 'typescript@5.9.3',
+  // This version has no target ES2022.
+  'typescript-4': 'typescript@4.5.5',
+  // Version 6 is the last with a JavaScript API.
+  'typescript-6': 'typescript@6.0.3',
   // Version 4 is the last that runs on Node.js 20.
   vitest: 'vitest@4.1.12',
   webpack: 'webpack@5.114.3',

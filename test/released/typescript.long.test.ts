@@ -23,6 +23,11 @@ const features: Readonly<Record<string, readonly [head: string, expression: stri
   generator: ['function* five() { yield 5; }', '[...five()][0]'],
   'private-field': ['class Five { #n = 5; get n() { return this.#n; } }', 'new Five().n'],
   'native-base': ['class Five extends Map<number, number> {}', 'new Five([[0, 5]]).get(0)'],
+  'error-base': ['class Five extends Error {}', '(new Five() instanceof Five ? 5 : 0)'],
+  'super-getter': [
+    'class Base { n = 5; get five() { return this.n; } }\nclass Five extends Base { get() { return super.five; } }',
+    'new Five().get()',
+  ],
   'top-level-await': ['const five = await Promise.resolve(5);', 'five'],
   decorator: ['const kept = (): void => {};\nclass Five { @kept five() { return 5; } }', 'new Five().five()'],
   'decorated-native-base': [
@@ -33,10 +38,10 @@ const features: Readonly<Record<string, readonly [head: string, expression: stri
 };
 
 /**
- * An ES5 class cannot extend a native one, as in the project's own build. Only a release that raised the target loaded
- * such a class, and that release broke the mixins instead.
+ * An ES5 class cannot extend a native one or call an inherited getter, as in the project's own build. Only a release
+ * that raised the target ran such a class, and that release broke the mixins instead.
  */
-const raisedTarget = /^1\.3\.0 es5(?:-helpers)?\/native-base$/u;
+const raisedTarget = /^1\.3\.0 es5(?:-helpers)?\/(?:native-base|error-base|super-getter)$/u;
 
 /** Prints those of the named state machines that work. */
 const program = `const [entry, ...names] = process.argv.slice(2);
@@ -71,13 +76,13 @@ for (const [project, compilerOptions] of projects) {
 
 buildReleases(recentReleases);
 
-for (const compiler of ['typescript', 'tsx', 'vitest'] as const)
+for (const compiler of ['typescript-4', 'typescript', 'typescript-6', 'tsx', 'vitest'] as const)
   for (const version of ['20.19.0', 26] as const)
     testRequiring(history).serial(
       `with ${compiler} on Node.js ${version}, each state machine that a release loaded still loads`,
       async (t) => {
         const installed = join(await toolsFolder(compiler), 'node_modules', compiler);
-        const folder = writeProgram(t, files, { [compiler]: installed });
+        const folder = writeProgram(t, files, { [compiler.replace(/-\d$/u, '')]: installed });
         const node = await nodeBinary(version);
         const working = async (entry: string, names: readonly string[]): Promise<string[]> => {
           const command = [node, 'load.mjs', pathToFileURL(entry).href, ...names];

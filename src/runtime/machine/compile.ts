@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { compilerOptionsOf, type ConfigReader } from './tsconfig.js';
+import { compilerOptionsOf, es2022Of, type ConfigReader } from './tsconfig.js';
 
 interface Rolldown {
   transformSync(path: string, source: string): { code: string; errors: readonly { message: string }[] };
@@ -83,8 +83,8 @@ function withTypeScript(path: string, format: Format, isStrict: boolean): string
   const project = compilerOptionsOf(ts, path);
   // Every supported Node.js understands ES2022. A lower target stays, because the classes of ES5 behave differently.
   // Every release has compiled for ES2022 after a syntax error, and programs may rely on that too.
-  const { ES2022 } = ts.ScriptTarget;
-  const target = isStrict ? ES2022 : Math.min(project.target ?? ES2022, ES2022);
+  const highest = es2022Of(ts);
+  const target = isStrict ? highest : Math.min(project.target ?? highest, highest);
   const compilerOptions = {
     ...project,
     target,
