@@ -4,7 +4,7 @@ import { comparableText, pausesOf } from '../contention/loads.js';
 import { chosenNodes } from '../contention/level.js';
 import type { SimulatedLoad } from '../contention/load-generator.js';
 import type { NodeId } from '../../raft/brands.js';
-import type { Cell } from '../model/cell.js';
+import { isStressCase, type Cell } from '../model/cell.js';
 
 /** Returns the loads of a simulated case, in the order of its contention. */
 export function pauseLoadsOf(cell: Cell): SimulatedLoad[] {
@@ -41,9 +41,9 @@ export function mayDelayPauses(
   });
 }
 
-/** Whether a simulated leader may refuse writes after each pause, and rest too briefly for a retry at a fixed delay. */
+/** Whether the leader of a simulated stress test may refuse writes after each pause, and rest too briefly for a retry at a fixed delay. */
 export function dependsOnRetries(cell: Cell): boolean {
-  if (cell.engine !== 'simulation' || cell.clients === null) return false;
+  if (cell.engine !== 'simulation' || cell.clients === null || !isStressCase(cell)) return false;
   const { electionTimeoutMs, heartbeatMs } = cell.cluster;
   return pauseLoadsOf(cell).some(({ cycle, pauses }) => {
     if (cycle === undefined || pauses !== 'node') return false;

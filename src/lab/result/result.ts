@@ -138,8 +138,8 @@ export interface CellResult {
    */
   readonly faultMethod?: 'corrected' | undefined;
   /**
-   * Says that the simulated clients repeated a refused write with growing delays. Absent if that cannot matter, and in
-   * results of 1.3.0 and earlier, whose retries could keep step with a load.
+   * Says that the simulated clients repeated a refused write with growing delays. Only stress tests after 1.3.0 have it,
+   * under pauses with which a fixed delay could keep step.
    */
   readonly retryMethod?: 'backoff' | undefined;
   /** Says that effects of a pause counted even after the run. Only loaded stress tests after 1.1.0 have it. */

@@ -1,6 +1,7 @@
 /** A baseline of 1.2.0 is not judged where its figures under pauses have been corrected, and is judged elsewhere. */
 import test from 'ava';
 import { compareCases, hasPassed } from '../../../src/lab/comparison/compare.js';
+import { stress } from '../../../src/lab/experiments/stress.js';
 import type { CellResult } from '../../../src/lab/result/result.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { cellOf, electionOf, runOf } from '../../report/fixture.js';
@@ -82,23 +83,48 @@ test('a benchmark of 1.3.0 under a load on a follower is not judged', (t) => {
   t.false(passes({ ...older, faultMethod: 'corrected' }, slower));
 });
 
-for (const [options, isExcused] of [
-  [{}, true],
-  [{ contention: 'stop:140/150@current-leader' }, true],
-  [{ contention: 'hog:100/110@current-leader' }, false],
-  [{ contention: 'hog:140/300@current-leader' }, false],
-  [{ contention: 'disk:140/150@current-leader' }, false],
-  [{ clients: 0 }, false],
-] as const)
-  test(`a simulated baseline of 1.3.0 with ${JSON.stringify(options)} excuses ${isExcused ? 'its locked retries' : 'no false election'}`, (t) => {
-    const loaded = { contention: 'hog:140/150@current-leader', clients: 1, ...options };
-    const older = { ...caseOf(loaded, 100, 100), pauseMethod: 'corrected' } as const;
-    const newer = (latencyMs: number, falseElections: number) =>
-      ({ ...caseOf(loaded, latencyMs, falseElections), retryMethod: 'backoff' }) as const;
-    t.is(passes(older, newer(100, 400)), isExcused);
-    t.false(passes(older, newer(400, 100)));
-    t.false(passes({ ...older, retryMethod: 'backoff' }, newer(100, 400)));
+async function stressed(contention: string): Promise<CellResult> {
+  const cluster = { nodes: 3, seed: 1 };
+  const { cells } = await stress({
+    engine: 'simulation',
+    contentions: [contention],
+    durationMs: 3000,
+    cluster,
   });
+  return cells[1] as CellResult;
+}
+
+function withWritesOf(measured: CellResult, ms: number): CellResult {
+  const latency = { p50Ms: ms, p99Ms: ms, maxMs: ms };
+  return {
+    ...measured,
+    runs: measured.runs.map((run) => ({ ...run, clients: run.clients && { ...run.clients, latency } })),
+  };
+}
+
+for (const [contention, olderMs, isExcused] of [
+  ['hog:140/150@current-leader', 160, true],
+  ['stop:140/150@current-leader', 160, true],
+  ['hog:140/150@current-leader', 140, false],
+  ['hog:100/110@current-leader', 160, false],
+  ['disk:140/150@current-leader', 160, false],
+] as const)
+  test(`writes of ${olderMs} ms that 1.3.0 simulated under ${contention} excuse ${isExcused ? 'one period' : 'nothing'}`, async (t) => {
+    const now = await stressed(contention);
+    const older = { ...withWritesOf(now, olderMs), retryMethod: undefined };
+    const slower = withWritesOf(now, 2 * olderMs + 50);
+    t.is(passes(older, slower), isExcused);
+    t.false(passes(withWritesOf(now, olderMs), slower));
+    t.false(passes(older, withWritesOf(now, 900)));
+  });
+
+test('regression: the locked retries of 1.3.0 excuse no false election', async (t) => {
+  const now = withWritesOf(await stressed('hog:140/150@current-leader'), 160);
+  const unstable = withWritesOf(await stressed('hog:190/200@current-leader'), 160);
+  t.false(
+    passes({ ...now, retryMethod: undefined }, { ...unstable, cell: now.cell, retryMethod: 'backoff' }),
+  );
+});
 
 function passes(a: CellResult, b: CellResult): boolean {
   return hasPassed(compareCases([resultWith(a)], [resultWith({ ...b, pauseMethod: 'corrected' })], 0));

@@ -1,7 +1,7 @@
 /**
- * The core simulator must lose the same share of its leaders, and give the same write p99, as a scripted cluster in virtual time, which has the real
- * actors, supervisor, client and schedule. An exact period with a long rest has no row, because only the core simulator
- * keeps that from locking onto the heartbeats.
+ * The core simulator must lose the same share of its leaders, and give the same write p99, as a scripted cluster in
+ * virtual time, which has the real actors, supervisor, client and schedule. An exact period with a long rest has no row,
+ * because only the core simulator keeps that from locking onto the heartbeats.
  */
 import test from 'ava';
 import { Cluster, type Design } from '../../../src/index.js';
