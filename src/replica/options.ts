@@ -111,7 +111,8 @@ const table = {
       'which peers notice the death of this process at once: local (the same machine) or tcp (also other machines; needs `tls`). `rules.exitNotice: false` turns both off',
   },
   /**
-   * How long the service may block its event loop before the replica gives up leadership, in ms.
+   * How long the service may block its event loop before the replica gives up leadership, in ms. The replica
+   * may notice a longer block up to a second late.
    *
    * @default 10000
    */

@@ -64,7 +64,7 @@ await new Promise<void>((resolve) => {
     // Outside Linux, a wall clock that jumps forward counts as a suspend and ends the lease.
     say(`the lease reads the real date: ${Math.abs(machineClocks.calendarMs() - realNow()) < hourMs}`);
     // The lease would end after `hostPatienceMs` if this thread's signs of life waited for a fake timer.
-    await new Promise((elapsed) => realSetTimeout(elapsed, 1.2 * hostPatienceMs));
+    await new Promise((elapsed) => realSetTimeout(elapsed, 1.5 * hostPatienceMs));
     say(`still leads: ${mandate.isCurrent()}`);
     resolve();
     // This callback ignores its signal, so only `windUpMs` ends the wait for it.

@@ -1,4 +1,4 @@
-/** A leader that survives periodic stalls serves each call in the next rest, whatever the phase of the calls. */
+/** A leader that survives periodic stalls serves a refused call in the same rest, if that outlasts a few round trips. */
 import test from 'ava';
 import { Cluster } from '../../../src/index.js';
 
