@@ -43,37 +43,47 @@ export function countVerdict(cases: readonly Contended[]): Verdict {
   const broken = stoppedVerdict(cases);
   if (broken !== null) return broken;
   const untested = cases.filter((each) => !isTested(each));
-  const number = counted(untested.length, 'case');
-  const caveats = [namesOf(untested, number), number].map((names) =>
-    untested.length === 0 ? '' : `; not fully tested: ${names}`,
-  );
-  const word = (...claims: string[]): string[] =>
-    claims.flatMap((claim) => caveats.map((caveat) => `${claim}${caveat}.`));
   const hit = cases.filter(({ falseElections }) => falseElections > 0);
-  if (hit.length > 0) return { wordings: word(...lossClaims(hit, cases)) };
-  // The evidence below the headline gives the time, unless the cases bound no rate.
-  const timed = describeEvidence(cases, []).page.length > 0 ? [] : withoutControls(cases).filter(isTested);
-  const shortest = worstOf(timed);
-  const time =
-    shortest === undefined ? '' : `${inObservedTime([shortest.of])}${timed.length > 1 ? ' per case' : ''}`;
-  const none = `No ${eventOf(cases)}s${isExact(cases) ? '' : ' seen'}${time}`;
+  if (hit.length > 0) return { wordings: withCaveats(lossClaims(hit, cases), untested) };
+
+  const noLoss = describeNoLoss(cases);
   const quiet = cases.filter((each) => each.contention !== 'none' && isTested(each));
-  if (quiet.length === 0)
-    return untested.length > 0
-      ? { wordings: word('Inconclusive') }
-      : {
-          wordings: word(`${none} ${loadPhrase('none')}${loadCaveat(cases)}${serviceRemark(cases)}`),
-          held: cases,
-        };
-  const loads = contentionsOf(quiet);
-  const summary =
-    loads.length === quiet.length
-      ? `under ${counted(loads.length, 'load')}`
-      : `in ${quiet.length} cases with contention`;
+  if (quiet.length > 0) return { wordings: withCaveats(quietClaims(noLoss, quiet), untested), held: quiet };
+  if (untested.length > 0) return { wordings: withCaveats(['Inconclusive'], untested) };
+  const claim = `${noLoss} ${loadPhrase('none')}${loadCaveat(cases)}${serviceRemark(cases)}`;
+  return { wordings: withCaveats([claim], untested), held: cases };
+}
+
+/** Makes two sentences of each claim. The first names the untested cases, and the second only counts them. */
+function withCaveats(claims: readonly string[], untested: readonly Contended[]): string[] {
+  const number = counted(untested.length, 'case');
+  const longCaveat = untested.length === 0 ? '' : `; not fully tested: ${namesOf(untested, number)}`;
+  const shortCaveat = untested.length === 0 ? '' : `; not fully tested: ${number}`;
+  return claims.flatMap((claim) => [`${claim}${longCaveat}.`, `${claim}${shortCaveat}.`]);
+}
+
+function describeNoLoss(cases: readonly Contended[]): string {
+  const claim = `No ${eventOf(cases)}s${isExact(cases) ? '' : ' seen'}`;
+  // The evidence below the headline gives the time, unless the cases bound no rate.
+  if (describeEvidence(cases, []).page.length > 0) return claim;
+  const timed = withoutControls(cases).filter(isTested);
+  const shortest = worstOf(timed);
+  if (shortest === undefined) return claim;
+  const scope = timed.length > 1 ? ' per case' : '';
+  return `${claim}${inObservedTime([shortest.of])}${scope}`;
+}
+
+/** Adds the loads that held to a claim, in wordings from the most detailed to the shortest. */
+function quietClaims(noLoss: string, quiet: readonly Contended[]): string[] {
+  const places: string[] = [];
   const names = namesOf(quiet, '');
-  const rest = `${loadCaveat(quiet)}${serviceRemark(quiet)}`;
-  const places = [...(names === '' ? [] : [` under ${names}`]), ` ${summary}`, ''];
-  return { wordings: word(...places.map((place) => `${none}${place}${rest}`)), held: quiet };
+  if (names !== '') places.push(` under ${names}`);
+  const loads = contentionsOf(quiet);
+  if (loads.length === quiet.length) places.push(` under ${counted(loads.length, 'load')}`);
+  else places.push(` in ${quiet.length} cases with contention`);
+  places.push('');
+  const remarks = `${loadCaveat(quiet)}${serviceRemark(quiet)}`;
+  return places.map((place) => `${noLoss}${place}${remarks}`);
 }
 
 /** Lists the names of a few cases, and returns `summary` for more. */
@@ -86,7 +96,8 @@ function namesOf(cases: readonly Contended[], summary: string): string {
 export function stoppedVerdict(cases: readonly Contended[]): Verdict | null {
   const stopped = cases.filter(({ stoppedServing }) => stoppedServing !== null);
   if (stopped.length === 0) return null;
-  const names = listed([...new Set(stopped.map(({ system }) => system ?? 'The cluster'))]);
+  const subjects = new Set(stopped.map(({ system }) => system ?? 'The cluster'));
+  const names = listed([...subjects]);
   const [load = '', ...others] = contentionsOf(stopped);
   const number = `in ${stopped.length} of ${counted(cases.length, 'case')}`;
   const place = loadPhrase(load);
@@ -101,22 +112,33 @@ export function stoppedVerdict(cases: readonly Contended[]): Verdict | null {
 /** Gives the figures of the worst case, in wordings from the most detailed to the shortest. */
 function lossClaims(hit: readonly Contended[], all: readonly Contended[]): string[] {
   const worst = worstOf(hit) as Contended;
-  const { contention, name, system } = worst;
-  const subject =
-    areSystems(hit) && hit.some((each) => each.system !== system) ? 'The systems' : (system ?? 'The cluster');
-  const control = name === 'none' ? '' : ` (${name})`;
-  const place = contention === 'none' ? `${loadPhrase('none')}${control}` : `under ${name}`;
-  const { length } = hit.some((each) => each.contention === 'none') ? all : withoutControls(all);
-  const share = `in ${hit.length === length && length > 1 ? 'any' : hit.length} of ${counted(length, 'case')}`;
+  const isOfSeveralSystems = areSystems(hit) && hit.some(({ system }) => system !== worst.system);
+  const subject = isOfSeveralSystems ? 'The systems' : (worst.system ?? 'The cluster');
+  const share = describeShare(hit, all);
   const summary = `${subject} did not hold ${share}: ${describeCount(hit)}`;
-  if (hit.some((each) => each !== worst && each.falseElections === worst.falseElections)) {
+  const isTie = hit.some((each) => each !== worst && each.falseElections === worst.falseElections);
+  if (isTie) {
     const loads = contentionsOf(hit);
     const areLoadsToBlame = all.every((each) => hit.includes(each) || !loads.includes(each.contention));
+    if (!areLoadsToBlame) return [summary];
     const places = listed(loads.map(loadPhrase));
-    return areLoadsToBlame
-      ? [`${subject} did not hold ${places}: ${describeCount(hit)}`, summary]
-      : [summary];
+    return [`${subject} did not hold ${places}: ${describeCount(hit)}`, summary];
   }
-  const named = `${subject} did not hold ${hit.length === 1 ? place : `${share}, and did worst ${place}`}: ${describeCount([worst])}`;
+  const place = hit.length === 1 ? placeOf(worst) : `${share}, and did worst ${placeOf(worst)}`;
+  const named = `${subject} did not hold ${place}: ${describeCount([worst])}`;
   return [`${named}${serviceRemark([worst])}`, named, summary];
+}
+
+/** Says how many cases had false elections. The controls count only if one of them had any. */
+function describeShare(hit: readonly Contended[], all: readonly Contended[]): string {
+  const isControlHit = hit.some(({ contention }) => contention === 'none');
+  const total = isControlHit ? all.length : withoutControls(all).length;
+  const number = hit.length === total && total > 1 ? 'any' : hit.length;
+  return `in ${number} of ${counted(total, 'case')}`;
+}
+
+function placeOf({ contention, name }: Contended): string {
+  if (contention !== 'none') return `under ${name}`;
+  if (name === 'none') return loadPhrase('none');
+  return `${loadPhrase('none')} (${name})`;
 }

@@ -18,29 +18,40 @@ export function describeEvidence(
   const held = withoutControls(all).filter((each) => each.verdict === 'held' && whyNoBound(each) === null);
   const cases = (claimed.length > 0 ? claimed : held).filter(({ of }) => !replaysFile(of.cell));
   const unit = rateUnitOf(all.map(({ of }) => of));
-  const sentences = [...new Set(cases.map(whyNoBound))].map((obstacle) => {
-    const own = cases.filter((each) => whyNoBound(each) === obstacle);
-    const minutes = Math.min(...own.map((each) => each.minutes));
-    const [load = '', ...others] = contentionsOf(own);
-    const isNamed = claimed.length > 0 && others.length === 0 && load !== 'none';
-    const isOnly = contentionsOf(withoutControls(all)).length === 1;
-    const name = load.length <= 40 ? load : isOnly ? 'this load' : 'the heaviest load that held';
-    const [timeoutMs, ...otherTimeouts] = timeoutsOf(own);
-    // Among several timeouts under one load, the timeout tells the cases apart.
-    const isOfTimeout = isOnly && otherTimeouts.length === 0 && timeoutsOf(all).length > 1;
-    const place = isOfTimeout ? ` at ${timeoutMs} ms` : ` under ${name}`;
-    const time = `${formatDuration(minutes)}${isNamed ? place : own.length > 1 ? ' per case' : ''}`;
+  const terminal: string[] = [];
+  const page: string[] = [];
+  for (const obstacle of new Set(cases.map(whyNoBound))) {
+    const group = cases.filter((each) => whyNoBound(each) === obstacle);
+    const minutes = Math.min(...group.map((each) => each.minutes));
+    const time = `${formatDuration(minutes)}${scopeOf(group, all, claimed.length > 0)}`;
+    const event = eventOf(group);
+    if (obstacle !== null) {
+      const sentence = `A test of ${time} rules out no rate of ${event}s, because ${obstacle}.`;
+      terminal.push(sentence);
+      page.push(sentence);
+      continue;
+    }
     // By the rule of three, an event that did not occur in a time T has a rate below 3/T, with 95 % confidence.
     const bound = `${formatRate((3 * unit.minutes) / minutes)} per ${unit.name}`;
-    if (obstacle !== null) {
-      const text = `A test of ${time} rules out no rate of ${eventOf(own)}s, because ${obstacle}.`;
-      return { terminal: text, page: text };
-    }
-    const page = `With no ${eventOf(own)} in ${time}, the rate is below ${bound} with 95 % confidence.`;
-    const isShort = own.some(({ of }) => isTooShortForBound(of));
-    return { terminal: isShort ? describeShortRun(minutes, eventOf(own)) : page, page };
-  });
-  return { terminal: sentences.map(({ terminal }) => terminal), page: sentences.map(({ page }) => page) };
+    const sentence = `With no ${event} in ${time}, the rate is below ${bound} with 95 % confidence.`;
+    const isShort = group.some(({ of }) => isTooShortForBound(of));
+    terminal.push(isShort ? describeShortRun(minutes, event) : sentence);
+    page.push(sentence);
+  }
+  return { terminal, page };
+}
+
+/** Returns the words that follow a duration, and say to which of all cases it applies. */
+function scopeOf(group: readonly Contended[], all: readonly Contended[], isClaimed: boolean): string {
+  const [load = '', ...otherLoads] = contentionsOf(group);
+  const isNamed = isClaimed && otherLoads.length === 0 && load !== 'none';
+  if (!isNamed) return group.length > 1 ? ' per case' : '';
+  const isOnlyLoad = contentionsOf(withoutControls(all)).length === 1;
+  const [timeoutMs, ...otherTimeouts] = timeoutsOf(group);
+  // Among several timeouts under one load, the timeout tells the cases apart.
+  if (isOnlyLoad && otherTimeouts.length === 0 && timeoutsOf(all).length > 1) return ` at ${timeoutMs} ms`;
+  if (load.length <= 40) return ` under ${load}`;
+  return isOnlyLoad ? ' under this load' : ' under the heaviest load that held';
 }
 
 function timeoutsOf(cases: readonly Contended[]): number[] {
@@ -48,9 +59,9 @@ function timeoutsOf(cases: readonly Contended[]): number[] {
 }
 
 /** Says why a case without a false election bounds no rate from above, or returns null. */
-function whyNoBound(each: Contended): string | null {
-  const { limitation } = each;
-  if (limitation !== null && (limitation !== 'followersOnly' || hasMissedLeader(each)))
+function whyNoBound(judged: Contended): string | null {
+  const { limitation } = judged;
+  if (limitation !== null && (limitation !== 'followersOnly' || hasMissedLeader(judged)))
     return describeLimitation(limitation, 'the load');
-  return isExact([each]) ? null : 'polling can miss them';
+  return isExact([judged]) ? null : 'polling can miss them';
 }

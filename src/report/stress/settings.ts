@@ -36,26 +36,33 @@ export function settingsOf(
   loads: readonly string[],
   isComplete: boolean,
 ): Setting[] {
-  const variants = [...new Set(rows.map(({ variant }) => variant))];
-  return values.flatMap((value, at) =>
-    variants.flatMap((variant) => {
-      const own = rows.filter((row) => row.variant === variant);
-      const planned = own.filter((row) => loads.includes(row.contention)).map((row) => row.cases[at]);
-      const cases = planned.filter((each) => each !== undefined);
-      if ((isComplete ? cases : planned).length === 0) return [];
-      const timeoutMs = option === timeoutOption && typeof value === 'number' ? value : null;
-      const name = timeoutMs === null ? describeValue(option, value) : `${timeoutMs} ms`;
-      return {
+  const variants = new Set(rows.map(({ variant }) => variant));
+  const settings: Setting[] = [];
+  for (const [at, value] of values.entries()) {
+    const timeoutMs = option === timeoutOption && typeof value === 'number' ? value : null;
+    const name = timeoutMs === null ? describeValue(option, value) : `${timeoutMs} ms`;
+    for (const variant of variants) {
+      const variantRows = rows.filter((row) => row.variant === variant);
+      const loadRows = variantRows.filter((row) => loads.includes(row.contention));
+      const cases = casesInColumn(loadRows, at);
+      const plannedCount = isComplete ? cases.length : loadRows.length;
+      if (plannedCount === 0) continue;
+      settings.push({
         name: variant === '' ? name : `${name} with ${variant}`,
         variant,
         timeoutMs,
         cases,
-        others: own.flatMap((row) => row.cases[at] ?? []).filter((each) => !cases.includes(each)),
-        isComplete: cases.every(isTested) && (isComplete || cases.length === planned.length),
+        others: casesInColumn(variantRows, at).filter((each) => !cases.includes(each)),
+        isComplete: cases.every(isTested) && cases.length === plannedCount,
         service: serviceOf(cases),
-      };
-    }),
-  );
+      });
+    }
+  }
+  return settings;
+}
+
+function casesInColumn(rows: Grid['rows'], at: number): Contended[] {
+  return rows.map((row) => row.cases[at]).filter((each) => each !== undefined);
 }
 
 /** Treats the cases of one external system as a setting, so that it can be ranked against other systems. */
@@ -67,8 +74,6 @@ export function systemSetting(name: string, cases: readonly Contended[]): Settin
 /** Joins a setting with those of its timeout that are as stable, so that a headline singles out none of them. */
 export function withEquals(choice: Setting, all: readonly Setting[], stable: readonly Setting[]): Setting {
   const peers = all.filter(({ timeoutMs }) => timeoutMs === choice.timeoutMs);
-  const outcomeOf = (each: Setting): string | number | null =>
-    failureOf(each) ?? (totalFalseElections(each.cases) || missingMarginOf(each));
   const equals = peers.filter(
     (each) => stable.includes(each) === stable.includes(choice) && outcomeOf(each) === outcomeOf(choice),
   );
@@ -77,7 +82,7 @@ export function withEquals(choice: Setting, all: readonly Setting[], stable: rea
   const cases = equals.flatMap((each) => each.cases);
   return {
     ...choice,
-    name: `${choice.timeoutMs} ms${variant && ` with ${variant}`}`,
+    name: variant === '' ? `${choice.timeoutMs} ms` : `${choice.timeoutMs} ms with ${variant}`,
     variant,
     cases,
     others: equals.flatMap((each) => each.others),
@@ -85,26 +90,32 @@ export function withEquals(choice: Setting, all: readonly Setting[], stable: rea
   };
 }
 
+/** Returns a value that is the same for settings that did equally well. */
+function outcomeOf(setting: Setting): string | number | null {
+  const failure = failureOf(setting);
+  if (failure !== null) return failure;
+  return totalFalseElections(setting.cases) || missingMarginOf(setting);
+}
+
 /** Returns the stable settings: nothing speaks against them, or against a longer timeout of the same variant. */
 export function stableAmong<Each extends Setting>(settings: readonly Each[]): Each[] {
-  return settings.filter((setting) =>
-    settings
-      .filter(
-        (other) =>
-          other === setting ||
-          (other.variant === setting.variant && (other.timeoutMs ?? 0) > (setting.timeoutMs ?? Infinity)),
-      )
-      .every((each) => instabilityOf(each) === null),
-  );
+  return settings.filter((setting) => {
+    const deciding = settings.filter((other) => other === setting || hasLongerTimeout(other, setting));
+    return deciding.every((each) => instabilityOf(each) === null);
+  });
+}
+
+/** Only fixed timeouts of the same variant are compared. */
+function hasLongerTimeout(setting: Setting, than: Setting): boolean {
+  return setting.variant === than.variant && (setting.timeoutMs ?? 0) > (than.timeoutMs ?? Infinity);
 }
 
 /** Says why a setting is not stable, as a predicate, or returns null. */
 export function instabilityOf(setting: Setting): string | null {
-  const count = totalFalseElections(setting.cases);
-  return (
-    failureOf(setting) ??
-    (count > 0 ? `still had ${describeLosses(setting.cases)}` : missingMarginOf(setting))
-  );
+  const failure = failureOf(setting);
+  if (failure !== null) return failure;
+  if (totalFalseElections(setting.cases) > 0) return `still had ${describeLosses(setting.cases)}`;
+  return missingMarginOf(setting);
 }
 
 /** Whether a longer timeout could cure what speaks against a setting. */
@@ -124,10 +135,10 @@ export function failureOf({ cases, others, isComplete }: Setting): string | null
 export function missingMarginOf({ cases, others }: Setting): string | null {
   const broken = others.find((each) => totalFalseElections([each]) > 0);
   if (broken !== undefined) return `had ${eventOf(others)}s ${placeOf(broken)}`;
-  if ([...cases, ...others].some(({ inRecovery }) => inRecovery > 0))
-    return 'had false elections in the recovery';
-  const where = (each: Contended): string => (cases.includes(each) ? '' : ` ${placeOf(each)}`);
-  const quiet = [...cases, ...others].filter(({ verdict }) => verdict !== 'broke');
+  const all = [...cases, ...others];
+  if (all.some(({ inRecovery }) => inRecovery > 0)) return 'had false elections in the recovery';
+  const where = (judged: Contended): string => (cases.includes(judged) ? '' : ` ${placeOf(judged)}`);
+  const quiet = all.filter(({ verdict }) => verdict !== 'broke');
   const call = closestCall(quiet);
   if (call !== null) return `had no margin${where(call.judged)}, as ${call.text}`;
   const averted = quiet.find(({ of }) => of.summary.saved > 0);

@@ -40,30 +40,31 @@ export function sweepVerdict(all: readonly Contended[], grid: Grid, isComplete: 
   const loads = contentionsOf(cases);
   // If a load missed the leader at one timeout, the timeouts did not have the same load.
   const limited = grid.option === timeoutOption ? cases.filter((each) => each.limitation !== null) : [];
-  const judged = contentionsOf(cases.filter(isTested)).filter(
-    (load) => !contentionsOf(limited).includes(load),
-  );
+  const limitedLoads = contentionsOf(limited);
+  const testedLoads = contentionsOf(cases.filter(isTested));
+  const judged = testedLoads.filter((load) => !limitedLoads.includes(load));
   if (judged.length === 0) return limitedVerdict(cases, limited);
   const settings = settingsOf(grid, judged, isComplete);
-  const places = [
-    ` ${loadPhrase(listed(judged))}`,
-    ...(judged.length < loads.length
-      ? [` under ${judged.length} of ${loads.length} loads`]
-      : [...(loads.length > 1 ? [` under ${loads.length} loads`] : []), '']),
-  ];
   const fixed = settings.filter(({ timeoutMs }) => timeoutMs !== null);
   const stable = stableAmong(fixed);
   // The setting that stability alone would select is the one that another has to beat.
   const choice = stable[0] ?? fixed.at(-1);
   if (choice === undefined) {
     const preference = describePreference(settings, settings);
-    return { ...countVerdict(all), preference, notes: preference === undefined ? tieNote(settings) : [] };
+    const notes = preference === undefined ? tieNote(settings) : [];
+    return { ...countVerdict(all), preference, notes };
   }
   const preference = describePreference(settings, [choice]);
-  const notes = stable.length === 0 ? [] : marginNotes(choice, fixed.slice(0, fixed.indexOf(choice)));
-  if (preference === undefined)
-    notes.push(...tieNote(stable.filter(({ timeoutMs }) => timeoutMs === choice.timeoutMs)));
-  const wordings = timeoutWordings(withEquals(choice, fixed, stable), places);
+  const notes: string[] = [];
+  if (stable.length > 0) {
+    const shorter = fixed.slice(0, fixed.indexOf(choice));
+    notes.push(...marginNotes(choice, shorter));
+  }
+  if (preference === undefined) {
+    const peers = stable.filter(({ timeoutMs }) => timeoutMs === choice.timeoutMs);
+    notes.push(...tieNote(peers));
+  }
+  const wordings = timeoutWordings(withEquals(choice, fixed, stable), placesOf(judged, loads));
   return { wordings, preference, notes, stable: stable[0] };
 }
 
@@ -73,27 +74,51 @@ function limitedVerdict(cases: readonly Contended[], limited: readonly Contended
   if (limitation === null) return null;
   const loads = contentionsOf(limited.filter((each) => each.limitation === limitation));
   const figures = figuresOf(cases.filter(({ contention }) => loads.includes(contention)));
-  const claims = [`the load${loads.length > 1 ? 's' : ''} ${listed(loads)}`, 'the load'].map(
+  const subjects = [`the load${loads.length > 1 ? 's' : ''} ${listed(loads)}`, 'the load'];
+  const claims = subjects.map(
     (subject) => `No timeout is confirmed, because ${describeLimitation(limitation, subject)}`,
   );
-  return { wordings: [` (${figures}).`, '.'].flatMap((end) => claims.map((claim) => `${claim}${end}`)) };
+  const withFigures = claims.map((claim) => `${claim} (${figures}).`);
+  const withoutFigures = claims.map((claim) => `${claim}.`);
+  return { wordings: [...withFigures, ...withoutFigures] };
+}
+
+/** Names the loads that a verdict covers, from the most detailed wording to the shortest. */
+function placesOf(judgedLoads: readonly string[], allLoads: readonly string[]): string[] {
+  const named = ` ${loadPhrase(listed(judgedLoads))}`;
+  if (judgedLoads.length < allLoads.length)
+    return [named, ` under ${judgedLoads.length} of ${allLoads.length} loads`];
+  if (allLoads.length > 1) return [named, ` under ${allLoads.length} loads`, ''];
+  return [named, ''];
 }
 
 /** @param choice The shortest stable timeout, or the longest timeout if none is stable. */
 function timeoutWordings(choice: Setting, places: readonly string[]): string[] {
   const instability = instabilityOf(choice);
-  const complaints = [complaintOf(choice) ?? [], isExact(choice.cases) ? [] : pollingCaveat].flat();
-  const complaint = complaints.length === 0 ? null : listed(complaints);
-  const claim = (name: string, place: string): string =>
-    instability === null
-      ? `The shortest stable timeout${place} is ${name}${complaint === null ? '' : `, but ${complaint}`}`
-      : `No ${isTooShort(choice) ? 'tested timeout was stable' : 'timeout is confirmed'}${place}: a timeout of ${name} ${instability}`;
-  const figures =
-    (instability ?? complaint) === null ? ` (${figuresOf(choice.cases)})` : serviceRemark(choice.cases);
-  const names = [choice.name, `${choice.timeoutMs} ms${choice.variant === '' ? '' : ' in some variants'}`];
-  return [figures, ''].flatMap((end) =>
-    names.flatMap((name) => places.map((place) => `${claim(name, place)}${end}.`)),
-  );
+  const caveat = caveatOf(choice);
+  const denial = isTooShort(choice) ? 'No tested timeout was stable' : 'No timeout is confirmed';
+  const shortName = `${choice.timeoutMs} ms${choice.variant === '' ? '' : ' in some variants'}`;
+  const claims: string[] = [];
+  for (const name of [choice.name, shortName]) {
+    for (const place of places) {
+      if (instability === null) claims.push(`The shortest stable timeout${place} is ${name}${caveat}`);
+      else claims.push(`${denial}${place}: a timeout of ${name} ${instability}`);
+    }
+  }
+  const isFlawless = instability === null && caveat === '';
+  const figures = isFlawless ? ` (${figuresOf(choice.cases)})` : serviceRemark(choice.cases);
+  const withFigures = claims.map((claim) => `${claim}${figures}.`);
+  const withoutFigures = claims.map((claim) => `${claim}.`);
+  return [...withFigures, ...withoutFigures];
+}
+
+/** Returns the clause that qualifies a stable timeout, or an empty string. */
+function caveatOf(choice: Setting): string {
+  const complaints: string[] = [];
+  const complaint = complaintOf(choice);
+  if (complaint !== null) complaints.push(complaint);
+  if (!isExact(choice.cases)) complaints.push(pollingCaveat);
+  return complaints.length === 0 ? '' : `, but ${listed(complaints)}`;
 }
 
 /** Says how clients suffered, or returns null. */
@@ -106,27 +131,27 @@ function complaintOf({ cases }: Setting): string | null {
 
 /** Explains why the next shorter timeout lost although the table shows no false election, and an unknown margin. */
 function marginNotes(choice: Setting, shorter: readonly Setting[]): string[] {
+  const notes: string[] = [];
   const next = shorter.findLast(({ variant }) => variant === choice.variant);
-  return [
-    ...(next === undefined || totalFalseElections(next.cases) > 0
-      ? []
-      : [`A timeout of ${next.name} ${instabilityOf(next)}.`]),
-    ...(choice.cases.some(({ gapShare }) => gapShare === null) ? [unknownMargin] : []),
-  ];
+  if (next !== undefined && totalFalseElections(next.cases) === 0)
+    notes.push(`A timeout of ${next.name} ${instabilityOf(next)}.`);
+  if (choice.cases.some(({ gapShare }) => gapShare === null)) notes.push(unknownMargin);
+  return notes;
 }
 
 /** Names the settings as a tie if each was tested, and none served clients clearly better than another. */
 function tieNote(settings: readonly Setting[]): string[] {
-  const isTie =
-    settings.length > 1 &&
-    settings.every(
-      (each) =>
-        failureOf(each) === null &&
-        each.service !== null &&
-        !settings.some(({ service }) => servesBetter(service, each.service)),
-    );
+  if (settings.length < 2) return [];
+  for (const setting of settings) {
+    if (failureOf(setting) !== null || setting.service === null) return [];
+    if (isBeaten(setting, settings)) return [];
+  }
   const names = listed(settings.map(({ name }) => name));
-  return isTie ? [`For clients, it is a tie between ${names}.`] : [];
+  return [`For clients, it is a tie between ${names}.`];
+}
+
+function isBeaten(setting: Setting, rivals: readonly Setting[]): boolean {
+  return rivals.some((rival) => servesBetter(rival.service, setting.service));
 }
 
 /** Names the setting that served clients best, if it clearly beat a rival. */
@@ -134,21 +159,19 @@ export function describePreference(
   settings: readonly Setting[],
   rivals: readonly Setting[],
 ): string | undefined {
-  const beatenBy = ({ service }: Setting): Setting | undefined =>
-    rivals.findLast((rival) => rival.isComplete && servesBetter(service, rival.service));
   const better = settings
-    .filter((each) => failureOf(each) === null && beatenBy(each) !== undefined)
+    .filter((each) => failureOf(each) === null && lastBeatenBy(each, rivals) !== undefined)
     .filter((each) => each.timeoutMs === null || missingMarginOf(each) === null)
     .toSorted((a, b) => totalFalseElections(a.cases) - totalFalseElections(b.cases));
-  const best =
-    better.find((each) => !better.some(({ service }) => servesBetter(service, each.service))) ?? better[0];
-  const rival = best && beatenBy(best);
-  if (best === undefined || rival === undefined || rival.service === null) return undefined;
+  const best = better.find((each) => !isBeaten(each, better)) ?? better[0];
+  if (best === undefined) return undefined;
+  const rival = lastBeatenBy(best, rivals);
+  if (rival === undefined || rival.service === null) return undefined;
   const winners = better.filter((each) => areEqual(each, best) && servesBetter(each.service, rival.service));
   const cases = winners.flatMap((each) => each.cases);
-  const isOnlyLoser = !rivals.some(
-    (each) =>
-      each !== rival && each.isComplete && areEqual(each, rival) && servesBetter(best.service, each.service),
+  const otherRivals = rivals.filter((each) => each !== rival && each.isComplete);
+  const isOnlyLoser = !otherRivals.some(
+    (each) => areEqual(each, rival) && servesBetter(best.service, each.service),
   );
   const names = listed(winners.map(({ name }) => name));
   const figures = serviceRemark(cases);
@@ -163,6 +186,11 @@ export function describePreference(
       `Clients did better with ${names}${figures} than with ${rival.name}${serviceRemark(rival.cases)}${cost}.`,
     );
   return inTwoLines(...wordings);
+}
+
+/** Returns the last of the fully tested rivals that served clients clearly worse than a setting. */
+function lastBeatenBy({ service }: Setting, rivals: readonly Setting[]): Setting | undefined {
+  return rivals.findLast((rival) => rival.isComplete && servesBetter(service, rival.service));
 }
 
 /** Whether two settings had equally many false elections, and neither served clients clearly better. */

@@ -30,65 +30,90 @@ interface Threshold {
   readonly notes: readonly string[];
 }
 
+/** The tested cases of a ladder, each list from the lightest load to the heaviest. */
+interface Outcomes {
+  /** The cases with a load. */
+  readonly tested: readonly Contended[];
+  readonly held: readonly Contended[];
+  /** It can include the control. */
+  readonly broken: readonly Contended[];
+}
+
 /** Returns null if no load of the ladder was tested. */
-export function thresholdOf({ cases, scale, hasAllLoads }: Ladder): Threshold | null {
+export function thresholdOf(ladder: Ladder): Threshold | null {
+  const { cases } = ladder;
   const tested = withoutControls(cases).filter(isTested);
   if (tested.length === 0) return null;
   const held = tested.filter((each) => whyNotHeld(each) === null);
   // A control that did not hold is the lightest load of all.
   const broken = cases.filter((each) => isTested(each) && whyNotHeld(each) !== null);
   const untested = cases.filter((each) => !isTested(each));
+  const outcomes = { tested, held, broken };
+  const { full, brief } = wordingsOf(ladder, outcomes);
+
+  const notes: string[] = [];
+  const isTooLong = inTwoLines(...full, brief) === brief;
+  if (isTooLong) notes.push(listOutcomes(outcomes));
+  if (untested.length > 0) notes.push(`Not fully tested: ${namesOf(untested)}.`);
+  return { wordings: [...full, brief], held, claimed: held.slice(-1), notes };
+}
+
+/** Returns the wordings that name loads, and a brief one that names none. */
+function wordingsOf(ladder: Ladder, outcomes: Outcomes): { full: string[]; brief: string } {
+  const { tested, held, broken } = outcomes;
+  const sample = tested[0] as Contended;
   const heaviest = held.at(-1);
   const lightest = broken[0];
-  const notes = untested.length === 0 ? [] : [`Not fully tested: ${namesOf(untested)}.`];
-  const caveat =
-    held.length === 0
-      ? ''
-      : loadCaveat(held) || (isExact(held) ? '' : ', but polling can miss interruptions');
-  const other = broken.find((each) => !blamesTimeout(each));
-  const cause =
-    other === undefined ? '' : ` (${broken.length > 1 ? `${namesOf([other])}: ` : ''}${whyNotHeld(other)})`;
-  const list = `Held: ${namesOf(held)}. Did not hold: ${namesOf(broken)}${cause}.`;
-  const word = (full: readonly string[], brief: string): Threshold => {
-    const isTooLong = inTwoLines(...full, brief) === brief;
-    return {
-      wordings: [...full, brief],
-      held,
-      claimed: held.slice(-1),
-      notes: isTooLong ? [list, ...notes] : notes,
-    };
-  };
-  const { of, system } = tested[0] as Contended;
-  const { adaptiveTimeout, electionTimeoutMs } = of.cell.cluster;
-  const subjectOf = (failed: readonly Contended[]): string =>
-    failed.every(blamesTimeout)
-      ? `The ${adaptiveTimeout ? 'adaptive' : `${electionTimeoutMs} ms`} timeout`
-      : (system ?? 'The cluster');
-  const brief = `${subjectOf(broken)} held under ${held.length} of ${counted(tested.length, 'tested load')}${caveat}.`;
-  const rank = (end: string): string => (hasAllLoads ? `, the ${end} load tested` : '');
+  const caveat = caveatOf(held);
+  const share = `${held.length} of ${counted(tested.length, 'tested load')}`;
+  const brief = `${subjectOf(sample, broken)} held under ${share}${caveat}.`;
   if (lightest === undefined) {
-    const claim = `No ${eventOf(cases)}s up to ${heaviest?.contention}${rank('heaviest')}${caveat}`;
-    return word([`${claim}${serviceRemark(held.slice(-1))}.`, `${claim}.`], brief);
+    const rank = ladder.hasAllLoads ? ', the heaviest load tested' : '';
+    const claim = `No ${eventOf(ladder.cases)}s up to ${heaviest?.contention}${rank}${caveat}`;
+    return { full: [`${claim}${serviceRemark(held.slice(-1))}.`, `${claim}.`], brief };
   }
-  // Two spellings of one load have the same intensity, so neither is the lighter one.
-  const intensityOf = ({ contention }: Contended): number | undefined => scale.intensities.get(contention);
-  if (
-    heaviest !== undefined &&
-    (cases.indexOf(heaviest) > cases.indexOf(lightest) || intensityOf(heaviest) === intensityOf(lightest))
-  ) {
+  if (heaviest !== undefined && isOutOfOrder(ladder, heaviest, lightest)) {
     const claim = 'No threshold: the outcomes are not in the order of the loads.';
-    return word([`${claim} ${list}`], claim);
+    return { full: [`${claim} ${listOutcomes(outcomes)}`], brief: claim };
   }
-  const claim =
-    heaviest !== undefined
-      ? `held up to ${heaviest.contention}, and failed under ${lightest.contention}`
-      : `failed even ${loadPhrase(lightest.contention)}${lightest.contention === 'none' ? '' : rank('lightest')}`;
-  const why = ` (${whyNotHeld(lightest)})`;
-  const reasons = blamesTimeout(lightest) ? [why, ''] : [why];
-  return word(
-    reasons.map((reason) => `${subjectOf([lightest])} ${claim}${reason}${caveat}.`),
-    brief,
-  );
+  const claim = `${subjectOf(sample, [lightest])} ${describeBounds(ladder, heaviest, lightest)}`;
+  const full = [`${claim} (${whyNotHeld(lightest)})${caveat}.`];
+  if (blamesTimeout(lightest)) full.push(`${claim}${caveat}.`);
+  return { full, brief };
+}
+
+function caveatOf(held: readonly Contended[]): string {
+  if (held.length === 0) return '';
+  const caveat = loadCaveat(held);
+  if (caveat !== '') return caveat;
+  return isExact(held) ? '' : ', but polling can miss interruptions';
+}
+
+/** Names the timeout, unless something else broke a case. */
+function subjectOf(sample: Contended, broken: readonly Contended[]): string {
+  if (!broken.every(blamesTimeout)) return sample.system ?? 'The cluster';
+  const { adaptiveTimeout, electionTimeoutMs } = sample.of.cell.cluster;
+  return adaptiveTimeout ? 'The adaptive timeout' : `The ${electionTimeoutMs} ms timeout`;
+}
+
+function isOutOfOrder({ cases, scale }: Ladder, held: Contended, broken: Contended): boolean {
+  if (cases.indexOf(held) > cases.indexOf(broken)) return true;
+  // Two spellings of one load have the same intensity, so neither is the lighter one.
+  return scale.intensities.get(held.contention) === scale.intensities.get(broken.contention);
+}
+
+function describeBounds(ladder: Ladder, held: Contended | undefined, broken: Contended): string {
+  if (held !== undefined) return `held up to ${held.contention}, and failed under ${broken.contention}`;
+  const rank = ladder.hasAllLoads && broken.contention !== 'none' ? ', the lightest load tested' : '';
+  return `failed even ${loadPhrase(broken.contention)}${rank}`;
+}
+
+function listOutcomes({ held, broken }: Outcomes): string {
+  const list = `Held: ${namesOf(held)}. Did not hold: ${namesOf(broken)}`;
+  const other = broken.find((each) => !blamesTimeout(each));
+  if (other === undefined) return `${list}.`;
+  const label = broken.length > 1 ? `${namesOf([other])}: ` : '';
+  return `${list} (${label}${whyNotHeld(other)}).`;
 }
 
 /** Whether false elections broke a case, and nothing else did. The exit of a member counts as an interruption too. */
@@ -96,14 +121,16 @@ function blamesTimeout({ of, failures }: Contended): boolean {
   return failures.length === 0 && hasFinding(of, 'unstable') && !hasFinding(of, 'memberExited');
 }
 
-function whyNotHeld(each: Contended): string | null {
-  const [failure] = each.failures;
+function whyNotHeld(judged: Contended): string | null {
+  const [failure] = judged.failures;
   if (failure !== undefined) return `that case ${failure.what}`;
-  if (hasFinding(each.of, 'unstable')) return describeLosses([each]);
-  const failedWrites = failedWritesOf(each.runs) ?? 0;
-  return failedWrites > 0 ? `${counted(failedWrites, 'failed write')}${inObservedTime([each.of])}` : null;
+  if (hasFinding(judged.of, 'unstable')) return describeLosses([judged]);
+  const failedWrites = failedWritesOf(judged.runs) ?? 0;
+  if (failedWrites > 0) return `${counted(failedWrites, 'failed write')}${inObservedTime([judged.of])}`;
+  return null;
 }
 
 function namesOf(cases: readonly Contended[]): string {
-  return listed(contentionsOf(cases).map((load) => (load === 'none' ? 'the control' : load))) || 'no case';
+  const names = contentionsOf(cases).map((load) => (load === 'none' ? 'the control' : load));
+  return listed(names) || 'no case';
 }

@@ -38,16 +38,20 @@ export function timeoutAdvice(all: readonly Contended[], isComplete: boolean): T
     ({ name }) => name !== 'contention' && name !== timeoutOption,
   );
   const variants = cells.map((each) => nameOf(each, options));
-  return [...new Set(variants)].flatMap((variant) => {
+  const advice: TimeoutAdvice[] = [];
+  for (const variant of new Set(variants)) {
     const cases = measured.filter((_, at) => variants[at] === variant);
-    return adviceFor(variant, cases, isComplete) ?? [];
-  });
+    const variantAdvice = adviceFor(variant, cases, isComplete);
+    if (variantAdvice !== null) advice.push(variantAdvice);
+  }
+  return advice;
 }
 
 /** Returns the sentences with the timeouts to use, or with the need for a longer one. */
 export function describeAdvice(advice: readonly TimeoutAdvice[], all: readonly Contended[]): string[] {
-  const isOfAll = (own: readonly TimeoutAdvice[]): boolean =>
-    own.flatMap(({ cases }) => cases).length === all.filter(hasRun).length;
+  const measuredCount = all.filter(hasRun).length;
+  const isOfAll = (group: readonly TimeoutAdvice[]): boolean =>
+    group.flatMap(({ cases }) => cases).length === measuredCount;
   const named = advice.filter(({ recommended }) => recommended !== null);
   const failed = advice.filter(({ recommended, stable }) => recommended === null && stable === undefined);
   const sentences: string[] = [];
@@ -81,9 +85,8 @@ function adviceFor(variant: string, cases: readonly Contended[], isComplete: boo
   const tested = settingsByTimeout(cases);
   const longest = tested.at(-1);
   if (longest === undefined) return null;
-  const hasFile = longest.cases.some(({ of }) =>
-    leaderPausesOf(of.cell).some(({ file }) => file !== undefined),
-  );
+  const pauses = longest.cases.flatMap(({ of }) => leaderPausesOf(of.cell));
+  const hasFile = pauses.some(({ file }) => file !== undefined);
   const failed = longest.cases.filter((each) => isTooShort({ ...longest, cases: [each], others: [] }));
   const isNeeded = hasFile || (isComplete && longest.timeoutMs !== null && failed.length > 0);
   if (!isNeeded) return null;
@@ -98,19 +101,18 @@ function adviceFor(variant: string, cases: readonly Contended[], isComplete: boo
 /** The loaded cases of a cluster decide, and its controls can only rule a timeout out. The rules of a system are unknown. */
 function settingsByTimeout(all: readonly Contended[]): Setting[] {
   const loaded = all.filter(({ contention, system }) => contention !== 'none' && system === null);
-  const fixedMs = [...new Set(loaded.flatMap((each) => fixedTimeoutOf(each) ?? []))].toSorted(
-    (a, b) => a - b,
-  );
+  const distinctMs = new Set(loaded.map(fixedTimeoutOf));
+  const fixedMs = [...distinctMs].filter((ms) => ms !== null).toSorted((a, b) => a - b);
   const timeoutsMs = fixedMs.length === 0 && loaded.length > 0 ? [null] : fixedMs;
   return timeoutsMs.map((timeoutMs) => {
-    const own = all.filter((each) => fixedTimeoutOf(each) === timeoutMs);
-    const cases = own.filter((each) => loaded.includes(each));
+    const withTimeout = all.filter((each) => fixedTimeoutOf(each) === timeoutMs);
+    const cases = withTimeout.filter((each) => loaded.includes(each));
     return {
       name: timeoutMs === null ? 'adaptive' : inWholeMs(timeoutMs),
       variant: '',
       timeoutMs,
       cases,
-      others: own.filter((each) => !loaded.includes(each)),
+      others: withTimeout.filter((each) => !loaded.includes(each)),
       isComplete: cases.every(isTested),
       service: null,
     };
@@ -170,12 +172,7 @@ function describeNeed(advice: readonly TimeoutAdvice[], scope: string): string {
 function describeTimeouts(advice: readonly TimeoutAdvice[], isOfAll: boolean): string {
   const recommended = advice.flatMap((each) => each.recommended ?? []);
   const timeoutsMs = recommended.map(({ cluster }) => cluster.electionTimeoutMs);
-  const groups = [...new Set(timeoutsMs)]
-    .map((timeoutMs) => ({ timeoutMs, own: advice.filter((_, at) => timeoutsMs[at] === timeoutMs) }))
-    .toSorted((a, b) => b.own.length - a.own.length);
-  const timeouts = groups.map(
-    ({ timeoutMs, own }, at) => `${inWholeMs(timeoutMs)}${isOfAll && at === 0 ? '' : withVariants(own)}`,
-  );
+  const timeouts = listTimeouts(timeoutsMs, advice, isOfAll);
   const isAdaptive = advice.every(({ tested }) => tested[0]?.timeoutMs === null);
   const isLowerBound = recommended.some((each) => each.isLowerBound);
   // With "at least", the longer noun would not fit a line.
@@ -186,12 +183,35 @@ function describeTimeouts(advice: readonly TimeoutAdvice[], isOfAll: boolean): s
   const cause = hasFile ? `The longest pause lasted ${pause}` : `Pauses last up to ${pause}`;
   const hasLosses = advice.some(({ cases }) => totalFalseElections(cases) > 0);
   const purpose = hasFile || hasLosses || isAdaptive ? '' : 'for a margin ';
-  return `${cause}, so ${purpose}${claim} ${isLowerBound ? 'at least ' : ''}${timeouts.join(', or ')}.`;
+  const bound = isLowerBound ? 'at least ' : '';
+  return `${cause}, so ${purpose}${claim} ${bound}${timeouts}.`;
+}
+
+/**
+ * Lists the timeouts with their variants, the commonest first.
+ * @param timeoutsMs The timeout of each advice.
+ */
+function listTimeouts(
+  timeoutsMs: readonly number[],
+  advice: readonly TimeoutAdvice[],
+  isOfAll: boolean,
+): string {
+  const groups = [...new Set(timeoutsMs)].map((timeoutMs) => {
+    const members = advice.filter((_, at) => timeoutsMs[at] === timeoutMs);
+    return { timeoutMs, members };
+  });
+  groups.sort((a, b) => b.members.length - a.members.length);
+  const texts = groups.map(({ timeoutMs, members }, at) => {
+    const scope = isOfAll && at === 0 ? '' : withVariants(members);
+    return `${inWholeMs(timeoutMs)}${scope}`;
+  });
+  return texts.join(', or ');
 }
 
 function withVariants(advice: readonly TimeoutAdvice[]): string {
   const names = advice.map(({ variant }) => variant);
-  return ` with ${names.some((name) => name.includes(',')) ? names.join('; ') : listed(names)}`;
+  const hasCommas = names.some((name) => name.includes(','));
+  return ` with ${hasCommas ? names.join('; ') : listed(names)}`;
 }
 
 function inWholeMs(ms: number): string {

@@ -34,11 +34,11 @@ export function verdictBlocks(
   advice: readonly TimeoutAdvice[],
 ): Block[] {
   const sweepsTimeout = grid?.option === timeoutOption;
-  const systems = [...new Set(cases.flatMap(({ system }) => system ?? []))];
-  const verdict =
-    systems.length > 1 && cases.some(({ runs }) => runs.length > 0)
-      ? systemsVerdict(systems, cases, sweepsTimeout, result)
-      : verdictOf(cases, grid, result, advice);
+  const systems = systemsOf(cases);
+  const comparesSystems = systems.length > 1 && cases.some(({ runs }) => runs.length > 0);
+  const verdict = comparesSystems
+    ? systemsVerdict(systems, cases, sweepsTimeout, result)
+    : verdictOf(cases, grid, result, advice);
   const { wordings, held = [], claimed = [], preference, notes = [], parts = [] } = verdict;
   // No timeout cures a defect.
   const given = defectVerdict(cases) === null ? advice : [];
@@ -53,11 +53,11 @@ export function verdictBlocks(
     method.push('`--duration 1h --runs 3` can show a rate below 1 per hour.');
   if (sweepsTimeout && claimed.length > 0 && !areSystems(cases))
     method.push('`advise` allows for rarer stalls, so it may recommend a longer timeout.');
-  const subtitle = [...remarks, ...(isPromise ? evidence.terminal : [])].join(' ');
+  const terminalSentences = isPromise ? [...remarks, ...evidence.terminal] : remarks;
+  const subtitle = terminalSentences.join(' ');
   const pageText = [...remarks, ...evidence.page, ...method].join(' ');
-  const blocks: Block[] = [
-    say([inTwoLines(...wordings), ...describeAdvice(given, cases)].join(' '), 'answer'),
-  ];
+  const answer = [inTwoLines(...wordings), ...describeAdvice(given, cases)].join(' ');
+  const blocks: Block[] = [say(answer, 'answer')];
   if (subtitle !== '') blocks.push({ ...say(subtitle, 'quiet'), pageText });
   else if (pageText !== '') blocks.push(...onPage(say(pageText, 'quiet')));
   if (parts.length > 0) blocks.push(say(parts.join('\n')));
@@ -68,12 +68,19 @@ export function verdictBlocks(
 export function severalLeadersVerdict(cases: readonly Contended[]): Block | null {
   const broken = cases.filter(({ severalLeaders }) => severalLeaders !== null);
   if (broken.length === 0) return null;
-  const names = listed([...new Set(broken.flatMap(({ system }) => system ?? []))]);
+  const names = listed(systemsOf(broken));
   const where = `in ${broken.length} of ${counted(cases.length, 'case')}`;
-  return say(
-    inTwoLines(`${names} had several leaders at once ${where}.`, `Several leaders at once ${where}.`),
-    'answer',
+  const text = inTwoLines(
+    `${names} had several leaders at once ${where}.`,
+    `Several leaders at once ${where}.`,
   );
+  return say(text, 'answer');
+}
+
+/** Returns the distinct names of the external systems of these cases. */
+function systemsOf(cases: readonly Contended[]): string[] {
+  const names = cases.map(({ system }) => system).filter((name) => name !== null);
+  return [...new Set(names)];
 }
 
 /** With more ladders, only their charts and the table show the thresholds. */
@@ -90,7 +97,8 @@ function verdictOf(
   if (overriding !== null) return overriding;
   const ladders = laddersOf(cases, machine.cores);
   if (ladders[0]?.cases.length === cases.length) return thresholdOf(ladders[0]) ?? countVerdict(cases);
-  const verdict = (grid && sweepVerdict(cases, grid, complete)) ?? countVerdict(cases);
+  const ofSweep = grid === null ? null : sweepVerdict(cases, grid, complete);
+  const verdict = ofSweep ?? countVerdict(cases);
   const thresholds = thresholdLines(ladders);
   return {
     ...verdict,
@@ -103,15 +111,22 @@ function verdictOf(
 export function thresholdLines(
   ladders: readonly Ladder[],
 ): { readonly text: string; readonly claimed: readonly Contended[] }[] {
-  return (ladders.length > maxLadders ? [] : ladders).flatMap((ladder) => {
+  if (ladders.length > maxLadders) return [];
+  const lines = [];
+  for (const ladder of ladders) {
     const threshold = thresholdOf(ladder);
-    if (threshold === null) return [];
+    if (threshold === null) continue;
+    const prefix = ladder.setting === '' ? '' : `With ${ladder.setting}: `;
     // The last wording names no load.
-    const texts = threshold.wordings
-      .slice(0, -1)
-      .map((text) => `${ladder.setting && `With ${ladder.setting}: `}${text}`);
-    return { claimed: threshold.claimed, text: inTwoLines(...texts) };
-  });
+    const texts = threshold.wordings.slice(0, -1).map((text) => `${prefix}${text}`);
+    lines.push({ claimed: threshold.claimed, text: inTwoLines(...texts) });
+  }
+  return lines;
+}
+
+/** The verdict on one of several systems. */
+interface SystemVerdict extends Verdict {
+  readonly name: string;
 }
 
 /** Returns a headline that compares several systems, and then the verdict of each. */
@@ -121,86 +136,109 @@ function systemsVerdict(
   sweepsTimeout: boolean,
   result: Result,
 ): Verdict {
-  const verdicts = systems.map((name) => {
-    // The verdict begins with the system's name, so the names of its cases need not repeat it.
-    const own = all
-      .filter(({ system }) => system === name)
-      .map((each) => ({ ...each, name: `${each.name},`.replace(`, ${name},`, ',').slice(0, -1) }));
-    return { name, ...verdictOf(own, gridOf(own), result, []) };
+  const verdicts = systems.map((name): SystemVerdict => {
+    const cases = casesOfSystem(name, all);
+    return { name, ...verdictOf(cases, gridOf(cases), result, []) };
   });
-  const timeouts = verdicts.map(
-    ({ name, stable }) => `${stable ? `${stable.timeoutMs} ms` : 'none confirmed'} for ${name}`,
-  );
-  const polled = verdicts.filter(({ stable }) => stable && !isExact(stable.cases)).map(({ name }) => name);
-  const caveat = (scope: string): string => (polled.length === 0 ? '' : `, but ${pollingCaveat}${scope}`);
-  const headline: Verdict = sweepsTimeout
-    ? {
-        wordings: [
-          `Shortest stable timeout: ${timeouts.join(', ')}${caveat(` of ${listed(polled)}`)}.`,
-          `A timeout is stable for ${verdicts.filter(({ stable }) => stable).length} of ${systems.length} systems${caveat('')}.`,
-        ],
-      }
+  const headline = sweepsTimeout
+    ? compareTimeouts(verdicts)
     : (defectVerdict(all) ?? stoppedVerdict(all) ?? compareSystems(systems, all));
-  const common = verdicts.some(({ notes }) => notes?.includes(unknownMargin)) ? [unknownMargin] : [];
-  const lines = verdicts.map(({ name, wordings: [text = ''], preference = [], notes = [], parts = [] }) =>
-    [text.startsWith(`${name} `) ? text : `${name}: ${text}`, preference, notes, parts]
-      .flat()
-      .filter((sentence) => sentence !== unknownMargin)
-      .join(' '),
-  );
+  const isMarginUnknown = verdicts.some(({ notes }) => notes?.includes(unknownMargin));
   return {
     ...headline,
-    notes: common,
-    parts: lines,
+    notes: isMarginUnknown ? [unknownMargin] : [],
+    parts: verdicts.map(systemLine),
     claimed: verdicts.flatMap(({ claimed = [] }) => claimed),
+  };
+}
+
+/** The verdict begins with the system's name, so the names of its cases need not repeat it. */
+function casesOfSystem(system: string, all: readonly Contended[]): Contended[] {
+  const cases = all.filter((each) => each.system === system);
+  return cases.map((judged) => {
+    // With a final comma, the system's name is also found at the end.
+    const shortened = `${judged.name},`.replace(`, ${system},`, ',');
+    return { ...judged, name: shortened.slice(0, -1) };
+  });
+}
+
+/** Names the shortest stable timeout of each system. */
+function compareTimeouts(verdicts: readonly SystemVerdict[]): Verdict {
+  const timeouts: string[] = [];
+  const polled: string[] = [];
+  for (const { name, stable } of verdicts) {
+    const timeout = stable === undefined ? 'none confirmed' : `${stable.timeoutMs} ms`;
+    timeouts.push(`${timeout} for ${name}`);
+    if (stable !== undefined && !isExact(stable.cases)) polled.push(name);
+  }
+  const stableCount = verdicts.filter(({ stable }) => stable !== undefined).length;
+  const full = `Shortest stable timeout: ${timeouts.join(', ')}`;
+  const brief = `A timeout is stable for ${stableCount} of ${verdicts.length} systems`;
+  if (polled.length === 0) return { wordings: [`${full}.`, `${brief}.`] };
+  return {
+    wordings: [`${full}, but ${pollingCaveat} of ${listed(polled)}.`, `${brief}, but ${pollingCaveat}.`],
   };
 }
 
 /** Says which systems held under the loads that all of them completed, and ranks them by what their clients got. */
 function compareSystems(systems: readonly string[], all: readonly Contended[]): Verdict {
-  const under = (name: string, loads: readonly string[]): Setting =>
-    systemSetting(
-      name,
-      all.filter(({ system, contention }) => system === name && loads.includes(contention)),
-    );
-  const loads = contentionsOf(withoutControls(all)).filter((load) =>
-    systems.every((name) => under(name, [load]).isComplete),
-  );
+  const settingUnder = (name: string, loads: readonly string[]): Setting => {
+    const cases = all.filter(({ system, contention }) => system === name && loads.includes(contention));
+    return systemSetting(name, cases);
+  };
+  const allLoads = contentionsOf(withoutControls(all));
+  const loads = allLoads.filter((load) => systems.every((name) => settingUnder(name, [load]).isComplete));
   if (loads.length === 0) return { wordings: ['Inconclusive: no load was fully tested on every system.'] };
-  const settings = systems.map((name) => under(name, loads));
+  const settings = systems.map((name) => settingUnder(name, loads));
   const held = settings.filter(({ cases }) => totalFalseElections(cases) === 0);
+  const broken = settings.filter((each) => !held.includes(each));
+  const outcomes = describeOutcomes(held, broken);
+  const places = [loadPhrase(listed(loads)), `under ${counted(loads.length, 'load')}`];
+  const wordings = places.map((place) => `${place.charAt(0).toUpperCase()}${place.slice(1)}, ${outcomes}.`);
+  wordings.push(`${held.length} of ${systems.length} systems held.`);
+  const preference = describePreference(settings, settings) ?? describeTie(settings);
+  return { wordings, preference };
+}
+
+function describeOutcomes(held: readonly Setting[], broken: readonly Setting[]): string {
   const outcomes: string[] = [];
   if (held.length > 0) {
+    const names = listed(held.map(({ name }) => name));
     const isCertain = held.every(({ cases }) => isExact(cases));
-    outcomes.push(
-      `${listed(held.map(({ name }) => name))} ${isCertain ? 'held' : 'held as far as polling shows'}`,
-    );
+    outcomes.push(isCertain ? `${names} held` : `${names} held as far as polling shows`);
   }
-  const broken = settings.filter((each) => !held.includes(each));
-  if (broken.length > 0) outcomes.push(`${listed(broken.map(({ name }) => name))} did not hold`);
-  const places = [loadPhrase(listed(loads)), `under ${counted(loads.length, 'load')}`];
-  const delays = settings.flatMap(({ name, service }) =>
-    service === null ? [] : `${inMs(service.delayMs)} for ${name}`,
-  );
-  const tie =
-    delays.length === 0 ? undefined : `Write p99 was ${listed(delays)}, but these runs show no clear winner.`;
-  return {
-    wordings: [
-      ...places.map(
-        (place) => `${place.charAt(0).toUpperCase()}${place.slice(1)}, ${outcomes.join(', and ')}.`,
-      ),
-      `${held.length} of ${systems.length} systems held.`,
-    ],
-    preference: describePreference(settings, settings) ?? tie,
-  };
+  if (broken.length > 0) {
+    const names = listed(broken.map(({ name }) => name));
+    outcomes.push(`${names} did not hold`);
+  }
+  return outcomes.join(', and ');
+}
+
+function describeTie(settings: readonly Setting[]): string | undefined {
+  const delays: string[] = [];
+  for (const { name, service } of settings) {
+    if (service !== null) delays.push(`${inMs(service.delayMs)} for ${name}`);
+  }
+  if (delays.length === 0) return undefined;
+  return `Write p99 was ${listed(delays)}, but these runs show no clear winner.`;
+}
+
+/** Leaves out the note on an unknown margin, which the report gives once for all systems. */
+function systemLine({ name, wordings, preference, notes = [], parts = [] }: SystemVerdict): string {
+  const [headline = ''] = wordings;
+  const sentences = [headline.startsWith(`${name} `) ? headline : `${name}: ${headline}`];
+  if (preference !== undefined) sentences.push(preference);
+  sentences.push(...notes, ...parts);
+  return sentences.filter((sentence) => sentence !== unknownMargin).join(' ');
 }
 
 /** No count and no threshold matters beside a defect of the nodes themselves. Returns null if no case has one. */
 function defectVerdict(cases: readonly Contended[]): Verdict | null {
   for (const [type, { what, isOverload }] of Object.entries(caseRules)) {
     if (isOverload) continue;
-    const { length } = cases.filter(({ failures }) => failures.some((each) => each.type === type));
-    if (length > 0) return { wordings: [`${length} of ${counted(cases.length, 'case')} ${what}.`] };
+    const broken = cases.filter(({ failures }) => failures.some((each) => each.type === type));
+    if (broken.length > 0)
+      return { wordings: [`${broken.length} of ${counted(cases.length, 'case')} ${what}.`] };
   }
   return null;
 }
