@@ -46,28 +46,29 @@ export interface Contended {
   readonly verdict: StressOutcome;
 }
 
-export function judge(of: CellResult): Contended {
-  const runs = completedRuns(of.runs);
-  const isInRecovery = recoveryTest(of);
-  const { count, counting, observedMs, longestGapShare, inRecovery } = falseElectionsOf(of);
+export function judge(result: CellResult): Contended {
+  const { cell } = result;
+  const runs = completedRuns(result.runs);
+  const isInRecovery = recoveryTest(result);
+  const { count, counting, observedMs, longestGapShare, inRecovery } = falseElectionsOf(result);
   return {
     falseElections: count,
     counting,
     inRecovery,
-    system: of.cell.system?.name ?? null,
-    stoppedServing: whyStoppedServing(runs) ?? whyClusterStoppedServing(of),
+    system: cell.system?.name ?? null,
+    stoppedServing: whyStoppedServing(runs) ?? whyClusterStoppedServing(result),
     severalLeaders: whySeveralLeaders(runs),
-    name: of.cell.name || (of.cell.contention ?? ''),
-    contention: of.cell.contention ?? 'none',
-    of,
+    name: cell.name || (cell.contention ?? ''),
+    contention: cell.contention ?? 'none',
+    of: result,
     runs,
-    loads: loadsByRun(of),
-    limitation: caseFindings(of, 'timeout')[0]?.type ?? null,
-    failures: caseFindings(of).filter(({ type, stress }) => stress === 'broke' && type !== 'unstable'),
+    loads: loadsByRun(result),
+    limitation: caseFindings(result, 'timeout')[0]?.type ?? null,
+    failures: caseFindings(result).filter(({ type, stress }) => stress === 'broke' && type !== 'unstable'),
     gapShare: longestGapShare,
     minutes: observedMs / 60_000,
-    suspicions: of.elections.filter((election) => election.fault === null && !isInRecovery(election)),
-    verdict: stressOutcomeOf(of),
+    suspicions: result.elections.filter((election) => election.fault === null && !isInRecovery(election)),
+    verdict: stressOutcomeOf(result),
   };
 }
 
@@ -168,14 +169,20 @@ export function formatCount(judged: Contended): string {
 }
 
 /** Returns the longest gap that exceeded the timeout without counting, because the follower was stalled, or 0. */
-export function hiddenGapMs({ of, runs }: Contended): number {
-  const hidden = runs.map(({ series }) => {
-    const [ms = 0, countedMs = 0] = [series?.sharedGapMs, series?.gapMs].map((all = []) =>
-      Math.max(0, ...all.map((each) => each ?? 0)),
-    );
-    return ms > Math.max(of.cell.cluster.electionTimeoutMs, 1.1 * countedMs) ? ms : 0;
-  });
-  return Math.max(0, ...hidden);
+export function hiddenGapMs({ of: result, runs }: Contended): number {
+  const { electionTimeoutMs } = result.cell.cluster;
+  let longestMs = 0;
+  for (const { series } of runs) {
+    const sharedMs = longestGapMs(series?.sharedGapMs);
+    const countedMs = longestGapMs(series?.gapMs);
+    const isHidden = sharedMs > Math.max(electionTimeoutMs, 1.1 * countedMs);
+    if (isHidden) longestMs = Math.max(longestMs, sharedMs);
+  }
+  return longestMs;
+}
+
+function longestGapMs(gapsMs: readonly (number | null)[] = []): number {
+  return Math.max(0, ...gapsMs.map((ms) => ms ?? 0));
 }
 
 /** Orders false elections from the worst: leader changes first, then by how long the cause lasted. */

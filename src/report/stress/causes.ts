@@ -25,9 +25,8 @@ export function causeNote(cases: readonly Contended[]): Block[] {
   const noun = equals.length === 1 ? 'cause' : 'causes';
   const scope = hit.length === 1 ? 'of the false elections' : 'in the case with most false elections';
   const share = `${count} of ${elections.length}${equals.length === 1 ? '' : ' each'}`;
-  const sentences = [
-    `Main ${noun} ${scope}: ${listed(equals.map((cause) => causeWords[cause][1]))} (${share}).`,
-  ];
+  const names = listed(equals.map((cause) => causeWords[cause][1]));
+  const sentences = [`Main ${noun} ${scope}: ${names} (${share}).`];
   const { byHost } = worst.of.summary;
   if (byHost > 0) sentences.push(`Machine stalls caused ${byHost} of ${elections.length}.`);
   return [say(sentences.join(' '))];
@@ -40,24 +39,27 @@ function withCause(elections: readonly Election[], cause: BlameCause): Election[
 /** Counts the causes of the false elections, unless they are so few that `worstTable` explains them all. */
 export function causesTable(cells: readonly Contended[]): Block[] {
   const elections = cells.flatMap(({ suspicions }) => suspicions);
-  const outcomes = Object.entries(outcomeWords).filter(([outcome]) =>
-    elections.some((each) => each.outcome === outcome),
-  );
-  if (elections.length <= maxExplained || causesOf(elections).length === 0) return [];
+  const causes = causesOf(elections);
+  if (elections.length <= maxExplained || causes.length === 0) return [];
+  const outcomes = Object.entries(outcomeWords).filter(([outcome]) => countOutcome(elections, outcome) > 0);
+  const rows = causes.map((cause) => {
+    const caused = withCause(elections, cause);
+    const counts = outcomes.map(([outcome]) => String(countOutcome(caused, outcome)));
+    const share = percent(caused.length / elections.length);
+    return [causeWords[cause][1], ...counts, share];
+  });
   return [
     {
       type: 'table',
       note: `The leader was suspected ${elections.length} times.`,
       head: ['Why the leader was suspected', ...outcomes.map(([, words]) => words), 'share'],
-      rows: causesOf(elections).map((cause) => {
-        const own = withCause(elections, cause);
-        const counts = outcomes.map(([outcome]) =>
-          String(own.filter((each) => each.outcome === outcome).length),
-        );
-        return [causeWords[cause][1], ...counts, percent(own.length / elections.length)];
-      }),
+      rows,
     },
   ];
+}
+
+function countOutcome(elections: readonly Election[], outcome: string): number {
+  return elections.filter((election) => election.outcome === outcome).length;
 }
 
 /** Returns the causes that occurred, most frequent first, with `unknown` last. */
@@ -70,24 +72,21 @@ function causesOf(elections: readonly Election[]): BlameCause[] {
 
 /** Explains the worst false elections. Each row opens its timeline. */
 export function worstTable(cells: readonly Contended[]): Block[] {
-  const worst = cells
-    .flatMap(({ name, of, suspicions }) => suspicions.map((election) => ({ name, of, election })))
-    .toSorted((a, b) => worstFirst(a.election, b.election))
-    .slice(0, maxExplained);
+  const suspected = cells.flatMap(({ name, of: result, suspicions }) =>
+    suspicions.map((election) => ({ name, result, election })),
+  );
+  const worst = suspected.toSorted((a, b) => worstFirst(a.election, b.election)).slice(0, maxExplained);
   if (worst.length === 0) return [];
-  const countsOthers = worst.some(({ of }) => of.elections.length > of.summary.falseElections);
-  return [
-    {
-      type: 'table',
-      head: ['Worst', 'what happened'],
-      rows: worst.map(({ name, of, election }) => [
-        `Election ${of.elections.indexOf(election) + 1}`,
-        `${name}: ${explain(election, of).sentence}`,
-      ]),
-      ...(countsOthers && {
-        note: 'The numbers count all elections of a case, including any that pre-vote averted, that followed a fault or that came after the load.',
-      }),
-      opens: worst.map(({ election }) => election),
-    },
-  ];
+  const rows = worst.map(({ name, result, election }) => {
+    const number = result.elections.indexOf(election) + 1;
+    const { sentence } = explain(election, result);
+    return [`Election ${number}`, `${name}: ${sentence}`];
+  });
+  const table: Block = { type: 'table', head: ['Worst', 'what happened'], rows };
+  const opens = worst.map(({ election }) => election);
+  const countsOthers = worst.some(({ result }) => result.elections.length > result.summary.falseElections);
+  if (!countsOthers) return [{ ...table, opens }];
+  const note =
+    'The numbers count all elections of a case, including any that pre-vote averted, that followed a fault or that came after the load.';
+  return [{ ...table, note, opens }];
 }

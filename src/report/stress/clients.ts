@@ -24,7 +24,7 @@ const noise = { share: 0.05, delayMs: 100, delayFactor: 2 };
 
 /** Returns null if no client sent a write. */
 export function serviceOf(cases: readonly Contended[]): Service | null {
-  const all = cases.flatMap((each) => serviceOfCase(each) ?? []);
+  const all = cases.map(serviceOfCase).filter((service) => service !== null);
   const [slowest] = all.toSorted((a, b) => b.delayMs - a.delayMs);
   if (slowest === undefined) return null;
   return {
@@ -39,15 +39,19 @@ export function serviceOf(cases: readonly Contended[]): Service | null {
   };
 }
 
-function serviceOfCase(each: Contended): Service | null {
-  const runs = each.runs.flatMap(({ clients, series }) =>
-    clients?.latency ? { ...clients, ...clients.latency, series } : [],
-  );
+function serviceOfCase(judged: Contended): Service | null {
+  const runs = [];
+  const halves: number[] = [];
+  for (const { clients, series } of judged.runs) {
+    if (!clients?.latency) continue;
+    runs.push({ ...clients, ...clients.latency });
+    if (series !== undefined) halves.push(...maximaOfHalves(series.clientMs));
+  }
   if (runs.length === 0) return null;
-  const sum = (key: 'sent' | 'acknowledged'): number => runs.reduce((total, run) => total + run[key], 0);
+  const totalSent = runs.reduce((total, { sent }) => total + sent, 0);
+  const totalAcknowledged = runs.reduce((total, { acknowledged }) => total + acknowledged, 0);
   const shares = runs.map(({ acknowledged, sent }) => acknowledged / sent);
   const delays = runs.map(({ p99Ms }) => p99Ms);
-  const halves = runs.flatMap(({ series }) => (series === undefined ? [] : maximaOfHalves(series.clientMs)));
   const medians = runs.map(({ p50Ms }) => p50Ms);
   return {
     delayMs: Math.max(...delays),
@@ -55,17 +59,18 @@ function serviceOfCase(each: Contended): Service | null {
     minDelayMs: Math.min(...delays),
     minP50Ms: Math.min(...medians),
     maxP50Ms: Math.max(...medians),
-    share: sum('acknowledged') / sum('sent'),
+    share: totalAcknowledged / totalSent,
     minShare: Math.min(...shares),
     maxShare: Math.max(...shares),
   };
 }
 
 function maximaOfHalves(values: readonly (number | null)[]): number[] {
-  const middle = Math.floor(values.length / 2);
-  return [values.slice(0, middle), values.slice(middle)].map((half) =>
-    Math.max(0, ...half.map((value) => value ?? 0)),
-  );
+  const numbers = values.map((value) => value ?? 0);
+  const middle = Math.floor(numbers.length / 2);
+  const firstHalf = numbers.slice(0, middle);
+  const secondHalf = numbers.slice(middle);
+  return [Math.max(0, ...firstHalf), Math.max(0, ...secondHalf)];
 }
 
 /**
@@ -89,7 +94,8 @@ function isClearlyShorter(ms: number, thanMs: number): boolean {
 export function formatShare({ share }: Service): string {
   const value = 100 * share;
   if (value > 99) return String(Math.floor(10 * value) / 10);
-  return String(value < 1 ? Math.ceil(10 * value) / 10 : Math.round(value));
+  if (value < 1) return String(Math.ceil(10 * value) / 10);
+  return String(Math.round(value));
 }
 
 /** Names what the clients of these cases got, or returns null. It names the acknowledged share only if a write failed. */

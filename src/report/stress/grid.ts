@@ -37,40 +37,71 @@ export const timeoutOption = 'electionTimeoutMs';
  * if only the contention varies, or if the cases do not form a grid.
  */
 export function gridOf(cases: readonly Contended[]): Grid | null {
-  const options = Object.keys(cases[0]?.of.cell.varied ?? {}).filter((name) => name !== 'contention');
-  const option = options.includes(timeoutOption)
-    ? timeoutOption
-    : (options.find((name) => name !== 'system') ?? options[0]);
+  const varied = cases[0]?.of.cell.varied ?? {};
+  const options = Object.keys(varied).filter((name) => name !== 'contention');
+  const option = columnOption(options);
   if (option === undefined) return null;
-  const values = [...new Set(cases.map((each) => valueOf(each, option)))].toSorted(numbersFirst);
+  const distinctValues = new Set(cases.map((each) => valueOf(each, option)));
+  const values = [...distinctValues].toSorted(numbersFirst);
   // An option that follows from the column, such as a heartbeat for each timeout, needs no rows of its own.
-  const others = options.filter(
-    (other) =>
-      new Set(cases.map((each) => `${valueOf(each, option)} ${valueOf(each, other)}`)).size > values.length,
-  );
-  const isSetting = (name: string): boolean =>
-    cases.some(
-      ({ of: { cell } }) => (name.split('.')[0] ?? '') in { ...cell.cluster, ...cell.cluster.rules },
-    );
-  const labelOf = (each: Contended): string => [each.contention, ...describeOptions(each, others)].join(', ');
-  const rows = [...new Map(cases.map((each) => [labelOf(each), each]))].map(([label, sample]) => {
-    const own = cases.filter((each) => labelOf(each) === label);
+  const rowOptions = options.filter((other) => countPairs(cases, option, other) > values.length);
+  const rows = rowsOf(cases, option, values, rowOptions);
+  const placed = casesIn(rows).length;
+  if (placed < cases.length) return null;
+  // A sweep of timeouts alone keeps its grid if it ended early.
+  const sweepsOnlyTimeout = option === timeoutOption && rowOptions.length === 0;
+  const isSparse = 3 * placed < 2 * rows.length * values.length;
+  if (isSparse && !sweepsOnlyTimeout) return null;
+  return { option, isSetting: configuresNodes(option, cases), values, rows };
+}
+
+function columnOption(options: readonly string[]): string | undefined {
+  if (options.includes(timeoutOption)) return timeoutOption;
+  return options.find((name) => name !== 'system') ?? options[0];
+}
+
+/** Counts the combinations of values that two options have in these cases. */
+function countPairs(cases: readonly Contended[], first: string, second: string): number {
+  const pairs = cases.map((each) => `${valueOf(each, first)} ${valueOf(each, second)}`);
+  return new Set(pairs).size;
+}
+
+function rowsOf(
+  cases: readonly Contended[],
+  option: string,
+  values: readonly Value[],
+  rowOptions: readonly string[],
+): Row[] {
+  const settingOptions = rowOptions.filter((name) => configuresNodes(name, cases));
+  const samples = new Map<string, Contended>();
+  for (const judged of cases) samples.set(labelOf(judged, rowOptions), judged);
+  return [...samples].map(([label, sample]) => {
+    const inRow = cases.filter((each) => labelOf(each, rowOptions) === label);
     return {
       label,
       contention: sample.contention,
-      variant: describeOptions(sample, others.filter(isSetting)).join(', '),
-      cases: values.map((value) => own.find((each) => valueOf(each, option) === value)),
+      variant: describeOptions(sample, settingOptions).join(', '),
+      cases: values.map((value) => inRow.find((each) => valueOf(each, option) === value)),
     };
   });
-  const placed = rows.flatMap((row) => row.cases).filter((each) => each !== undefined).length;
-  // A sweep of timeouts alone keeps its grid if it ended early.
-  const isSparse =
-    (option !== timeoutOption || others.length > 0) && 3 * placed < 2 * rows.length * values.length;
-  return placed < cases.length || isSparse ? null : { option, isSetting: isSetting(option), values, rows };
 }
 
-function describeOptions(each: Contended, options: readonly string[]): string[] {
-  return options.map((option) => describeValue(option, valueOf(each, option)));
+function configuresNodes(option: string, cases: readonly Contended[]): boolean {
+  const [group = ''] = option.split('.');
+  const clusters = cases.map(({ of }) => of.cell.cluster);
+  return clusters.some((cluster) => group in { ...cluster, ...cluster.rules });
+}
+
+function labelOf(judged: Contended, rowOptions: readonly string[]): string {
+  return [judged.contention, ...describeOptions(judged, rowOptions)].join(', ');
+}
+
+function casesIn(rows: readonly Row[]): Contended[] {
+  return rows.flatMap(({ cases }) => cases).filter((each) => each !== undefined);
+}
+
+function describeOptions(judged: Contended, options: readonly string[]): string[] {
+  return options.map((option) => describeValue(option, valueOf(judged, option)));
 }
 
 function valueOf({ of }: Contended, option: string): Value {
@@ -84,31 +115,20 @@ function numbersFirst(a: Value, b: Value): number {
 
 /** Names an option with its value, such as `nodes=3`. The name of a system stands alone. */
 export function describeValue(option: string, value: Value): string {
-  return option === 'system'
-    ? formatValue(value)
-    : `${optionWords(option).words.replaceAll(' ', '-')}=${formatValue(value)}`;
+  if (option === 'system') return formatValue(value);
+  const name = optionWords(option).words.replaceAll(' ', '-');
+  return `${name}=${formatValue(value)}`;
 }
 
 export function gridChart({ option, values, rows }: Grid): Block {
-  const all = rows.flatMap(({ cases }) => cases.filter((each) => each !== undefined));
+  const all = casesIn(rows);
   const unit = rateUnitOf(all.map(({ of }) => of));
   const tiled = rows.map(({ label, cases }) => ({ label, tiles: cases.map((each) => tileOf(each, unit)) }));
-  const texts = new Set(tiled.flatMap(({ tiles }) => tiles.map(({ text }) => text)));
-  const isOutside = areSystems(all);
-  const failures = new Set(
-    all.filter((each) => tileOf(each, unit).text === 'broke').flatMap((each) => each.failures[0]?.what ?? []),
-  );
-  const notes = [
-    ...(all.some(({ falseElections }) => falseElections > 0) ? ['The count is in parentheses.'] : []),
-    'A rate of 0 does not show that clients were served; the table does.',
-    ...(failures.size > 0 ? [`broke: the case ${[...failures].join(', or ')}.`] : []),
-    ...(texts.has('0*') ? ['0*: none, but the load did not take effect.'] : []),
-    ...(texts.has('–') ? ['–: a run was skipped, failed or is missing.'] : []),
-  ];
+  const allTiles = tiled.flatMap(({ tiles }) => tiles);
   return {
     type: 'grid',
-    title: `${isOutside ? 'Interruptions' : 'False elections'} per ${unit.name}`,
-    note: notes.join(' '),
+    title: `${areSystems(all) ? 'Interruptions' : 'False elections'} per ${unit.name}`,
+    note: chartNote(all, allTiles, unit),
     x: `${optionWords(option).words}${option.endsWith('Ms') ? ' in ms' : ''}`,
     y: 'Contention',
     columns: values.map(formatValue),
@@ -116,29 +136,52 @@ export function gridChart({ option, values, rows }: Grid): Block {
   };
 }
 
-function tileOf(each: Contended | undefined, unit: RateUnit): Tile {
-  if (each === undefined) return { value: null, text: '–', about: 'not measured' };
-  const { name, verdict, minutes, suspicions, falseElections, counting, stoppedServing } = each;
+function tileOf(judged: Contended | undefined, unit: RateUnit): Tile {
+  if (judged === undefined) return { value: null, text: '–', about: 'not measured' };
+  const { name, verdict, failures, falseElections, counting, stoppedServing, severalLeaders } = judged;
   const withoutRate = (text: string, why: string): Tile => ({ value: null, text, about: `${name}: ${why}` });
   if (stoppedServing !== null) return withoutRate('stopped', stoppedServing);
-  if (each.severalLeaders !== null) return withoutRate('2 leaders', each.severalLeaders);
+  if (severalLeaders !== null) return withoutRate('2 leaders', severalLeaders);
   if (verdict === 'unmeasured')
     return withoutRate('–', `a run${counting === 'unknown' ? ' or its count' : ''} is missing`);
-  const finding =
-    (verdict === 'broke' ? each.failures[0] : undefined) ??
-    caseFindings(each.of).find(({ stress }) => stress === verdict);
-  const tile = (text: string): Tile =>
-    withoutRate(text, `the case ${finding?.what}${reasonSuffix(finding?.reason ?? null)}`);
-  if (finding?.type === 'unsafe') return tile('unsafe');
-  if (finding?.type === 'notTested' || finding?.type === 'allRejected') return tile('untested');
+  const failure = verdict === 'broke' ? failures[0] : undefined;
+  const finding = failure ?? caseFindings(judged.of).find(({ stress }) => stress === verdict);
+  const reason = `the case ${finding?.what}${reasonSuffix(finding?.reason ?? null)}`;
+  if (finding?.type === 'unsafe') return withoutRate('unsafe', reason);
+  if (finding?.type === 'notTested' || finding?.type === 'allRejected')
+    return withoutRate('untested', reason);
   if (verdict === 'ineffective') return withoutRate('0*', 'the load did not take effect');
-  if (verdict === 'broke' && (each.failures.length > 0 || falseElections === 0)) return tile('broke');
-  const value = falseElections === 0 ? 0 : (falseElections * unit.minutes) / minutes;
-  const about = `${name}: ${describeCount([each])}`;
+  if (verdict === 'broke' && (failures.length > 0 || falseElections === 0))
+    return withoutRate('broke', reason);
+  return rateTile(judged, unit);
+}
+
+function rateTile(judged: Contended, unit: RateUnit): Tile {
+  const { name, minutes, suspicions, falseElections, counting } = judged;
+  const rate = falseElections === 0 ? 0 : (falseElections * unit.minutes) / minutes;
+  const sign = counting === 'exact' ? '' : '≥';
+  const count = falseElections === 0 ? '' : ` (${falseElections})`;
   return {
-    value,
-    text: `${counting === 'exact' ? '' : '≥'}${formatRate(value)}${falseElections === 0 ? '' : ` (${falseElections})`}`,
-    about,
+    value: rate,
+    text: `${sign}${formatRate(rate)}${count}`,
+    about: `${name}: ${describeCount([judged])}`,
     election: suspicions.toSorted(worstFirst)[0],
   };
+}
+
+/** Explains the signs that the tiles show. */
+function chartNote(cases: readonly Contended[], tiles: readonly Tile[], unit: RateUnit): string {
+  const failures = new Set<string>();
+  for (const judged of cases) {
+    const [failure] = judged.failures;
+    if (failure !== undefined && tileOf(judged, unit).text === 'broke') failures.add(failure.what);
+  }
+  const texts = new Set(tiles.map(({ text }) => text));
+  const notes: string[] = [];
+  if (cases.some(({ falseElections }) => falseElections > 0)) notes.push('The count is in parentheses.');
+  notes.push('A rate of 0 does not show that clients were served; the table does.');
+  if (failures.size > 0) notes.push(`broke: the case ${[...failures].join(', or ')}.`);
+  if (texts.has('0*')) notes.push('0*: none, but the load did not take effect.');
+  if (texts.has('–')) notes.push('–: a run was skipped, failed or is missing.');
+  return notes.join(' ');
 }

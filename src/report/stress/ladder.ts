@@ -23,81 +23,97 @@ export function laddersOf(all: readonly Contended[], cores: number): Ladder[] {
   const cells = all.map(({ of }) => of);
   const swept = sweptOptions(cells);
   // Any other option that changes with the load would share in its threshold.
-  const options = independentOptions(
-    swept.filter(({ name }) => name !== 'contention' && name !== 'durationMs' && !sampleOptions.has(name)),
-    cells,
+  const candidates = swept.filter(
+    ({ name }) => name !== 'contention' && name !== 'durationMs' && !sampleOptions.has(name),
   );
+  const options = independentOptions(candidates, cells);
   const settings = cells.map((each) => describeOthers(each, options, 'contention'));
-  return intensityScales(contentionsOf(all), cores).flatMap((scale) => {
-    const severityOf = ({ contention }: Contended): number =>
-      contention === 'none'
-        ? -Infinity
-        : (scale.isReversed ? -1 : 1) * (scale.intensities.get(contention) ?? 0);
-    return [...new Set(settings)].flatMap((setting) => {
-      const cases = all
-        .filter(
-          ({ contention }, at) =>
-            settings[at] === setting && (contention === 'none' || scale.intensities.has(contention)),
-        )
-        .toSorted((a, b) => severityOf(a) - severityOf(b));
-      return withoutControls(cases).length > 1 && contentionsOf(cases).length === cases.length
-        ? {
-            scale,
-            setting,
-            cases,
-            hasAllLoads: withoutControls(all).every(({ contention }) => scale.intensities.has(contention)),
-          }
-        : [];
-    });
-  });
+  const ladders: Ladder[] = [];
+  for (const scale of intensityScales(contentionsOf(all), cores)) {
+    const hasAllLoads = withoutControls(all).every(({ contention }) => scale.intensities.has(contention));
+    for (const setting of new Set(settings)) {
+      const withSetting = all.filter((_, at) => settings[at] === setting);
+      const cases = casesOnScale(withSetting, scale);
+      const hasEachLoadOnce = contentionsOf(cases).length === cases.length;
+      if (withoutControls(cases).length > 1 && hasEachLoadOnce)
+        ladders.push({ scale, setting, cases, hasAllLoads });
+    }
+  }
+  return ladders;
+}
+
+/** Returns the controls, and then the loads of a scale from the lightest to the heaviest. */
+function casesOnScale(cases: readonly Contended[], scale: IntensityScale): Contended[] {
+  const onScale = cases.filter(
+    ({ contention }) => contention === 'none' || scale.intensities.has(contention),
+  );
+  return onScale.toSorted((a, b) => severityOf(a, scale) - severityOf(b, scale));
+}
+
+function severityOf({ contention }: Contended, scale: IntensityScale): number {
+  if (contention === 'none') return -Infinity;
+  const intensity = scale.intensities.get(contention) ?? 0;
+  return scale.isReversed ? -intensity : intensity;
 }
 
 /** Returns one chart for each scale, with a line for each setting. It leaves out the cases that were not tested. */
 export function ladderCharts(all: readonly Contended[], cores: number): Block[] {
   const ladders = laddersOf(all, cores);
-  const scales = [...new Set(ladders.map(({ scale }) => scale))];
-  return scales.flatMap((scale): Block[] => {
-    const own = ladders.filter((ladder) => ladder.scale === scale);
-    const panels = [
-      {
-        ...panelOf(own, 'max heartbeat gap, % of the timeout', ({ gapShare }) => gapShare && 100 * gapShare),
-        limit: 100,
-      },
-      panelOf(own, `${eventOf(all)}s`, ({ counting, falseElections }) =>
-        counting === 'unknown' ? null : falseElections,
-      ),
-      panelOf(own, 'write p99, ms', (each) => serviceOf([each])?.delayMs ?? null),
-    ].filter(({ lines }) => lines.some(({ points }) => points.length > 0));
-    if (panels.length === 0) return [];
-    const untested = own.flatMap(({ cases }) => cases.filter((each) => !isTested(each))).length;
-    return [
-      {
-        type: 'panels',
-        title: `Stability by load${scales.length === 1 ? '' : ` ${scale.pattern}`}`,
-        note: `The load gets heavier from left to right.${areSystems(all) ? '' : ' The dashed line is the election timeout.'}${untested === 0 ? '' : ` Left out: ${counted(untested, 'untested case')}.`}`,
-        x: `${scale.unit} (N in ${scale.pattern})`,
-        isReversed: scale.isReversed,
-        panels,
-      },
-    ];
-  });
+  const scales = new Set(ladders.map(({ scale }) => scale));
+  const charts: Block[] = [];
+  for (const scale of scales) {
+    const onScale = ladders.filter((ladder) => ladder.scale === scale);
+    const panels = panelsOf(onScale, eventOf(all));
+    if (panels.length === 0) continue;
+    charts.push({
+      type: 'panels',
+      title: scales.size === 1 ? 'Stability by load' : `Stability by load ${scale.pattern}`,
+      note: chartNote(onScale, all),
+      x: `${scale.unit} (N in ${scale.pattern})`,
+      isReversed: scale.isReversed,
+      panels,
+    });
+  }
+  return charts;
+}
+
+/** Returns the panels that have a point. */
+function panelsOf(ladders: readonly Ladder[], event: string): Panel[] {
+  const gaps = panelOf(
+    ladders,
+    'max heartbeat gap, % of the timeout',
+    ({ gapShare }) => gapShare && 100 * gapShare,
+  );
+  const counts = panelOf(ladders, `${event}s`, ({ counting, falseElections }) =>
+    counting === 'unknown' ? null : falseElections,
+  );
+  const delays = panelOf(ladders, 'write p99, ms', (judged) => serviceOf([judged])?.delayMs ?? null);
+  const panels = [{ ...gaps, limit: 100 }, counts, delays];
+  return panels.filter(({ lines }) => lines.some(({ points }) => points.length > 0));
 }
 
 function panelOf(
   ladders: readonly Ladder[],
   label: string,
-  valueOf: (each: Contended) => number | null,
+  valueOf: (judged: Contended) => number | null,
 ): Panel {
-  const lines = ladders.map(({ scale, setting, cases }, at) => ({
-    label: setting,
-    colour: setting === '' ? null : at,
-    points: cases.filter(isTested).flatMap((each) => {
-      const x = scale.intensities.get(each.contention);
-      const y = valueOf(each);
-      return x === undefined || y === null
-        ? []
-        : { x, y, interval: null, text: `${each.name}, ${label}: ${digits(y)}` };
-    }),
-  }));
+  const lines = ladders.map(({ scale, setting, cases }, at) => {
+    const points = [];
+    for (const judged of cases.filter(isTested)) {
+      const x = scale.intensities.get(judged.contention);
+      const y = valueOf(judged);
+      if (x === undefined || y === null) continue;
+      points.push({ x, y, interval: null, text: `${judged.name}, ${label}: ${digits(y)}` });
+    }
+    return { label: setting, colour: setting === '' ? null : at, points };
+  });
   return { y: label, lines };
+}
+
+function chartNote(ladders: readonly Ladder[], all: readonly Contended[]): string {
+  const untested = ladders.flatMap(({ cases }) => cases).filter((each) => !isTested(each));
+  const sentences = ['The load gets heavier from left to right.'];
+  if (!areSystems(all)) sentences.push('The dashed line is the election timeout.');
+  if (untested.length > 0) sentences.push(`Left out: ${counted(untested.length, 'untested case')}.`);
+  return sentences.join(' ');
 }

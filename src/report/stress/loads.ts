@@ -36,7 +36,8 @@ export function perNodeForms(cases: readonly Contended[]): string {
 /** Returns the flag for {@link perNodeForms}. If that would not fit a line, the first case serves as an example. */
 function perNodeFlag(cases: readonly Contended[]): string {
   const all = perNodeForms(cases);
-  return `\`--contention ${shellWord(all.length <= 64 ? all : perNodeForms(cases.slice(0, 1)))}\``;
+  const contention = all.length <= 64 ? all : perNodeForms(cases.slice(0, 1));
+  return `\`--contention ${shellWord(contention)}\``;
 }
 
 /**
@@ -64,32 +65,37 @@ function sharedPauseNotes(cases: readonly Contended[]): Block[] {
     loads.flat().some(({ pauses, selector }) => pauses === 'together' && selector !== null),
   );
   const scope = pauseScope(cases);
-  const byLoad = `Pausing all nodes together (${brieflyListed(contentionsOf(paused))}) does not test the election timeout${scope}. ${hasSelector ? 'The pauses of the nodes overlap, so' : 'To pause single nodes,'} use ${perNodeFlag(paused)}.`;
+  const names = brieflyListed(contentionsOf(paused));
+  const remedy = hasSelector ? 'The pauses of the nodes overlap, so' : 'To pause single nodes,';
+  const byLoad = `Pausing all nodes together (${names}) does not test the election timeout${scope}. ${remedy} use ${perNodeFlag(paused)}.`;
   const byQuota =
     `The CPU quota around this command paused all nodes together, which does not test the election timeout${scope}. ` +
     'Raise the quota, and pause single nodes instead, as with `--contention stop:90/100@current-leader`.';
   const reason = areSystems(cases)
     ? 'A paused follower may not count the pause toward its timeout.'
     : `A paused follower${scope} does not count the pause toward its timeout. \`advise\` assumes that only the leader pauses, and recommends a timeout longer than the pause.`;
-  return [
+  const blocks: Block[] = [
     ...caseAlert(cases, ['sharedPause'], byLoad),
     ...caseAlert(withoutControls(cases), ['commandQuota'], byQuota),
-    ...(cases.some(hadSharedPause) ? onPage(say(reason)) : []),
   ];
+  if (cases.some(hadSharedPause)) blocks.push(...onPage(say(reason)));
+  return blocks;
 }
 
 /** Names the cases whose followers discount their own pauses, unless all do. */
 function pauseScope(cases: readonly Contended[]): string {
-  const designsWhere = (discounts: boolean): string[] =>
-    cases.flatMap(({ of: { cell } }) =>
-      discountsOwnPauses(cell) === discounts ? designOf(cell.cluster) : [],
-    );
-  const discounting = designsWhere(true);
-  const counting = designsWhere(false);
-  if (counting.length === 0) return '';
-  return discounting.some((design) => counting.includes(design))
-    ? ' with the rule `runningClock` and a stall grace'
-    : ` of the design ${[...new Set(discounting)].join(' or ')}`;
+  const discounting = new Set<string>();
+  const counting = new Set<string>();
+  for (const judged of cases) {
+    const { cell } = judged.of;
+    if (discountsOwnPauses(cell)) discounting.add(designOf(cell.cluster));
+    else counting.add(designOf(cell.cluster));
+  }
+  if (counting.size === 0) return '';
+  const designs = [...discounting];
+  if (designs.some((design) => counting.has(design)))
+    return ' with the rule `runningClock` and a stall grace';
+  return ` of the design ${designs.join(' or ')}`;
 }
 
 /** Says that a load stayed on a former leader, and names the load that reaches every leader. */
@@ -99,7 +105,9 @@ function leftLeaderNote(cases: readonly Contended[]): Block[] {
   const shares = left
     .flatMap(({ of }) => loadsThatLeftLeader(of))
     .map(({ ledMs, othersLedMs }) => Number(othersLedMs) / (Number(ledMs) + Number(othersLedMs)));
-  const text = `The load left the leader (${brieflyListed(contentionsOf(left))}): a node without the load led for ${percent(Math.max(...shares))} of a run. To load every leader, use ${perNodeFlag(left)}.`;
+  const names = brieflyListed(contentionsOf(left));
+  const largestShare = percent(Math.max(...shares));
+  const text = `The load left the leader (${names}): a node without the load led for ${largestShare} of a run. To load every leader, use ${perNodeFlag(left)}.`;
   return caseAlert(left, ['leftLeader'], text);
 }
 
@@ -111,25 +119,34 @@ function followersOnlyNote(cases: readonly Contended[]): Block[] {
     `A load on followers (${brieflyListed(contentionsOf(spared))}) does not test the election timeout, because a loaded node can become the leader. To test that, use ${perNodeFlag(spared)}.`,
   );
   const timeouts = new Set(cases.map(({ of }) => of.cell.cluster.electionTimeoutMs));
-  return timeouts.size === 1 && spared.length < withoutControls(cases).length ? onPage(note) : [note];
+  const isAmongOtherLoads = spared.length < withoutControls(cases).length;
+  return timeouts.size === 1 && isAmongOtherLoads ? onPage(note) : [note];
 }
 
 /** Says that a run was too short for a random pause to hit the leader. */
 function missedLeaderNote(cases: readonly Contended[]): Block[] {
   const spared = cases.filter(hasMissedLeader);
-  const text = `No pause hit a leader in a run of ${brieflyListed(contentionsOf(spared))}, so it confirms no timeout. Use a longer \`--duration\`, or \`@current-leader\`.`;
-  return spared.length === 0 ? [] : [say(text)];
+  if (spared.length === 0) return [];
+  const names = brieflyListed(contentionsOf(spared));
+  const text = `No pause hit a leader in a run of ${names}, so it confirms no timeout. Use a longer \`--duration\`, or \`@current-leader\`.`;
+  return [say(text)];
 }
 
 /** Says that the longest pause of a file hit no leader, and how to make it hit one. */
 function missedLongestPauseNote(cases: readonly Contended[], isComplete: boolean): Block[] {
   const spared = cases.filter(({ of }) => hasFinding(of, 'missedLongestPause'));
-  const names = new Set(spared.flatMap(({ of }) => filesThatMissedLeader(of)).map(({ name }) => name));
-  const isShort = spared.some(({ of }) =>
-    filesThatMissedLeader(of).some(({ durationMs }) => (of.cell.durationMs ?? Infinity) < durationMs),
-  );
-  const remedy = ` Replay the whole file${isShort ? ', without `--duration`,' : ''} on \`@current-leader\`.`;
-  const text = `The longest pause of ${brieflyListed([...names])} hit no leader, so the run confirms no timeout.${isComplete ? remedy : ''}`;
+  const names = new Set<string>();
+  let isShort = false;
+  for (const { of: result } of spared) {
+    const runMs = result.cell.durationMs ?? Infinity;
+    for (const file of filesThatMissedLeader(result)) {
+      names.add(file.name);
+      if (runMs < file.durationMs) isShort = true;
+    }
+  }
+  let text = `The longest pause of ${brieflyListed([...names])} hit no leader, so the run confirms no timeout.`;
+  if (isComplete)
+    text += ` Replay the whole file${isShort ? ', without `--duration`,' : ''} on \`@current-leader\`.`;
   return caseAlert(spared, ['missedLongestPause'], text);
 }
 
@@ -143,8 +160,9 @@ export function slowLeaderNote(cases: readonly Contended[]): Block[] {
   if (areSystems(cases)) return [];
   if (cases.some(({ of }) => of.cell.cluster.rules.slowLeaderHandover === true)) return [];
   const controls = cases.filter(({ contention }) => contention === 'none').flatMap(({ runs }) => runs);
+  const controlDelaysMs = controls.map(({ series }) => meanOf(series?.clientMs ?? []));
   // The fastest control is the one that the machine disturbed least.
-  const [idleMs = 0] = controls.map(({ series }) => meanOf(series?.clientMs ?? [])).toSorted((a, b) => a - b);
+  const [idleMs = 0] = controlDelaysMs.toSorted((a, b) => a - b);
   const slowMs = Math.max(slow.ms, slow.factor * idleMs);
   const found = cases.filter(
     (each) => !hadSharedPause(each) && each.runs.some((run) => hadSlowLeader(each, run, slowMs)),
@@ -155,24 +173,30 @@ export function slowLeaderNote(cases: readonly Contended[]): Block[] {
   return [say(text)];
 }
 
-function hadSlowLeader({ of }: Contended, run: Run, slowMs: number): boolean {
+function hadSlowLeader(judged: Contended, run: Run, slowMs: number): boolean {
   const { series, durationMs } = run;
   if (series === undefined) return false;
-  const { voters, electionTimeoutMs } = of.cell.cluster;
-  // A handover cannot escape a load that hits every node or follows the leader.
-  const loaded = new Set(
-    (run.loads ?? []).flatMap(({ nodes, followsLeader }) =>
-      followsLeader || voters.every((id) => nodes.includes(id)) ? [] : nodes,
-    ),
-  );
-  const led = series.leader.flatMap((id, at) =>
-    id !== null && loaded.has(id) ? [series.clientMs[at] ?? null] : [],
-  );
-  return (
-    2 * voters.filter((id) => loaded.has(id)).length < voters.length &&
-    led.length * series.stepMs >= Math.min(handoverTimeouts * electionTimeoutMs, durationMs / 2) &&
-    meanOf(led) >= slowMs
-  );
+  const { voters, electionTimeoutMs } = judged.of.cell.cluster;
+  const loaded = escapablyLoadedNodes(run, voters);
+  const loadedVoters = voters.filter((id) => loaded.has(id));
+  const isMinorityLoaded = 2 * loadedVoters.length < voters.length;
+  const delaysMs: (number | null)[] = [];
+  for (const [at, leader] of series.leader.entries()) {
+    if (leader !== null && loaded.has(leader)) delaysMs.push(series.clientMs[at] ?? null);
+  }
+  const ledMs = delaysMs.length * series.stepMs;
+  const minLedMs = Math.min(handoverTimeouts * electionTimeoutMs, durationMs / 2);
+  return isMinorityLoaded && ledMs >= minLedMs && meanOf(delaysMs) >= slowMs;
+}
+
+/** A handover cannot escape a load that hits every node or follows the leader, so such a load adds no node. */
+function escapablyLoadedNodes(run: Run, voters: readonly string[]): Set<string> {
+  const loaded = new Set<string>();
+  for (const { nodes, followsLeader } of run.loads ?? []) {
+    if (followsLeader || voters.every((id) => nodes.includes(id))) continue;
+    for (const id of nodes) loaded.add(id);
+  }
+  return loaded;
 }
 
 function meanOf(values: readonly (number | null)[]): number {

@@ -14,85 +14,106 @@ const maxCharts = 50;
  * measured effect of each run.
  */
 export function runBlocks(cells: readonly Contended[]): { worst: Block[]; others: Block[] } {
-  const ranked = cells
-    .flatMap((each) =>
-      each.runs
-        .toSorted((a, b) => compare([each, a], [each, b]))
-        .slice(0, 1)
-        .map((run) => [each, run] as const),
-    )
-    .toSorted(compare);
-  const charts = new Map(ranked.slice(0, maxCharts).map(([each, run]) => [each, chartOf(each, run)]));
-  const worst = ranked[0]?.[0];
-  const worstChart = (worst && charts.get(worst)) ?? [];
-  return {
-    worst: worstChart,
-    others: cells.map((each) => ({
-      type: 'fold',
-      label: headingOf(each),
-      blocks: [
-        ...(each === worst && worstChart.length > 0
-          ? [say('The chart of this case is shown above.', 'quiet')]
-          : (charts.get(each) ?? [])),
-        ...(each.system === null ? [effectsTable(each)] : systemTables(each)),
-      ],
-    })),
-  };
+  const ranked = worstRuns(cells).toSorted(compare);
+  const charts = new Map<Contended, Block[]>();
+  for (const { judged, run } of ranked.slice(0, maxCharts)) charts.set(judged, chartOf(judged, run));
+  const worstCase = ranked[0]?.judged;
+  const worstChart = (worstCase && charts.get(worstCase)) ?? [];
+  const folds = cells.map((judged): Block => {
+    const isShownAbove = judged === worstCase && worstChart.length > 0;
+    const blocks: Block[] = [];
+    if (isShownAbove) blocks.push(say('The chart of this case is shown above.', 'quiet'));
+    else blocks.push(...(charts.get(judged) ?? []));
+    blocks.push(...runTables(judged));
+    return { type: 'fold', label: headingOf(judged), blocks };
+  });
+  return { worst: worstChart, others: folds };
+}
+
+/** Returns the worst run of each case that has a run. */
+function worstRuns(cases: readonly Contended[]): RunOfCase[] {
+  const worst: RunOfCase[] = [];
+  for (const judged of cases) {
+    const runs = judged.runs.map((run) => ({ judged, run }));
+    const [worstRun] = runs.toSorted(compare);
+    if (worstRun !== undefined) worst.push(worstRun);
+  }
+  return worst;
 }
 
 /** Names a case with its count, and with any other reason why it broke. */
-function headingOf(each: Contended): string {
-  const why = each.failures[0]?.what ?? null;
+function headingOf(judged: Contended): string {
+  const why = judged.failures[0]?.what ?? null;
+  const parts: string[] = [];
   // A count of zero would make a broken case look quiet.
-  const count = why === null || each.falseElections > 0 ? describeCount([each]) : null;
-  const parts = [count, why, isTested(each) ? null : 'not fully tested'];
-  return `${each.name}: ${parts.filter((part) => part !== null).join(', ')}`;
+  if (why === null || judged.falseElections > 0) parts.push(describeCount([judged]));
+  if (why !== null) parts.push(why);
+  if (!isTested(judged)) parts.push('not fully tested');
+  return `${judged.name}: ${parts.join(', ')}`;
 }
 
 /** Tabulates what the load of a benchmark did in each turn. Returns nothing for a case without a load. */
 export function loadEvidence(measured: CellResult): Block[] {
-  const each = judge(measured);
-  if (each.runs.length === 0) return [];
-  return onPage(...(each.system === null ? [effectsTable(each)] : systemTables(each)));
+  const judged = judge(measured);
+  if (judged.runs.length === 0) return [];
+  return onPage(...runTables(judged));
 }
 
-type RunOfCase = readonly [Contended, Run];
+interface RunOfCase {
+  readonly judged: Contended;
+  readonly run: Run;
+}
 
 /**
  * Orders runs from the worst: those that stopped serving, then by false elections, then those with a load, then by the
  * longest heartbeat gap or, for an external system, the write p99.
  */
 function compare(a: RunOfCase, b: RunOfCase): number {
-  const [first, second] = [a, b].map(
-    ([{ suspicions, contention }, { run, heartbeatGaps, system, clients }]) => [
-      Number(typeof system?.stoppedServing === 'string' || system?.severalLeaders !== undefined),
-      system?.interruptions?.count ??
-        suspicions.filter((election) => election.run === run && election.outcome !== 'saved').length,
-      Number(contention !== 'none'),
-      (system === undefined ? heartbeatGaps?.max : clients?.latency?.p99Ms) ?? 0,
-    ],
-  );
-  return second?.map((value, at) => value - (first?.[at] ?? 0)).find((difference) => difference !== 0) ?? 0;
+  const first = severityOf(a);
+  const second = severityOf(b);
+  for (const [at, value] of second.entries()) {
+    const difference = value - (first[at] ?? 0);
+    if (difference !== 0) return difference;
+  }
+  return 0;
 }
 
-function chartOf({ name, of, runs }: Contended, { run, series, timeouts, durationMs }: Run): Block[] {
+/** Returns the figures that {@link compare} goes by, the most important first. */
+function severityOf({ judged, run }: RunOfCase): number[] {
+  const { system, heartbeatGaps, clients } = run;
+  const isBroken = typeof system?.stoppedServing === 'string' || system?.severalLeaders !== undefined;
+  const falseElections = judged.suspicions.filter(
+    (election) => election.run === run.run && election.outcome !== 'saved',
+  );
+  const losses = system?.interruptions?.count ?? falseElections.length;
+  const isLoaded = judged.contention !== 'none';
+  const delayMs = system === undefined ? heartbeatGaps?.max : clients?.latency?.p99Ms;
+  return [Number(isBroken), losses, Number(isLoaded), delayMs ?? 0];
+}
+
+function chartOf({ name, of: result, runs }: Contended, { run, series, timeouts, durationMs }: Run): Block[] {
   if (series === undefined) return [];
-  const elections = of.elections.filter((election) => election.run === run && election.atMs <= durationMs);
+  const elections = result.elections.filter(
+    (election) => election.run === run && election.atMs <= durationMs,
+  );
   const which = runs.length === 1 ? '' : `Run ${run}, the worst of ${runs.length}. `;
-  return [
-    {
-      type: 'run',
-      title: `Over time: ${name}`,
-      note: `${which}Each step is ${inMs(series.stepMs)} long, and shows its worst node and the slowest write acknowledged in it. The report's table also counts failed writes, and writes and elections after the run.`,
-      ...(elections.length > 0 && { hint: 'Select a triangle for the details of its election.' }),
-      cases: [of.cell.name],
-      x: 's into the run',
-      series,
-      // The timers of an external system cannot be seen.
-      timeouts: of.cell.system === undefined ? timeouts : [],
-      elections,
-    },
-  ];
+  const chart: Block = {
+    type: 'run',
+    title: `Over time: ${name}`,
+    note: `${which}Each step is ${inMs(series.stepMs)} long, and shows its worst node and the slowest write acknowledged in it. The report's table also counts failed writes, and writes and elections after the run.`,
+    cases: [result.cell.name],
+    x: 's into the run',
+    series,
+    // The timers of an external system cannot be seen.
+    timeouts: result.cell.system === undefined ? timeouts : [],
+    elections,
+  };
+  if (elections.length === 0) return [chart];
+  return [{ ...chart, hint: 'Select a triangle for the details of its election.' }];
+}
+
+function runTables(judged: Contended): Block[] {
+  return judged.system === null ? [effectsTable(judged)] : systemTables(judged);
 }
 
 /** Even without a false election, the longest stall shows which thread came closest to causing one. */
@@ -128,11 +149,15 @@ function systemTables({ runs }: Contended): Block[] {
         (system?.members ?? []).map(({ id, cpuMs, throttledMs }) => [
           String(run),
           id,
-          ...[cpuMs, throttledMs].map((ms) =>
-            ms === null || durationMs === 0 ? '–' : formatPercent((100 * ms) / durationMs),
-          ),
+          formatTimeShare(cpuMs, durationMs),
+          formatTimeShare(throttledMs, durationMs),
         ]),
       ),
     },
   ];
+}
+
+function formatTimeShare(ms: number | null, durationMs: number): string {
+  if (ms === null || durationMs === 0) return '–';
+  return formatPercent((100 * ms) / durationMs);
 }

@@ -103,8 +103,9 @@ function latencyBlocks(
   const cells = faulted.map(withNamedCell);
   const plannedFaults = planned.filter(({ cell }) => cell.fault !== null);
   const sweep = compareSweep(cells, sweepGridOf(plannedFaults), electionLatency);
+  const lines = [...describeSafety(faulted), describeFault(cells)];
   const details = [
-    say([...describeSafety(faulted), describeFault(cells)].join('\n'), 'quiet'),
+    say(lines.join('\n'), 'quiet'),
     ...onPage(...aboutCases(plannedFaults, latencyCharts(cells, machine.cores))),
     ...latencyTable(sweep),
     ...differencesTable(sweep),
@@ -112,18 +113,19 @@ function latencyBlocks(
   return { headline: latencyHeadline(sweep), details };
 }
 
-function withNamedCell({ of, name }: Contended): CellResult {
-  return of.cell.name === name ? of : { ...of, cell: { ...of.cell, name } };
+function withNamedCell({ of: result, name }: Contended): CellResult {
+  if (result.cell.name === name) return result;
+  return { ...result, cell: { ...result.cell, name } };
 }
 
 /** Says what was checked during the faults, unless a case failed. Polls can see less of a system than a cluster's events. */
 function describeSafety(faulted: readonly Contended[]): string[] {
   const hasFault = faulted.some(({ of }) => of.elections.some(({ fault }) => fault !== null));
-  if (
-    !hasFault ||
-    faulted.some(({ failures, severalLeaders }) => failures.length > 0 || severalLeaders !== null)
-  )
-    return [];
+  if (!hasFault) return [];
+  const hasFailed = faulted.some(
+    ({ failures, severalLeaders }) => failures.length > 0 || severalLeaders !== null,
+  );
+  if (hasFailed) return [];
   return areSystems(faulted)
     ? ['Safety held as far as polls show: no two members kept claiming to lead.']
     : ['Safety held: no term had two leaders. Stability is not tested with `--fault`.'];
@@ -142,35 +144,36 @@ function loadNotes(
 
 /** Tabulates a system's client write outage, and the election latency after the load. */
 function failoverTables(cells: readonly Contended[]): Block[] {
-  const tableOf = (head: string, time: 'outageMs' | 'recoveredMs'): Block[] => {
-    const rows = cells.map(({ name, of }) => [name, of.summary[time]] as const);
-    const measured = cells.map(({ of }) => of);
-    return noteOmittedFaults(timesTable(head, rows), measured, time);
-  };
-  return [
-    ...(areSystems(cells) ? tableOf('Client write outage, ms', 'outageMs') : []),
-    ...tableOf('Election latency in the recovery, ms', 'recoveredMs'),
-  ];
+  const tables: Block[] = [];
+  if (areSystems(cells)) tables.push(...failoverTable(cells, 'Client write outage, ms', 'outageMs'));
+  tables.push(...failoverTable(cells, 'Election latency in the recovery, ms', 'recoveredMs'));
+  return tables;
+}
+
+function failoverTable(cases: readonly Contended[], head: string, time: 'outageMs' | 'recoveredMs'): Block[] {
+  const rows = cases.map(({ name, of }) => [name, of.summary[time]] as const);
+  const results = cases.map(({ of }) => of);
+  return noteOmittedFaults(timesTable(head, rows), results, time);
 }
 
 /** Gives the write errors of cases with injected faults, for which they are no finding. */
 function retryNotes(faulted: readonly Contended[]): Block[] {
-  return faulted
-    .map(withNamedCell)
-    .flatMap((each) => {
-      const retries = describeRetries(each);
-      return retries === null ? [] : say(`In the ${caseNoun(each)}, ${retries}`);
-    })
-    .slice(0, maxRetryNotes);
+  const notes: Block[] = [];
+  for (const result of faulted.map(withNamedCell)) {
+    const retries = describeRetries(result);
+    if (retries !== null) notes.push(say(`In the ${caseNoun(result)}, ${retries}`));
+  }
+  return notes.slice(0, maxRetryNotes);
 }
 
 /** Names the cases that ended before their first fault, and so look better than the others. */
 function missingFaultWarning(cells: readonly Contended[]): Block[] {
-  const names = cells.filter(({ of }) => hasFinding(of, 'missedFault')).map(({ name }) => name);
+  const missed = cells.filter(({ of }) => hasFinding(of, 'missedFault'));
+  const names = missed.map(({ name }) => name);
   const wait = areSystems(cells)
     ? 'every member serves, and then for more than an election timeout'
     : 'the cluster has a leader';
-  const isLoaded = cells.some(({ of, contention }) => contention !== 'none' && hasFinding(of, 'missedFault'));
+  const isLoaded = missed.some(({ contention }) => contention !== 'none');
   const text = `No fault was injected in ${counted(names.length, 'case')} (${brieflyListed(names)}). A fault waits until ${wait}. Use a longer \`--duration\`${isLoaded ? ' or a lighter load' : ''}.`;
   return caseAlert(cells, ['missedFault'], text);
 }

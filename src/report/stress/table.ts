@@ -14,7 +14,7 @@ import { digits, formatValue, optionWords } from '../words.js';
 interface Column {
   readonly head: string;
   readonly meaning: string;
-  readonly of: (each: Contended) => string;
+  readonly textOf: (judged: Contended) => string;
   readonly isKept?: true;
   /** Whether a terminal omits the column always, or only if the rows would not fit its width. */
   readonly omitted?: 'always' | 'ifTooWide';
@@ -22,16 +22,16 @@ interface Column {
 
 /** How the columns of some figures differ from a plain number, by the name of the figure's column in a CSV. */
 const layouts: Readonly<Record<string, Partial<Column>>> = {
-  falseElections: { of: countOf, isKept: true },
-  interruptions: { of: countOf, isKept: true },
+  falseElections: { textOf: countOf, isKept: true },
+  interruptions: { textOf: countOf, isKept: true },
   writeP50Ms: { omitted: 'ifTooWide' },
   writeMaxMs: { omitted: 'always' },
   longestWaitMs: { omitted: 'always' },
-  writesAcknowledged: { of: acknowledgedShare },
+  writesAcknowledged: { textOf: acknowledgedShare },
   writesFailed: { isKept: true },
   saved: { omitted: 'always' },
   nearMisses: { omitted: 'always' },
-  longestGapShare: { of: longestGap, meaning: 'A timeout need not cause an election.' },
+  longestGapShare: { textOf: longestGap, meaning: 'A timeout need not cause an election.' },
   withoutLeaderMs: { omitted: 'always' },
   cpuPercent: { isKept: true, omitted: 'ifTooWide' },
   throttledPercent: { omitted: 'ifTooWide' },
@@ -40,16 +40,19 @@ const layouts: Readonly<Record<string, Partial<Column>>> = {
 const recoveryColumn: Column = {
   head: 'recovery p50, ms',
   meaning: 'Recovery p50: the election latency after the load had ended.',
-  of: ({ of }) => digits(of.summary.recoveredMs?.p50),
+  textOf: ({ of }) => digits(of.summary.recoveredMs?.p50),
 };
 
 function columnsOf(cells: readonly Contended[]): Column[] {
-  return runFigures.flatMap((figure) => {
-    if (figure.table === null || !cells.some(({ of }) => appliesTo(figure, of))) return [];
+  const columns: Column[] = [];
+  for (const figure of runFigures) {
+    if (figure.table === null || !cells.some(({ of }) => appliesTo(figure, of))) continue;
     const { head, meaning = '' } = figure.table;
     const format = head.endsWith('%') ? formatPercent : digits;
-    return { head, meaning, of: ({ of }) => format(valueInCase(figure, of)), ...layouts[figure.column] };
-  });
+    const textOf = (judged: Contended): string => format(valueInCase(figure, judged.of));
+    columns.push({ head, meaning, textOf, ...layouts[figure.column] });
+  }
+  return columns;
 }
 
 /** Formats a percentage without its unit. An unknown one gives an empty string. */
@@ -67,65 +70,118 @@ const signs: readonly (readonly [sign: RegExp, meaning: string])[] = [
 
 /** Tabulates the figures of each case. A terminal gets those that the verdict rests on. */
 export function figureTable(cells: readonly Contended[], grid: Grid | null): Block {
-  const shown = [...columnsOf(cells), recoveryColumn].filter(
-    ({ of, isKept }) => isKept ?? cells.some((each) => !['', '0'].includes(of(each))),
-  );
+  const columns = [...columnsOf(cells), recoveryColumn].filter((column) => isShown(column, cells));
   // A narrow page shows the first columns without scrolling.
-  shown.sort((a, b) => Number(a.omitted === 'always') - Number(b.omitted === 'always'));
-  const remarks = areSystems(cells) ? [] : hiddenGapNote(cells);
-  const hasFaults = cells.some(({ of }) => of.cell.fault !== null);
-  if (hasFaults)
-    remarks.push(
-      `The injected faults count in the client figures${areSystems(cells) ? '' : ' and the time without a leader, but not in the gaps'}.`,
-    );
+  columns.sort((a, b) => Number(a.omitted === 'always') - Number(b.omitted === 'always'));
   const unknown = areSystems(cells) ? '–' : '';
-  const figuresOf = (each: Contended): string[] => shown.map(({ of }) => of(each) || unknown);
-  const texts = cells.flatMap(figuresOf);
-  const notes = signs.flatMap(([sign, meaning]) => (texts.some((text) => sign.test(text)) ? meaning : []));
-  if (shown.some(({ of }) => of === longestGap))
-    notes.unshift('Gap: between heartbeats, in % of the timeout.');
-  if (hasFaults) notes.push(`Injected ${faultsHide(eventOf(cells))}.`);
-  const swept = grid === null ? [] : [headOf(grid.option)];
-  const head = ['Contention', ...swept, ...shown.map((column) => column.head)];
-  const rows =
-    grid?.rows.flatMap(({ label, cases }) => {
-      const own = cases.flatMap((each, at) =>
-        each !== undefined && cells.includes(each)
-          ? [[label, formatValue(grid.values[at] ?? null), ...figuresOf(each)]]
-          : [],
-      );
-      return cases.every((each) => each && isSimulatedControl(each.of.cell)) ? mergedIfEqual(own) : own;
-    }) ?? cells.map((each) => [each.name, ...figuresOf(each)]);
-  // The share of acknowledged writes says nothing unless a write failed.
-  const pageOnlyParts = shown
-    .filter(({ of, omitted }) => omitted === 'always' || cells.every((each) => of(each) === '100 %'))
-    .map((column) => column.head);
-  for (const column of shown)
-    if (column.omitted === 'ifTooWide' && widthOf(head, rows, pageOnlyParts) > 80)
-      pageOnlyParts.push(column.head);
-  return {
-    type: 'table',
-    head,
-    rows,
-    pageOnlyParts,
-    glossary: [...shown.map(({ meaning }) => meaning).filter((text) => text !== ''), ...remarks].join(' '),
-    ...(notes.length > 0 && { note: notes.join(' ') }),
-  };
+  const figuresOf = (judged: Contended): string[] => columns.map(({ textOf }) => textOf(judged) || unknown);
+
+  const head = ['Contention'];
+  if (grid !== null) head.push(headOf(grid.option));
+  head.push(...columns.map((column) => column.head));
+  const rows = rowsOf(cells, grid, figuresOf);
+  const pageOnlyParts = pageOnlyHeads(columns, cells, head, rows);
+  const glossary = glossaryOf(columns, cells);
+  const table: Block = { type: 'table', head, rows, pageOnlyParts, glossary };
+  const notes = notesOf(columns, cells, cells.flatMap(figuresOf));
+  return notes.length === 0 ? table : { ...table, note: notes.join(' ') };
+}
+
+function isShown({ textOf, isKept }: Column, cases: readonly Contended[]): boolean {
+  if (isKept) return true;
+  return cases.map(textOf).some((text) => text !== '' && text !== '0');
+}
+
+function rowsOf(
+  cases: readonly Contended[],
+  grid: Grid | null,
+  figuresOf: (judged: Contended) => string[],
+): string[][] {
+  if (grid === null) return cases.map((judged) => [judged.name, ...figuresOf(judged)]);
+  const rows: string[][] = [];
+  for (const gridRow of grid.rows) {
+    const group: string[][] = [];
+    for (const [at, judged] of gridRow.cases.entries()) {
+      if (judged === undefined || !cases.includes(judged)) continue;
+      const value = formatValue(grid.values[at] ?? null);
+      group.push([gridRow.label, value, ...figuresOf(judged)]);
+    }
+    const areControls = gridRow.cases.every((each) => each && isSimulatedControl(each.of.cell));
+    if (areControls) rows.push(...mergedIfEqual(group));
+    else rows.push(...group);
+  }
+  return rows;
 }
 
 /** Simulated controls often have the same figures for every value of an option, and then share one row. */
 function mergedIfEqual(rows: readonly string[][]): string[][] {
-  const [[label, , ...figures] = []] = rows;
+  const [firstRow = []] = rows;
+  const [label] = firstRow;
+  const figures = firstRow.slice(2);
   const areEqual = rows.length > 1 && rows.every((row) => String(row.slice(2)) === String(figures));
-  return areEqual ? [[`${label} (${rows.length} cases)`, '', ...figures]] : [...rows];
+  if (!areEqual) return [...rows];
+  return [[`${label} (${rows.length} cases)`, '', ...figures]];
+}
+
+/** Returns the heads of the columns that a terminal omits. */
+function pageOnlyHeads(
+  columns: readonly Column[],
+  cases: readonly Contended[],
+  head: readonly string[],
+  rows: readonly string[][],
+): string[] {
+  const omitted: string[] = [];
+  for (const column of columns) {
+    // The share of acknowledged writes says nothing unless a write failed.
+    const saysNothing = cases.every((each) => column.textOf(each) === '100 %');
+    if (column.omitted === 'always' || saysNothing) omitted.push(column.head);
+  }
+  for (const column of columns) {
+    if (column.omitted === 'ifTooWide' && widthOf(head, rows, omitted) > 80) omitted.push(column.head);
+  }
+  return omitted;
 }
 
 /** Returns the width that a table needs if only its head wraps. */
 function widthOf(head: readonly string[], rows: readonly string[][], omitted: readonly string[]): number {
-  return head.reduce((sum, name, at) => {
+  const spacing = 2;
+  let width = 0;
+  for (const [at, name] of head.entries()) {
+    if (omitted.includes(name)) continue;
     const texts = [...name.split(' '), ...rows.map((row) => row[at] ?? '')];
-    return omitted.includes(name) ? sum : sum + 2 + Math.max(...texts.map(({ length }) => length));
-  }, -2);
+    width += spacing + Math.max(...texts.map(({ length }) => length));
+  }
+  return width - spacing;
+}
+
+function glossaryOf(columns: readonly Column[], cases: readonly Contended[]): string {
+  const sentences = columns.map(({ meaning }) => meaning).filter((text) => text !== '');
+  if (!areSystems(cases)) sentences.push(...hiddenGapNote(cases));
+  if (hasFaults(cases)) {
+    const clusterFigures = areSystems(cases) ? '' : ' and the time without a leader, but not in the gaps';
+    sentences.push(`The injected faults count in the client figures${clusterFigures}.`);
+  }
+  return sentences.join(' ');
+}
+
+/** @param texts The figures of all cases, as the table shows them. */
+function notesOf(
+  columns: readonly Column[],
+  cases: readonly Contended[],
+  texts: readonly string[],
+): string[] {
+  const notes: string[] = [];
+  if (columns.some(({ textOf }) => textOf === longestGap))
+    notes.push('Gap: between heartbeats, in % of the timeout.');
+  for (const [sign, meaning] of signs) {
+    if (texts.some((text) => sign.test(text))) notes.push(meaning);
+  }
+  if (hasFaults(cases)) notes.push(`Injected ${faultsHide(eventOf(cases))}.`);
+  return notes;
+}
+
+function hasFaults(cases: readonly Contended[]): boolean {
+  return cases.some(({ of }) => of.cell.fault !== null);
 }
 
 /** The timeout has a short head, so that a load such as `stop:90/100@current-leader` fits one line of a terminal. */
@@ -147,15 +203,17 @@ function hiddenGapNote(cells: readonly Contended[]): string[] {
 
 function longestGap({ runs, gapShare }: Contended): string {
   if (gapShare === null) return '';
-  return `${Math.round(100 * gapShare)}${runs.some(({ timedOutGaps = 0 }) => timedOutGaps > 0) ? '*' : ''}`;
+  const hasTimedOut = runs.some(({ timedOutGaps = 0 }) => timedOutGaps > 0);
+  return `${Math.round(100 * gapShare)}${hasTimedOut ? '*' : ''}`;
 }
 
-function countOf(each: Contended): string {
-  return isTested(each) ? formatCount(each) : '–';
+function countOf(judged: Contended): string {
+  return isTested(judged) ? formatCount(judged) : '–';
 }
 
 /** An external system has a column of failed writes instead. */
-function acknowledgedShare(each: Contended): string {
-  const service = serviceOf([each]);
-  return service === null || each.system !== null ? '' : `${formatShare(service)} %`;
+function acknowledgedShare(judged: Contended): string {
+  const service = serviceOf([judged]);
+  if (service === null || judged.system !== null) return '';
+  return `${formatShare(service)} %`;
 }
