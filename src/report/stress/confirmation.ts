@@ -7,6 +7,7 @@ import { caseDefaults } from '../../lab/model/case-defaults.js';
 import type { Cell } from '../../lab/model/cell.js';
 import { loadsByRun } from '../../lab/result/loads.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
+import type { RunLoad } from '../../lab/result/run.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { hasLoad } from '../false-election-rate.js';
 import { optionWithoutFlag, stressFlags } from './stress-flags.js';
@@ -33,20 +34,17 @@ export function confirmation(
   if (!complete) return [];
   const loaded = cells.filter((each) => hasLoad(each) && each.stability?.longestGapShare !== undefined);
   if (loaded.length === 0 || cells.some(({ cell }) => cell.engine !== 'simulation')) return [];
-  const confirming = loaded.map((each) => {
-    const cell = {
-      ...each.cell,
-      cluster: clusterToConfirm(each, advice),
-      clients: clientsToConfirm(each.cell),
-    };
-    return { ...each, cell };
+  const confirming = loaded.map((result) => {
+    const cluster = clusterToConfirm(result, advice);
+    const clients = clientsToConfirm(result.cell);
+    return { ...result, cell: { ...result.cell, cluster, clients } };
   });
   return [...onPage({ type: 'heading', text: 'Confirm on threads' }), ...commandsFor(confirming)];
 }
 
 function clusterToConfirm({ cell }: CellResult, advice: readonly TimeoutAdvice[]): Cell['cluster'] {
-  const own = advice.find(({ cases }) => cases.some(({ of }) => of.cell.cluster === cell.cluster));
-  return own?.recommended?.cluster ?? cell.cluster;
+  const matching = advice.find(({ cases }) => cases.some(({ of }) => of.cell.cluster === cell.cluster));
+  return matching?.recommended?.cluster ?? cell.cluster;
 }
 
 /** Writes would hide the gaps that a file's pauses cause. Its disk stalls delay only writes, and on threads bring none. */
@@ -66,10 +64,12 @@ function commandsFor(loaded: readonly CellResult[]): Block[] {
         `No command confirms this on threads, because the command line of \`stress\` cannot set \`${option}\`.`,
       ),
     ];
-  const real = [...new Set(cells.map(({ contention }) => contention ?? 'none'))].map((contention) => {
-    const own = loaded.filter(({ cell }) => cell.contention === contention);
-    const ownCells = own.map(({ cell }) => cell);
-    return { ...onThreads(contention, own), flags: stressFlags(ownCells) };
+  const contentions = new Set(cells.map(({ contention }) => contention ?? 'none'));
+  const real = [...contentions].map((contention) => {
+    const results = loaded.filter(({ cell }) => cell.contention === contention);
+    const realContention = onThreads(contention, results);
+    const flags = stressFlags(results.map(({ cell }) => cell));
+    return { ...realContention, flags };
   });
   const longestMs = Math.max(...real.map(({ repeatedMs }) => repeatedMs));
   if (longestMs >= maxBurdenMs)
@@ -79,14 +79,13 @@ function commandsFor(loaded: readonly CellResult[]): Block[] {
       ),
     ];
   // Loads with the same settings share a command.
-  const commands = [...new Set(real.flatMap(({ flags }) => flags))].map((flags) => {
-    const contentions = real.filter((each) => each.flags.includes(flags)).map(({ text }) => text);
-    return commandOf([...new Set(contentions)], flags);
+  const distinctFlags = new Set(real.flatMap(({ flags }) => flags));
+  const commands = [...distinctFlags].map((flags) => {
+    const sharing = real.filter((each) => each.flags.includes(flags));
+    const texts = new Set(sharing.map(({ text }) => text));
+    return commandOf([...texts], flags);
   });
-  const isHarsher = real.some((each) => each.isHarsher);
-  const text = !cells.flatMap(pausesOf).some(needsSimulation)
-    ? 'Virtual time knows nothing of the CPU. Confirm this on threads:'
-    : `To confirm this on threads, repeat the longest pause${isHarsher ? ' (a harsher test)' : ''}:`;
+  const text = introductionOf(cells, real);
   return [
     { ...say(text), isAttached: true },
     { type: 'paste', text: commands.join('\n'), isAttached: true },
@@ -94,18 +93,37 @@ function commandsFor(loaded: readonly CellResult[]): Block[] {
 }
 
 function commandOf(contentions: readonly string[], flags: string): string {
-  const neededMs = Math.max(
-    ...contentions
-      .flatMap((contention) => pausesOf({ contention }))
-      .map(({ cycle, meanPeriodMs }) => meanPeriodMs * (cycle?.random ? minRandomPeriods : minPeriods)),
-  );
+  const pauses = contentions.flatMap((contention) => pausesOf({ contention }));
+  const neededMs = Math.max(...pauses.map(neededDurationMs));
   const duration = neededMs > defaultMs ? ` --duration ${Math.ceil(neededMs / 1000)}s` : '';
   return `npx electorate stress --contention ${shellWord(contentions.join(','))} ${flags}${duration}`;
+}
+
+function neededDurationMs({ cycle, meanPeriodMs }: Pause): number {
+  const periods = cycle?.random ? minRandomPeriods : minPeriods;
+  return meanPeriodMs * periods;
+}
+
+function introductionOf(cells: readonly Cell[], real: readonly RealContention[]): string {
+  const isReplaced = cells.flatMap(pausesOf).some(needsSimulation);
+  if (!isReplaced) return 'Virtual time knows nothing of the CPU. Confirm this on threads:';
+  const remark = real.some(({ isHarsher }) => isHarsher) ? ' (a harsher test)' : '';
+  return `To confirm this on threads, repeat the longest pause${remark}:`;
 }
 
 /** Whether threads refuse a load, because it has a file, random lengths or too long a period. */
 function needsSimulation({ cycle }: Load): boolean {
   return cycle === null || cycle.hasRandomLength === true || cycle.everyMs > maxBurdenMs;
+}
+
+type Pause = ReturnType<typeof pausesOf>[number];
+type PauseCounts = NonNullable<RunLoad['pauseCounts']>;
+
+/** A load that pauses nodes, with what it did in the simulation. */
+interface SimulatedPause extends Pause {
+  /** The kind of the load that gives one node the same pause. */
+  readonly targetedKind: string;
+  readonly counts: readonly PauseCounts[];
 }
 
 /** A contention that threads accept. */
@@ -119,36 +137,48 @@ interface RealContention {
 
 /** Replaces each load that threads cannot apply by its longest pause on the current leader. */
 function onThreads(contention: string, cells: readonly CellResult[]): RealContention {
-  const pauses = pausesOf((cells[0] as CellResult).cell).map((pause) => ({
-    ...pause,
-    targetedKind: pause.kind === 'freeze' ? 'stop' : pause.kind,
-    counts: cells
-      .flatMap((each) => loadsByRun(each).flat())
-      .flatMap(({ text, pauseCounts }) => (text === pause.text ? (pauseCounts ?? []) : [])),
-  }));
+  const pauses = simulatedPauses(cells);
   const kinds = new Set(pauses.filter(needsSimulation).map((each) => each.targetedKind));
   if (kinds.size === 0) return { text: contention, repeatedMs: 0, isHarsher: false };
   // A load on the current leader allows no other of its kind, so the longest stands for them all.
   const replaced = pauses.filter(({ targetedKind }) => kinds.has(targetedKind));
   const kept = pauses.filter((pause) => !replaced.includes(pause));
   const longestMs = new Map<string, number>();
-  for (const { targetedKind, counts, cycle, file } of replaced) {
-    const onLeaders = counts.filter(({ onLeader }) => onLeader > 0);
-    const seenMs = (onLeaders.length > 0 ? onLeaders : counts).map((each) => each.longestMs);
-    const ms = Math.ceil(file?.longestMs ?? (Math.max(0, ...seenMs) || (cycle?.forMs ?? 0)));
-    longestMs.set(targetedKind, Math.max(ms, longestMs.get(targetedKind) ?? 0));
+  for (const pause of replaced) {
+    const earlierMs = longestMs.get(pause.targetedKind) ?? 0;
+    const ms = Math.ceil(longestPauseMs(pause));
+    longestMs.set(pause.targetedKind, Math.max(ms, earlierMs));
   }
   const repeatedMs = Math.max(...longestMs.values());
   const minRestMs = Math.max(...cells.map(({ cell }) => restTimeouts * cell.cluster.electionTimeoutMs));
   const periodMs = repetitionPeriodMs(repeatedMs, minRestMs);
   const repeated = [...longestMs].map(([kind, ms]) => `${kind}:${ms}/${periodMs}@current-leader`);
-  return {
-    text: [...repeated, ...kept.map(({ text }) => text)].join('+'),
-    repeatedMs,
-    isHarsher: replaced.some(
-      ({ selector, counts, file }) =>
-        selector === null ||
-        counts.every(({ onLeader, longestMs: ms }) => onLeader === 0 || ms < (file?.longestMs ?? 0)),
-    ),
-  };
+  const loads = [...repeated, ...kept.map(({ text }) => text)];
+  return { text: loads.join('+'), repeatedMs, isHarsher: replaced.some(isHarsherOnLeader) };
+}
+
+/** @param results Cases with the same contention. */
+function simulatedPauses(results: readonly CellResult[]): SimulatedPause[] {
+  const { cell } = results[0] as CellResult;
+  const loads = results.flatMap((result) => loadsByRun(result).flat());
+  return pausesOf(cell).map((pause) => {
+    const targetedKind = pause.kind === 'freeze' ? 'stop' : pause.kind;
+    const applied = loads.filter(({ text }) => text === pause.text);
+    const counts = applied.flatMap(({ pauseCounts }) => pauseCounts ?? []);
+    return { ...pause, targetedKind, counts };
+  });
+}
+
+function longestPauseMs({ counts, cycle, file }: SimulatedPause): number {
+  const onLeaders = counts.filter(({ onLeader }) => onLeader > 0);
+  const relevant = onLeaders.length > 0 ? onLeaders : counts;
+  const seenMs = Math.max(0, ...relevant.map(({ longestMs }) => longestMs));
+  const plannedMs = cycle?.forMs ?? 0;
+  return file?.longestMs ?? (seenMs || plannedMs);
+}
+
+function isHarsherOnLeader({ selector, counts, file }: SimulatedPause): boolean {
+  if (selector === null) return true;
+  const longestInFileMs = file?.longestMs ?? 0;
+  return counts.every(({ onLeader, longestMs }) => onLeader === 0 || longestMs < longestInFileMs);
 }

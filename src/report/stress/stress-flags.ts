@@ -40,9 +40,9 @@ const special = new Set([
 
 /** Names an option of these cases that `stress` has no flag for, or returns null. */
 export function optionWithoutFlag(cells: readonly Cell[]): string | null {
-  return (
-    cells.flatMap(flagsOf).find(({ prefix, isDefault }) => prefix === null && !isDefault)?.option ?? null
-  );
+  const flags = cells.flatMap(flagsOf);
+  const missing = flags.find(({ prefix, isDefault }) => prefix === null && !isDefault);
+  return missing?.option ?? null;
 }
 
 /**
@@ -50,21 +50,40 @@ export function optionWithoutFlag(cells: readonly Cell[]): string | null {
  * combinations of their values, each gets a command of its own.
  */
 export function stressFlags(cells: readonly Cell[]): string[] {
-  const all = cells.map(flagsOf);
-  const needed = (all[0] ?? []).filter((_, at) => all.some((flags) => flags[at]?.isDefault === false));
-  const settings = all.map((flags) =>
-    needed.map(({ option }) => flags.find((flag) => flag.option === option)?.value ?? null),
-  );
-  const lists = needed.map((_, at) => [...new Set(settings.map((values) => values[at] ?? null))]);
-  const combinations = lists.reduce((product, { length }) => product * length, 1);
-  const areListable = lists.every(
-    (values) => values.length === 1 || values.every((value) => value && !value.includes('=')),
-  );
-  if (areListable && combinations === new Set(settings.map(String)).size)
-    return [needed.map((flag, at) => wordsOf({ ...flag, value: lists[at]?.join(',') ?? '' })).join(' ')];
-  return [
-    ...new Set(all.map((flags) => flags.flatMap((flag) => (flag.isDefault ? [] : wordsOf(flag))).join(' '))),
-  ];
+  const flagsByCase = cells.map(flagsOf);
+  const combined = combinedFlags(flagsByCase);
+  if (combined !== null) return [combined];
+  const separate = new Set<string>();
+  for (const flags of flagsByCase) {
+    const changed = flags.filter(({ isDefault }) => !isDefault);
+    separate.add(changed.map(wordsOf).join(' '));
+  }
+  return [...separate];
+}
+
+/** Returns null if no lists of values give exactly the settings of the cases. */
+function combinedFlags(flagsByCase: readonly (readonly Flag[])[]): string | null {
+  const [firstFlags = []] = flagsByCase;
+  const needed = firstFlags.filter((_, at) => flagsByCase.some((flags) => flags[at]?.isDefault === false));
+  const words: string[] = [];
+  let combinations = 1;
+  for (const flag of needed) {
+    const values = [...new Set(flagsByCase.map((flags) => valueOf(flag.option, flags)))];
+    const isListable = values.length === 1 || values.every((value) => value && !value.includes('='));
+    if (!isListable) return null;
+    combinations *= values.length;
+    words.push(wordsOf({ ...flag, value: values.join(',') }));
+  }
+  const settings = new Set<string>();
+  for (const flags of flagsByCase) {
+    const values = needed.map(({ option }) => valueOf(option, flags));
+    settings.add(values.join(','));
+  }
+  return combinations === settings.size ? words.join(' ') : null;
+}
+
+function valueOf(option: string, flags: readonly Flag[]): string | null {
+  return flags.find((flag) => flag.option === option)?.value ?? null;
 }
 
 function wordsOf({ prefix, value }: Flag): string {
@@ -76,25 +95,6 @@ function wordsOf({ prefix, value }: Flag): string {
 function flagsOf(cell: Cell): Flag[] {
   const { cluster, clients } = cell;
   const { voters, adaptiveTimeout, electionTimeoutMs } = cluster;
-  const ofDesign = designDefaults(cluster);
-  // A benchmark turns the exit notice off unless it is asked for.
-  const defaults = {
-    ...plain,
-    ...ofDesign,
-    rules: { ...ofDesign.rules, exitNotice: false },
-    adaptiveTimeout: plain.adaptiveTimeout,
-  };
-  const others = optionLines(clusterOptionTable)
-    .filter(({ option, spec }) => spec.type !== 'group' && !special.has(option.split('.')[0] ?? ''))
-    .map(({ option, spec }) => {
-      const [value, byDefault] = [cluster, defaults].map((options) =>
-        option.split('.').reduce<unknown>((group, name) => Object(group)[name], options),
-      );
-      const [group, rule] = option.split('.');
-      if (group === 'rules') return flagOf(option, `--rule ${rule}=`, value, byDefault);
-      const own = flagOf(option, spec.flag?.split(' ')[0] ?? null, value, byDefault);
-      return spec.flag?.includes('<') === false ? { ...own, value: value ? '' : null } : own;
-    });
   const { stressClients, simulatedMs } = caseDefaults;
   const numbered = voters.map((_, at) => `n${at + 1}`);
   return [
@@ -107,7 +107,7 @@ function flagsOf(cell: Cell): Flag[] {
     ),
     flagOf('size', '--nodes', voters.length, plain.voters.length),
     flagOf('nodes', null, [...voters], numbered),
-    ...others,
+    ...tableFlags(cluster),
     flagOf('clients', '--clients', clients?.count ?? 0, stressClients.count),
     flagOf('clientIntervalMs', '--client-interval', clients?.intervalMs, stressClients.intervalMs),
     flagOf('linkDelay', null, cell.linkDelay, fixedDelay(simulatedMs.linkDelay)),
@@ -116,6 +116,42 @@ function flagsOf(cell: Cell): Flag[] {
     flagOf('regions', null, cell.regions, undefined),
     flagOf('seed', '--seed', cluster.seed, undefined),
   ];
+}
+
+/** Returns the flags of the cluster options that need no form of their own. */
+function tableFlags(cluster: Cell['cluster']): Flag[] {
+  const ofDesign = designDefaults(cluster);
+  // A benchmark turns the exit notice off unless it is asked for.
+  const defaults = {
+    ...plain,
+    ...ofDesign,
+    rules: { ...ofDesign.rules, exitNotice: false },
+    adaptiveTimeout: plain.adaptiveTimeout,
+  };
+  const flags: Flag[] = [];
+  for (const { option, spec } of optionLines(clusterOptionTable)) {
+    const [group = '', rule] = option.split('.');
+    if (spec.type === 'group' || special.has(group)) continue;
+    const value = valueAt(option, cluster);
+    const byDefault = valueAt(option, defaults);
+    if (group === 'rules') {
+      flags.push(flagOf(option, `--rule ${rule}=`, value, byDefault));
+      continue;
+    }
+    const name = spec.flag?.split(' ')[0] ?? null;
+    const flag = flagOf(option, name, value, byDefault);
+    const isSwitch = spec.flag?.includes('<') === false;
+    if (isSwitch) flags.push({ ...flag, value: value ? '' : null });
+    else flags.push(flag);
+  }
+  return flags;
+}
+
+/** Reads an option by a path such as `rules.lease`. */
+function valueAt(path: string, options: object): unknown {
+  let value: unknown = options;
+  for (const name of path.split('.')) value = Object(value)[name];
+  return value;
 }
 
 function textOf(value: unknown): string {
