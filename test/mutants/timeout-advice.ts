@@ -21,7 +21,15 @@ export const timeoutAdvice: MutantsByFile = {
   'report/stress/timeout-advice.ts': [
     ['a timeout that has failed is named', 'electionTimeoutMs <= failedMs', 'electionTimeoutMs <= -failedMs'],
   ],
+  'report/sweep/fastest-stable.ts': [
+    ['a setting is as fast as under its best load', 'p50Of(b) - p50Of(a)', 'p50Of(a) - p50Of(b)'],
+  ],
   'report/stress/confirmation.ts': [
+    [
+      'the confirming command rests for its shortest timeout',
+      'Math.max(...cells.map(({ cell }) => restTimeouts',
+      'Math.min(...cells.map(({ cell }) => restTimeouts',
+    ],
     [
       'the command for a file hides its gaps behind writes',
       "=== 'disk')) return null;",
