@@ -38,10 +38,13 @@ const features: Readonly<Record<string, readonly [head: string, expression: stri
 };
 
 /**
- * An ES5 class cannot extend a native one or call an inherited getter, as in the project's own build. Only a release
- * that raised the target ran such a class, and that release broke the mixins instead.
+ * 1.3.0 alone ignored a project's target, so it ran some classes that fail in the project's own build, and broke others.
+ * It raised ES5, whose classes cannot extend native ones, and with TypeScript 4.5 it lowered every target to ES5.
  */
-const raisedTarget = /^1\.3\.0 es5(?:-helpers)?\/(?:native-base|error-base|super-getter)$/u;
+const ignoredTargets = [
+  /^typescript\S* 1\.3\.0 es5(?:-helpers)?\/(?:(?:decorated-)?native-base|error-base|super-getter)$/u,
+  /^typescript-4 1\.3\.0 es(?:2015|2021|next)\/(?:mixin|called-class|array-like)$/u,
+];
 
 /** Prints those of the named state machines that work. */
 const program = `const [entry, ...names] = process.argv.slice(2);
@@ -67,9 +70,10 @@ for (const [project, compilerOptions] of projects) {
   files[`${project}/tsconfig.json`] = JSON.stringify({ compilerOptions });
   files[`${project}/index.ts`] = '';
   for (const [feature, [head, expression]] of Object.entries(features)) {
-    // The enum needs a compiler on every Node.js.
-    const machine = `enum Sign { Plus = 1 }\nexport default class { apply() { return Sign.Plus * ${expression}; } }`;
-    files[`${project}/${feature}.mts`] = `${head}\n${machine}`;
+    // An enum needs a compiler on every Node.js. A decorator without one is compiled after a syntax error instead.
+    const anEnum = feature === 'decorated-native-base' ? '' : 'enum Unused { One }';
+    const machine = `export default class { apply() { return ${expression}; } }`;
+    files[`${project}/${feature}.mts`] = [head, anEnum, machine].join('\n');
     machines.push(`${project}/${feature}`);
   }
 }
@@ -98,9 +102,9 @@ for (const compiler of ['typescript-4', 'typescript', 'typescript-6', 'tsx', 'vi
         const breaks: string[] = [];
         for (const release of recentReleases)
           for (const name of await working(fileOf(release, 'src/index.js'), failing))
-            breaks.push(`${release} ${name}`);
+            breaks.push(`${compiler} ${release} ${name}`);
         t.deepEqual(
-          breaks.filter((each) => !raisedTarget.test(each)),
+          breaks.filter((each) => !ignoredTargets.some((pattern) => pattern.test(each))),
           [],
         );
       },

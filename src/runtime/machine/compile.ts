@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { compilerOptionsOf, es2022Of, type ConfigReader } from './tsconfig.js';
+import { compilerOptionsOf, type ConfigReader } from './tsconfig.js';
 
 interface Rolldown {
   transformSync(path: string, source: string): { code: string; errors: readonly { message: string }[] };
@@ -82,9 +82,9 @@ function withTypeScript(path: string, format: Format, isStrict: boolean): string
   if (ts?.transpileModule === undefined) return null;
   const project = compilerOptionsOf(ts, path);
   // Every supported Node.js understands ES2022. A lower target stays, because the classes of ES5 behave differently.
-  // Every release has compiled for ES2022 after a syntax error, and programs may rely on that too.
-  const highest = es2022Of(ts);
-  const target = isStrict ? highest : Math.min(project.target ?? highest, highest);
+  // After a syntax error, every release has compiled for ES2022, and programs may rely on that too.
+  let target = ts.ScriptTarget.ES2022;
+  if (project.target !== undefined && !isStrict) target = Math.min(project.target, target ?? Infinity);
   const compilerOptions = {
     ...project,
     target,

@@ -16,7 +16,8 @@ interface Project {
 
 /** The part of TypeScript's API that reads `tsconfig.json`. */
 export interface ConfigReader {
-  readonly ScriptTarget: { readonly ES2022?: number; readonly ESNext: number };
+  /** Before version 4.6, TypeScript has no target ES2022. */
+  readonly ScriptTarget: { readonly ES2022?: number };
   readonly ModuleKind: Readonly<Record<number, string>>;
   readonly sys: { readonly fileExists: (path: string) => boolean; readonly readFile: unknown };
   getDefaultCompilerOptions(): { readonly target: number };
@@ -37,11 +38,6 @@ export function compilerOptionsOf(ts: ConfigReader, path: string): CompilerOptio
   // A configuration without files only refers to others, so its missing target says nothing.
   if (fileNames.length === 0 && options.target === undefined) return options;
   return { useDefineForClassFields: definesFieldsByDefault(ts, options), ...options };
-}
-
-/** Returns the target ES2022. Before TypeScript 4.6, its syntax was that of ESNext. */
-export function es2022Of({ ScriptTarget }: ConfigReader): number {
-  return ScriptTarget.ES2022 ?? ScriptTarget.ESNext;
 }
 
 /** Searches a project and those that it refers to, which may form a cycle. */
@@ -69,5 +65,5 @@ function readProject(ts: ConfigReader, file: string): Project {
 function definesFieldsByDefault(ts: ConfigReader, { target, module = 0 }: CompilerOptions): boolean {
   // The module kinds from `node16` to `nodenext` imply a target of ES2022 or later.
   if (target === undefined && ts.ModuleKind[module]?.startsWith('Node')) return true;
-  return (target ?? ts.getDefaultCompilerOptions().target) >= es2022Of(ts);
+  return (target ?? ts.getDefaultCompilerOptions().target) >= (ts.ScriptTarget.ES2022 ?? Infinity);
 }
