@@ -149,6 +149,7 @@ test.serial('rule 7: an empty replica is not added while it may still form a gro
 test('rule 7: a caller does not give its own name to a process that starts during the call', async (t) => {
   const leader = { configuration: async () => configurationOf(['a1', 'b1']) };
   const nodes = {
+    options: { heartbeatMs: 30 },
     wait: async () => ({ id: 'a', term: 1 }),
     remote: () => leader,
     race: (begin: () => unknown) => begin(),
