@@ -121,7 +121,7 @@ async function threads(): Promise<void> {
 }
 
 async function shared(): Promise<void> {
-  const pauses = size(100, 1);
+  const pauses = size(100, 2);
   const rows: string[][] = [];
   for (const contention of ['stop:1300/2100', 'stop:1300/2100+processes:4x']) {
     const options = { contention, fault: null, runs: 1, durationMs: 2100 * pauses };
