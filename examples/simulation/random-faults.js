@@ -19,10 +19,8 @@ for (const seed of seeds) {
   const expected = { next: 1, owners: {} };
   try {
     for (let round = 0; round < 5; round += 1) {
-      const node = pick(cluster.nodeIds);
-      const method = pick(faults);
       await cluster.setLink('*', '*', { loss: pick([0, 0.1]), delay: pick([1, 10]) });
-      const fault = await cluster[method](node);
+      const fault = await cluster[pick(faults)](pick(cluster.nodeIds));
       for (const buyer of ['Anna', 'Ben', 'Cleo'].map((name) => name + round)) {
         await cluster.propose(buyer);
         expected.owners[buyer] = expected.next++;
