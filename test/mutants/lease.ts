@@ -3,7 +3,7 @@ import type { MutantsByFile } from './mutant.js';
 
 export const lease: MutantsByFile = {
   'runtime/lease/service-lease.ts': [
-    ['the patience counts from the last sign of life', 'loop.nowMs() + intervalMs', 'loop.nowMs()'],
+    ['hostPatienceMs counts from the last sign of life', 'loop.nowMs() + intervalMs', 'loop.nowMs()'],
   ],
   'runtime/lease/lease-manager.ts': [
     ['every lapse of an unused lease causes an election', 'led.lapsedMs = nowMs', 'led.lapsedMs = -Infinity'],

@@ -41,7 +41,10 @@ export function mayDelayPauses(
   });
 }
 
-/** Whether the leader of a simulated stress test may refuse writes after each pause, and rest too briefly for a retry at a fixed delay. */
+/**
+ * Whether the leader of a simulated stress test may refuse writes after each pause, and rest too briefly for a retry at
+ * a fixed delay.
+ */
 export function dependsOnRetries(cell: Cell): boolean {
   if (cell.engine !== 'simulation' || cell.clients === null || !isStressCase(cell)) return false;
   const { electionTimeoutMs, heartbeatMs } = cell.cluster;

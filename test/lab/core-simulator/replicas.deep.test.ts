@@ -232,7 +232,7 @@ for (const count of [1, 2, 3, 5]) {
     const group = new Group(count);
     group.strike({ type: 'sleep', node: 0, forMs: T / 4 }, T);
     t.is(group.acting, 'n1@2');
-    // The patience of 20 T counts from the next sign of life, which is due within 5 T.
+    // `hostPatienceMs` is 20 T, and counts from the next sign of life, which is due within 5 T.
     group.strike({ type: 'block', node: 0, forMs: 40 * T }, (count === 1 ? 42 : 28) * T);
     t.is(group.acting, count === 1 ? 'n1@3' : 'n2@3');
   });

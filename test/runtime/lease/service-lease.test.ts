@@ -39,7 +39,7 @@ test('a mandate that arrives after the service has resigned from its term never 
 });
 
 for (const hostPatienceMs of [500, 4_000, 10_000])
-  test(`a block counts from no sooner than its start, with a patience of ${hostPatienceMs} ms`, (t) => {
+  test(`a block counts from no sooner than its start, with hostPatienceMs ${hostPatienceMs}`, (t) => {
     const intervalMs = Math.min(1_000, hostPatienceMs / 4);
     for (const share of [0, 0.5, 0.99, 1.5]) {
       const lease = new SharedLease(SharedLease.allocate());
