@@ -76,7 +76,8 @@ test.serial('a replica with an emptied disk is rejected until it is removed and 
   await kept.changeMembers(remaining);
   await kept.changeMembers({ ...remaining, [lost.id]: address });
   await eventually(async () => await follows(empty));
-  t.is((await empty.status()).node?.configuration.voters.length, 3);
+  // The other two can commit the change by themselves, before this replica's log has it.
+  await eventually(async () => (await empty.status()).node?.configuration.voters.length === 3);
 });
 
 test.serial('the monitor reports health and readiness, and serves Prometheus metrics', async (t) => {
