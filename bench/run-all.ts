@@ -30,7 +30,6 @@ const slow = new Set([
  * busy machine.
  */
 const alone = new Set([
-  'paused-followers.js',
   'campaign-latency.js',
   'client-cross-check.js',
   'designs.js',
