@@ -198,9 +198,11 @@ function describeFiles({ first, second }: ComparedFiles): Block {
 function doubled(cells: readonly ComparedCells[]): Block[] {
   const hit = cells.filter(({ figures }) => figures.some(isOnlyDoubled));
   const names = listFigures(hit.flatMap(({ figures }) => figures.filter(isOnlyDoubled)));
+  const seedsDiffer = hit.some(({ a, b }) => a.cell.cluster.seed !== b.cell.cluster.seed);
+  const seedAdvice = seedsDiffer ? ', with one `--seed`' : '';
   const text = hit.every(({ sampled }) => sampled === 'election')
     ? `Both the mean and the p50 more than doubled${namesOf(hit)}: ${names}. That fails a comparison, although the elections are too few for a narrow interval.`
-    : `More than doubled${namesOf(hit)}: ${names}. That fails a comparison even without a confidence interval. To rule out chance, measure for longer, with one \`--seed\`.`;
+    : `More than doubled${namesOf(hit)}: ${names}. That fails a comparison even without a confidence interval. To rule out chance, measure for longer${seedAdvice}.`;
   return hit.length === 0 ? [] : [say(text)];
 }
 

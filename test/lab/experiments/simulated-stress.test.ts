@@ -274,11 +274,11 @@ for (const [engine, maxMs] of [
       });
     });
 
-const underLongPauses = (electionTimeoutMs: number): Promise<Result> =>
+const underLongPauses = (electionTimeoutMs: number, seed = 1): Promise<Result> =>
   simulate({
     contentions: ['stop:700/1000@current-leader'],
     durationMs: 10_000,
-    cluster: { electionTimeoutMs },
+    cluster: { electionTimeoutMs, seed },
   });
 
 test('regression: a comparison fails if the write p99 has more than doubled, although no leader was lost', async (t) => {
@@ -295,3 +295,12 @@ test('regression: the refusal of throughput under a load names a command that me
     message: /`electorate stress --contention burners:4x --clients 8`/u,
   });
 });
+
+for (const seed of [1, 2])
+  test(`regression: a doubled figure of the seeds 1 and ${seed} ${seed === 1 ? 'does not ask' : 'asks'} for one seed`, async (t) => {
+    const short = await underLongPauses(200);
+    const long = await underLongPauses(1000, seed);
+    const text = renderText(comparisonReport(compareCases([short], [long], 0.1), 0.1));
+    t.regex(text, /More than doubled .*measure\sfor\slonger/su);
+    t.is(text.includes('--seed'), seed !== 1);
+  });
