@@ -4,10 +4,12 @@
  * - `latency`: the election latency in virtual time, beside that of `etcd` and the limit of any such protocol.
  * - `trade`: what the rule costs in false elections, also where the pauses of all nodes adjoin or overlap, and the latency of `standard` and `etcd` at an equal rate of them.
  * - `threads`: the mean latency on threads. It is checked against virtual time, for a crash and an isolation.
- * - `shared`: the leaders that a long timeout loses to pauses of the whole process, idle and beside two busy loops.
+ * - `shared`: the leaders that a long timeout loses to pauses of the whole process, idle and beside busy loops.
  * - `busy`: the false elections on threads beside busy loops.
  */
+import { availableParallelism } from 'node:os';
 import type { ClusterOptions } from '../src/base/options/cluster-options.js';
+import { burnInProcesses } from '../src/lab/contention/burners.js';
 import { pausesOf } from '../src/lab/contention/loads.js';
 import { falseElectionsOf } from '../src/lab/result/false-elections.js';
 import type { CellResult } from '../src/lab/result/result.js';
@@ -122,13 +124,21 @@ async function threads(): Promise<void> {
 
 async function shared(): Promise<void> {
   const pauses = size(100, 2);
-  const rows: string[][] = [];
-  for (const contention of ['stop:1300/2100', 'stop:1300/2100+processes:4x']) {
-    const options = { contention, fault: null, runs: 1, durationMs: 2100 * pauses };
+  const options = { contention: 'stop:1300/2100', fault: null, runs: 1, durationMs: 2100 * pauses };
+  const countLostLeaders = async (): Promise<string[]> => {
     const cells = await measure(options, [{ nodes: 3, electionTimeoutMs: 1000 }]);
-    rows.push([contention, ...cells.map((each) => String(falseElectionsOf(each).count))]);
+    return cells.map((each) => String(falseElectionsOf(each).count));
+  };
+  const rows = [['0', ...(await countLostLeaders())]];
+  // As a further load of the case, the loops would be children of the cluster's process, and would pause with it.
+  const loopCount = 4 * availableParallelism();
+  const loops = await burnInProcesses(loopCount, 0);
+  try {
+    rows.push([String(loopCount), ...(await countLostLeaders())]);
+  } finally {
+    await loops.end();
   }
-  print(['3 nodes on threads, T = 1000', `leaders lost in ${pauses} pauses`], rows);
+  print(['Busy loops beside 3 nodes on threads, T = 1000', `leaders lost in ${pauses} pauses`], rows);
 }
 
 async function busy(): Promise<void> {
