@@ -40,6 +40,7 @@ testRecording('1.0.0', 'f50c9a9f.jsonl', [...firstFrameTypes, 'exitSocket'], 220
 testRecording('1.1.0', '32d9462e.jsonl', [...firstFrameTypes, 'exitSocket'], 221_051_675);
 testRecording('1.2.0', '4c1e4ae3.jsonl', [...firstFrameTypes, 'exitSocket'], 221_129_787);
 testRecording('1.3.0', '802f37f8.jsonl', [...firstFrameTypes, 'exitSocket'], 221_218_287);
+testRecording('1.4.0', 'fed9176b.jsonl', [...firstFrameTypes, 'exitSocket'], 221_262_428);
 
 function testRecording(
   release: Release,

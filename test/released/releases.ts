@@ -20,6 +20,7 @@ export const commits = {
   '1.1.0': '32d9462e',
   '1.2.0': '4c1e4ae3',
   '1.3.0': '802f37f8',
+  '1.4.0': 'fed9176b',
 } as const;
 
 export type Release = keyof typeof commits;
