@@ -125,18 +125,12 @@ async function threads(): Promise<void> {
 async function shared(): Promise<void> {
   const pauses = size(100, 2);
   const options = { contention: 'stop:1300/2100', fault: null, runs: 1, durationMs: 2100 * pauses };
-  const countLostLeaders = async (): Promise<string[]> => {
-    const cells = await measure(options, [{ nodes: 3, electionTimeoutMs: 1000 }]);
-    return cells.map((each) => String(falseElectionsOf(each).count));
-  };
-  const rows = [['0', ...(await countLostLeaders())]];
-  // As a further load of the case, the loops would be children of the cluster's process, and would pause with it.
-  const loopCount = 4 * availableParallelism();
-  const loops = await burnInProcesses(loopCount, 0);
-  try {
-    rows.push([String(loopCount), ...(await countLostLeaders())]);
-  } finally {
-    await loops.end();
+  const rows: string[][] = [];
+  for (const loopCount of [0, 4 * availableParallelism()]) {
+    // As a further load of the case, the loops would be children of the cluster's process, and would pause with it.
+    const loops = await burnInProcesses(loopCount, 0);
+    const cells = await measure(options, [{ nodes: 3, electionTimeoutMs: 1000 }]).finally(loops.end);
+    rows.push([String(loopCount), ...cells.map((each) => String(falseElectionsOf(each).count))]);
   }
   print(['Busy loops beside 3 nodes on threads, T = 1000', `leaders lost in ${pauses} pauses`], rows);
 }

@@ -9,9 +9,9 @@ import { firstTermAt } from '../../src/replica/joining/first-term.js';
 import type { Replica } from '../../src/replica/replica.js';
 import { eventually } from '../cluster/support.js';
 import { freePorts } from '../runtime/network/support.js';
-import { Group, nextMandate, settledMandate, steady } from './group.js';
+import { follows, Group, nextMandate, settledMandate, steady } from './group.js';
 
-async function follows(replica: Replica): Promise<boolean> {
+async function knowsLeader(replica: Replica): Promise<boolean> {
   return (await replica.status()).node?.leaderId === (await replica.waitForLeader()).id;
 }
 
@@ -36,7 +36,7 @@ test.serial(
 
     // The old leader restarts as a new incarnation and follows.
     const again = await group.start(first.id);
-    await eventually(async () => await follows(again));
+    await eventually(async () => await knowsLeader(again));
     t.is((await again.status()).node?.incarnation, 2);
     t.deepEqual(await again.read({ get: first.id } as never), { [first.id]: 1 } as never);
   },
@@ -75,9 +75,10 @@ test.serial('a replica with an emptied disk is rejected until it is removed and 
   const { [lost.id]: address = '', ...remaining } = group.members;
   await kept.changeMembers(remaining);
   await kept.changeMembers({ ...remaining, [lost.id]: address });
-  await eventually(async () => await follows(empty));
+  await eventually(async () => await knowsLeader(empty));
   // The other two can commit the change by themselves, before this replica's log has it.
-  await eventually(async () => (await empty.status()).node?.configuration.voters.length === 3);
+  await follows(empty, kept);
+  t.is((await empty.status()).node?.configuration.voters.length, 3);
 });
 
 test.serial('the monitor reports health and readiness, and serves Prometheus metrics', async (t) => {
