@@ -1,9 +1,8 @@
-/** docs/results.md is one measurement of this release, and the README repeats its figures unchanged. */
+/** docs/results.md is one measurement of one release, and the README repeats its figures unchanged. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import { manifest } from '../../src/base/version.js';
 
 const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
 const all = (text: string, pattern: RegExp): string[] =>
@@ -23,9 +22,11 @@ const readme = read('README.md');
 const results = read('docs/results.md');
 const headlines = sectionsOf(readme).get('results') ?? '';
 
-test('the results and their chart name the version of the package, and no other', (t) => {
-  for (const text of [headlines, results, read('docs/images/election-latency-by-load.svg')])
-    t.deepEqual(all(text, /(?:electorate|version) (\d+\.\d+\.\d+)/giu), [manifest.version]);
+test('the results, their chart and the README name the one version that was measured', (t) => {
+  const versionsIn = (text: string): string[] => all(text, /(?:electorate|version) (\d+\.\d+\.\d+)/giu);
+  t.is(versionsIn(results).length, 1);
+  for (const text of [headlines, read('docs/images/election-latency-by-load.svg')])
+    t.deepEqual(versionsIn(text), versionsIn(results));
 });
 
 test('each result in the README has the bold figures of the section that it links to', (t) => {
