@@ -62,8 +62,7 @@ groups:
           summary: 'No replica of {{ $labels.replica_group }} reaches a majority'
           description: 'Start the missing replicas, or fix the network between them.'
 
-      # The job is broken on some replica, and the leader does not make up for it. A leader of an older version
-      # reports no state, and counts as working.
+      # The job is broken on some replica, and the leader does not make up for it.
       - alert: ElectorateJobNotRunning
         expr: |
           group by (job, namespace, replica_group) (

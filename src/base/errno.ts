@@ -33,11 +33,11 @@ export function errnoOf(thrown: unknown): string | null {
 }
 
 /** Returns the name of the system's error whose description ends this text. */
-export function errnoDescribedBy(text: string): string | undefined {
+function errnoDescribedBy(text: string): string | undefined {
   return Object.entries(descriptions).find(([, description]) => description.test(text))?.[0];
 }
 
-export function isErrno(value: unknown): value is string {
+function isErrno(value: unknown): value is string {
   return typeof value === 'string' && Object.hasOwn(constants.errno, value);
 }
 

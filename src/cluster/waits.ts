@@ -56,7 +56,7 @@ export async function settle(client: ClusterClient, options: CallOptions): Promi
   });
 }
 
-/** Fills in the time limit of the waits that no release has let run for ever. */
+/** Fills in the time limit of a wait that must not last forever by default. */
 export function withDefaultTimeout({ signal, timeoutMs }: CallOptions): CallOptions {
   return { signal, timeoutMs: timeoutMs ?? 30_000 };
 }

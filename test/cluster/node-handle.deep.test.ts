@@ -106,7 +106,7 @@ test('regression: a stream that the node can take is neither refused nor reorder
   t.is(new Set(applied.map(({ index }, at) => index - at)).size, 1);
 });
 
-test('regression: a burst takes one round trip, as in 0.4.0', async (t) => {
+test('regression: a burst takes one round trip', async (t) => {
   await using cluster = await start();
   const { id } = await cluster.settle();
   await cluster.setLink('*', '*', { delay: 40 });

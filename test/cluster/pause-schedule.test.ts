@@ -81,7 +81,7 @@ for (const forMs of [20, 40])
     t.true(inTurn.length / starts.length < 0.55, `${inTurn.length} of ${starts.length}`);
   });
 
-test('a random load on one target keeps the seeded schedule of 1.2.0', async (t) => {
+test('a random load on one target has a fixed schedule for its seed', async (t) => {
   const starts = await startsOf({ forMs: 20, everyMs: 100, random: true }, 100_000, { count: 1 });
   t.deepEqual(
     starts.slice(0, 4).map(({ atMs }) => Math.round(atMs)),

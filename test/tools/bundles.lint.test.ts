@@ -32,7 +32,7 @@ test('each URL in a bundle comes from package-files.ts, and leads to a file', (t
     }
 });
 
-test('regression: the command is at cli/main.js relative to the resolved package, as in earlier releases', (t) => {
+test('regression: the command is at cli/main.js relative to the resolved package', (t) => {
   t.true(existsSync(new URL('cli/main.js', import.meta.resolve('electorate'))));
 });
 

@@ -26,7 +26,7 @@ export function docOf(node: ts.Node, position: number = node.pos): Doc {
     .replaceAll(/^ *\* ?/gmu, '')
     .replaceAll(/\{@link\s+([^\s}]+)[^}]*\}/gu, '`$1`');
   const [text = '', ...tags] = body.split(
-    /(?:^|\s)@(?=(?:default|example|param|returns|throws|see|deprecated|typeParam|template)\b)/u,
+    /(?:^|\s)@(?=(?:default|example|param|returns|throws|see|typeParam|template)\b)/u,
   );
   return {
     text: text.trim(),

@@ -169,7 +169,6 @@ export class PublicApi {
         declaration: node,
         doc: node ? docOf(node) : { text: '', tags: [] },
       };
-      if (field.doc.tags.some(({ name }) => name === 'deprecated')) return [];
       const own = this.#checker.getTypeOfSymbol(property);
       const written = node && (ts.isPropertySignature(node) || ts.isPropertyDeclaration(node)) && node.type;
       if (written) return this.#writtenField(field, path, written);

@@ -21,7 +21,7 @@ export interface Signature {
   readonly hints?: Readonly<Record<string, string>>;
   /** What the call does in spite of a surplus argument, if the caller may expect something else. */
   readonly surplusHint?: string;
-  /** How a wrong call fails. Without it, the call only warns, because an earlier release accepted it. */
+  /** How a wrong call fails. Without it, the call only warns. */
   readonly refusal?: 'rejects' | 'throws';
   /** Whether the function rejects with the very error that a callback has thrown. */
   readonly rethrows?: boolean;
@@ -159,7 +159,6 @@ function brokenRule(
   signature: Signature,
 ): string | null {
   if (known.includes(option)) {
-    // Earlier releases ignored these options in some calls, so a wrong value must not be refused there.
     if (option === 'afterTerm' && typeof value !== 'number') return 'to be a term, which is a number';
     if (['learner', 'paced'].includes(option) && typeof value !== 'boolean') return 'to be true or false';
     if (option === 'timeoutMs' && !isTimeoutMs(value)) return 'to be a number of milliseconds, at least 0';

@@ -20,7 +20,7 @@ interface Silence {
 }
 
 /**
- * Returns the wall-clock time without a heartbeat. Older result files lack it; for them the timeout is a
+ * Returns the wall-clock time without a heartbeat. For a stored result that lacks it, the timeout is a
  * lower bound.
  */
 export function wallSilenceMs({ silentMs, timeoutMs, sharedSilentMs }: Silence): number {

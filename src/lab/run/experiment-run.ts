@@ -11,11 +11,11 @@ export interface ExperimentRun {
   readonly onTurn?: ((progress: ExperimentProgress) => void) | undefined;
   /**
    * Called after each measured election. Its `timeline` may be filled in only in the final result. `soFar()` builds
-   * the partial result, which takes time. An experiment always passes it, and your own call may omit it.
+   * the partial result, which takes time.
    */
   readonly onElection?:
-    // An optional parameter would make `soFar` possibly undefined in every callback.
-    ((election: Election, progress: ExperimentProgress, ...soFar: (() => Result)[]) => void) | undefined;
+    | ((election: Election, progress: ExperimentProgress, soFar: () => Result) => void)
+    | undefined;
   /** Called repeatedly while a simulation counts false elections. */
   readonly onProgress?: ((progress: ExperimentProgress) => void) | undefined;
   /**

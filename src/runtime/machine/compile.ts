@@ -62,7 +62,7 @@ function isUnfinished(rolldown: Rolldown, code: string): boolean {
   return isFound;
 }
 
-/** esbuild is the compiler of tsx and of earlier versions of Vite. */
+/** esbuild is the compiler of tsx, and of Vite up to version 7. */
 function withEsbuild(path: string, format: Format): string | null {
   // Otherwise esbuild keeps a thread and a process for each state machine. It reads the variable as it loads.
   const before = process.env['ESBUILD_WORKER_THREADS'];
@@ -82,9 +82,8 @@ function withTypeScript(path: string, format: Format, isStrict: boolean): string
   if (ts?.transpileModule === undefined) return null;
   const project = compilerOptionsOf(ts, path);
   // Every supported Node.js understands ES2022. A lower target stays, because the classes of ES5 behave differently.
-  // After a syntax error, every release has compiled for ES2022, and programs may rely on that too.
   let target = ts.ScriptTarget.ES2022;
-  if (project.target !== undefined && !isStrict) target = Math.min(project.target, target ?? Infinity);
+  if (project.target !== undefined) target = Math.min(project.target, target ?? Infinity);
   const compilerOptions = {
     ...project,
     target,

@@ -51,7 +51,7 @@ test.serial('regression: null in the place of options causes a warning, and no T
   await t.throwsAsync(cluster.changeMembers(null as never), { code: 'invalidOption' });
 });
 
-test.serial('a wrong value of `paced` causes a warning, because 0.4.0 accepted the call', async (t) => {
+test.serial('a wrong value of `paced` causes a warning', async (t) => {
   await using cluster = await Cluster.start({ engine: 'simulation', nodes: 1 });
   await cluster.settle();
   const warnings = collectWarnings(t);

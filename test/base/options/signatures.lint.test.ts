@@ -9,7 +9,7 @@ import { collectWarnings } from '../../cluster/warnings.js';
 
 const { Cluster, Replica } = electorate;
 
-/** No release has had these, so they refuse. All others only warn. */
+/** These refuse a wrong argument. All others only warn. */
 const refusing =
   /^(?:cluster\.(?:now|waitFor|settle|sleep|campaign)|checkResult|writeReport|record|recording\.\w+)$/u;
 

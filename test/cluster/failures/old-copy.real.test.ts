@@ -76,13 +76,16 @@ test.serial('a restarted node takes no part until its start is recorded', async 
   t.deepEqual(await valuesOf(cluster, 'n2'), ['first']);
 });
 
-test.serial('a copy from before the upgrade from cc8e636 is refused after the first run', async (t) => {
-  await using folder = await temporaryFolder();
-  const released = fileURLToPath(new URL('../../../../test/released/data/values', import.meta.url));
-  cpSync(released, folder.path, { recursive: true });
-  const options = { nodes: 1, dataDir: folder.path };
-  const putOldBack = await backUp(t, join(folder.path, 'n1'));
-  await run(options, 'first');
-  putOldBack();
-  await t.throwsAsync(Cluster.start(options), refusalOf('n1'));
-});
+test.serial(
+  'a copy from before the migration of store format 1 is refused after the first run',
+  async (t) => {
+    await using folder = await temporaryFolder();
+    const released = fileURLToPath(new URL('../../../../test/released/data/values', import.meta.url));
+    cpSync(released, folder.path, { recursive: true });
+    const options = { nodes: 1, dataDir: folder.path };
+    const putOldBack = await backUp(t, join(folder.path, 'n1'));
+    await run(options, 'first');
+    putOldBack();
+    await t.throwsAsync(Cluster.start(options), refusalOf('n1'));
+  },
+);

@@ -23,6 +23,7 @@ import { maxClustersPerHost } from '../../../src/base/limits.js';
 import { readRefusal } from '../../../src/runtime/network/peer-connection.js';
 import type { Refusal } from '../../../src/runtime/network/refusal.js';
 import { coreOptions } from '../../../src/base/options/core-options.js';
+import { manifest } from '../../../src/base/version.js';
 import { heartbeat, voteRequest } from '../../runtime/actor/messages.js';
 import { spoilt } from '../../runtime/network/spoilt.js';
 import { seeded } from '../../support/seeded.js';
@@ -30,8 +31,12 @@ import { anywhere, Guest, secretOf, startWith } from './guest.js';
 import { testRequiring } from '../../support/requirements.js';
 
 /** Connects to a host as an arbitrary client. Resolves to null if the host accepts the connection. */
-async function call(address: string, headers: Readonly<Record<string, string>>): Promise<Refusal | null> {
-  const socket = new WebSocket(`ws://${address}`, hostProtocol, { headers });
+async function call(
+  address: string,
+  headers: Readonly<Record<string, string>>,
+  protocol = hostProtocol,
+): Promise<Refusal | null> {
+  const socket = new WebSocket(`ws://${address}`, protocol, { headers });
   socket.on('error', () => {});
   return await new Promise((resolve) => {
     socket.once('open', () => {
@@ -48,6 +53,18 @@ test.serial('a browser page cannot run nodes on a host', async (t) => {
   const page = { ...(await secretOf(host)), origin: 'http://page.example' };
   t.like(await call(host.address, page), { reason: 'untrusted' });
   t.regex(told.join('\n'), /page\.example/u);
+});
+
+test.serial('a host refuses a cluster of another version, and says to install the same one', async (t) => {
+  await using host = await openHost(anywhere, null, () => {});
+  t.true(hostProtocol.endsWith(manifest.version));
+  const refusal = await call(
+    host.address,
+    await secretOf(host),
+    hostProtocol.replace(manifest.version, '99.0.0'),
+  );
+  t.is(refusal?.reason, 'otherVersion');
+  t.regex(refusal?.detail ?? '', /99\.0\.0.*Install the same electorate version/u);
 });
 
 test.serial('a host identifies itself to a browser, but not to a script in a page', async (t) => {

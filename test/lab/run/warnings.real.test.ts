@@ -70,15 +70,10 @@ test.serial('failed and skipped runs warn once per reason, and measured runs do 
   ]);
 });
 
-test.serial('a forwarded onElection works with two arguments and with three', async (t) => {
+test.serial('onElection gets the progress and the partial result', async (t) => {
   const seen: number[] = [];
-  const two: lab.ExperimentRun = { onElection: (_, { share }) => seen.push(share) };
-  const three: lab.ExperimentRun = { onElection: (_, __, soFar) => seen.push(soFar().cells.length) };
   await lab.runExperiment('bench', [{ ...simulated, elections: 1 }], {
-    onElection: (election, progress, soFar) => {
-      two.onElection?.(election, progress);
-      three.onElection?.(election, progress, soFar);
-    },
+    onElection: (_, { share }, soFar) => seen.push(share, soFar().cells.length),
   });
   t.deepEqual(seen, [1, 1]);
 });
