@@ -28,7 +28,7 @@ interface Shards {
   readonly seeds: number;
 }
 
-/** A result file of `simulate`. It has no `shards` without `--shard`, or if an earlier release wrote it. */
+/** A result file of `simulate`. It has no `shards` without `--shard`, and a stored one may lack them. */
 type HistoriesFile = HistoriesResult & { readonly complete: boolean; readonly shards?: Shards | undefined };
 
 /** The command `merge`. */

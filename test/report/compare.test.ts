@@ -44,7 +44,7 @@ test('differences in conditions, machine, version and disturbance are listed', (
       ),
     ),
     [
-      ['electorate version', '1.0.0', '2.0.0'],
+      ['electorate version', '1.4.0', '2.0.0'],
       ['ended early', 'no', 'yes'],
       ['cores', '2', '64'],
       ['CPU used by other programs', '0 %', '50 %'],

@@ -177,7 +177,7 @@ test('two designs are one difference, beside what the user changed', (t) => {
   );
 });
 
-test('regression: a case of 1.0.0 with a profile equals the case with that design', (t) => {
+test('regression: a stored case with a profile equals the case with that design', (t) => {
   const later = new Set(['design', 'quorumCheckMs', ...Object.keys(withoutModelRules)]);
   const json = JSON.stringify(benchOf({ profile: 'vanilla' }), (name, value) =>
     later.has(name) ? undefined : value,

@@ -79,7 +79,7 @@ test('the comparison of all six designs needs no caveat', (t) => {
   );
 });
 
-test('a host of 1.1.0 adds the caveat to disk figures only', (t) => {
+test('a stored mark of older hosts adds the caveat to disk figures only', (t) => {
   t.true(isOutsideModel({ ...caseOf('etcd', { fault: 'disk-stall' }), hasOlderHosts: true }));
   t.false(isOutsideModel({ ...caseOf('etcd'), hasOlderHosts: true }));
 });

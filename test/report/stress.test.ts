@@ -4,13 +4,13 @@ import type { Result } from '../../src/lab/result/result.js';
 import type { RunSeries } from '../../src/lab/result/run.js';
 import { summarize } from '../../src/lab/result/statistics.js';
 import { unfolded, type Block, type Report } from '../../src/report/blocks.js';
-import { renderPage } from '../../src/report/render/page.js';
 import { renderPictures } from '../../src/report/render/pictures.js';
 import { reportOf } from '../../src/report/report.js';
 import { curveOf } from '../../src/report/shared.js';
 import { renderText } from '../../src/report/render/text.js';
 import { cellOf, clientsOf, electionOf, needlessOf, resultOf, runOf, unwon } from './fixture.js';
 import { broke, caseOf, idle, led, skipped, sweep } from './stress-cases.js';
+import { pageMarkupOf } from './page-text.js';
 
 function blocksOf<K extends Block['type']>(
   { blocks }: Report,
@@ -207,7 +207,7 @@ test('the worst run is charted over time, the other cases are folded, and all ar
   const pictures = await renderPictures(report);
   t.deepEqual([...pictures.keys()], ['over-time-b-hog', 'over-time-none']);
   t.regex(pictures.get('over-time-b-hog') ?? '', /a follower timed out.*Client latency/su);
-  for (const text of [await renderPage(report), ...pictures.values()]) t.notRegex(text, /<b>|<n1>|NaN/u);
+  for (const text of [await pageMarkupOf(report), ...pictures.values()]) t.notRegex(text, /<b>|<n1>|NaN/u);
 });
 
 test('a gap above the timeout is named even if the stalled follower did not count it', (t) => {

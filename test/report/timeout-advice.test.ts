@@ -7,12 +7,12 @@ import { resolveCell } from '../../src/lab/run/cell.js';
 import { runExperiment } from '../../src/lab/run/experiment.js';
 import { checkLimits } from '../../src/lab/verdict/check-limits.js';
 import { parseLimits } from '../../src/lab/verdict/limits.js';
-import { renderPage } from '../../src/report/render/page.js';
 import { reportOf } from '../../src/report/report.js';
 import { pauseFile, rowsOf } from '../lab/contention/pause-files.js';
 import { resultOf } from './fixture.js';
 import { broke, caseOf, gap, sweep } from './stress-cases.js';
 import { pageTextOf, textOf } from './sweep-cases.js';
+import { pageMarkupOf } from './page-text.js';
 
 const engine = 'simulation';
 
@@ -192,7 +192,7 @@ test('regression: no report or limit bounds a rate from a file, or advises a lon
     for (const result of results) {
       t.regex(textOf(result), /This covers only the recorded 5\.9 s, and longer pauses can follow\./u);
       t.notRegex(pageTextOf(result), /rate (?:is )?below|per hour \(95|--duration 1h/u);
-      t.notRegex(await renderPage(reportOf(result)), /NaN|intervals of the rate/u);
+      t.notRegex(await pageMarkupOf(reportOf(result)), /NaN|intervals of the rate/u);
     }
     const { limits } = parseLimits(['false-elections=1/h'], 'stress', [{}]);
     const { passed, sentences } = checkLimits(repeated, limits);

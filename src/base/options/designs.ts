@@ -75,11 +75,6 @@ export function designOf(cluster: {
   return cluster.design ?? cluster.profile ?? 'standard';
 }
 
-/** Returns the default heartbeat interval that `hashicorp` had in 1.1.0. */
-export function formerHashicorpHeartbeatMs(timeoutMs: number): number {
-  return (3 * timeoutMs) / 20;
-}
-
 /** Returns the default times of a design, for the rules that the user has left on. */
 export function timesOf(design: Design, timeoutMs: number, rules: Rules): Partial<CoreOptions> {
   const { times, quorumCheck } = designs[design];

@@ -1,6 +1,6 @@
 /**
  * Detects a leader that outlasts a stall of its disk. The rule `heartbeatsIgnoreDisk` only makes that possible: a load
- * can still depose the leader, and a host of an earlier release ignores the rule.
+ * can still depose the leader.
  */
 import { sharedNowMs } from '../../base/time/clock.js';
 import type { Cluster } from '../../cluster/cluster.js';

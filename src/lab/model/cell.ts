@@ -19,7 +19,7 @@ export interface PauseFile {
   readonly longestMs: number;
   /** The mean length of a pause, in ms. */
   readonly meanMs: number;
-  /** Whether the file is a table or the log of a JVM. Results of version 1.3.0 lack this field and the following ones. */
+  /** Whether the file is a table or the log of a JVM. */
   readonly format?: 'table' | 'jvm' | undefined;
   /** The name of the table's column of lengths, or null if the table has no header. */
   readonly lengthColumn?: string | null | undefined;
@@ -52,7 +52,7 @@ export interface Cell {
   readonly name: string;
   /**
    * The options in which the cases of the experiment differ, with the values of this case, such as
-   * `{ nodes: 3, linkDelay: 5 }`. Absent in results of earlier releases.
+   * `{ nodes: 3, linkDelay: 5 }`.
    */
   readonly varied?: Readonly<Record<string, string | number | boolean | null>> | undefined;
   /** Whether the nodes ran on real threads or in virtual time. */
@@ -131,8 +131,7 @@ export interface Cell {
         readonly writes?: 'leader' | 'none' | undefined;
         /**
          * Set if the faults were spread over twice the longest failover, to reach every point of the service's cycle.
-         * Absent without a fault, for built-in systems, in results of 0.9.0 and earlier, and under a periodic load in
-         * those of 1.0.0.
+         * Absent without a fault, and for built-in systems.
          */
         readonly spreadsFaults?: boolean | undefined;
       }

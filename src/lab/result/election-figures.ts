@@ -45,7 +45,7 @@ export interface ElectionFigure {
   /** Its name in reports and comparisons. */
   readonly label: string;
   readonly unit: 'ms' | 'count';
-  /** Set if an election may lack the field, as those of earlier releases lack every new one. */
+  /** Set if an election may lack the field, as stored ones lack every new field. */
   readonly isOptional?: true;
   /** Set if the summary has its statistics. A time then also has a row in the report's table. */
   readonly inSummary?: true;

@@ -319,7 +319,7 @@ export interface Timeline {
     readonly node: NodeId;
     /** When it received the transfer. */
     readonly atMs: number;
-    /** How long after its first attempt the leader sent the copy that arrived, in ms. Older files lack it. */
+    /** How long after its first attempt the leader sent the copy that arrived, in ms. */
     readonly sentAfterMs?: number | undefined;
   }[];
   /** The survivors whose election timeout expired. */
@@ -330,7 +330,7 @@ export interface Timeline {
     readonly atMs: number;
     /** The time without a heartbeat in ms, excluding the node's own stalls. */
     readonly silentMs: number;
-    /** The time without a heartbeat in ms, including the node's own stalls. Older files lack it. */
+    /** The time without a heartbeat in ms, including the node's own stalls. */
     readonly sharedSilentMs?: number | undefined;
     /** How long the last heartbeat had waited in a stall, in ms, if the timeout counted that time too. */
     readonly backdatedMs?: number | undefined;
@@ -367,10 +367,7 @@ export interface Timeline {
     /** When its first entry was committed, or null if that did not happen. */
     readonly readyMs: number | null;
   }[];
-  /**
-   * The survivors that stalled between the loss of the leader and the election, longest first. Absent if none did, and
-   * in results of earlier releases.
-   */
+  /** The survivors that stalled between the loss of the leader and the election, longest first. Absent if none did. */
   readonly stalls?:
     | readonly {
         /** The node whose thread stalled. */
@@ -381,7 +378,7 @@ export interface Timeline {
         readonly totalMs: number;
       }[]
     | undefined;
-  /** Each stall of a survivor until the last vote reply. Absent if there was none, and in results of 1.2.0 and earlier. */
+  /** Each stall of a survivor until the last vote reply. Absent if there was none. */
   readonly pauses?:
     | readonly {
         /** The node whose thread stalled. */

@@ -24,34 +24,34 @@ export interface Machine {
   readonly load: number;
   /**
    * The fraction of all CPU time that other processes used just before the measurement, from 0 to 1. It is 0 for
-   * simulations. In older results, it includes the time that the hypervisor withheld.
+   * simulations. Without `stolen`, it includes the time that the hypervisor withheld.
    */
   readonly busy: number;
   /**
-   * The interval at which timers can fire, in ms: 1 on most systems and 15.6 on Windows. Absent for simulations,
-   * on a machine that was too busy to tell, and in older results.
+   * The interval at which timers can fire, in ms: 1 on most systems and 15.6 on Windows. Absent for simulations, and on
+   * a machine that was too busy to tell.
    */
   readonly timerResolutionMs?: number | undefined;
-  /** Whether the user was permitted to set `niceness` to -5. Absent for simulations and in older results. */
+  /** Whether the user was permitted to set `niceness` to -5. Absent for simulations. */
   readonly mayRaisePriority?: boolean | undefined;
   /**
-   * The file system that held the logs. Absent if no log was written to this machine's files, if the system does
-   * not name it, and in older results.
+   * The file system that held the logs. Absent if no log was written to this machine's files, and if the system does
+   * not name it.
    */
   readonly fileSystem?: FileSystem | undefined;
   /**
    * The CPU quota of the process's container or cgroup as a number of CPUs, and the fraction of the quota's periods in
    * which it was throttled during the measurement. Of nested quotas, it is the most throttled one, or the tightest in a
-   * tie. Null without a quota. Absent for simulations and in older results.
+   * tie. Null without a quota. Absent for simulations.
    */
   readonly cpuQuota?: { readonly cpus: number; readonly throttled: number } | null | undefined;
-  /** The memory limit of the container in bytes, or null for none. Absent for simulations and in older results. */
+  /** The memory limit of the container in bytes, or null for none. Absent for simulations. */
   readonly memoryLimitBytes?: number | null | undefined;
-  /** The niceness with which the process was started. Absent for simulations and in older results. */
+  /** The niceness with which the process was started. Absent for simulations. */
   readonly niceness?: number | undefined;
   /**
    * The fraction of all CPU time that the hypervisor withheld during the measurement, from 0 to 1. Absent for
-   * simulations and in older results.
+   * simulations.
    */
   readonly stolen?: number | undefined;
 }

@@ -20,11 +20,11 @@ export interface Run {
   readonly exerted: boolean;
   /** A description of the measurements on which `exerted` is based. */
   readonly evidence: string;
-  /** What each part of the contention did. Absent if it was not measured, and in results of earlier releases. */
+  /** What each part of the contention did. Absent if it was not measured. */
   readonly loads?: readonly RunLoad[] | undefined;
   /**
    * The CPU quota around the whole command, as from `docker run --cpus`: its number of CPUs, and the fraction of its
-   * periods in which it throttled this run. Null without a quota. Absent in results of earlier releases.
+   * periods in which it throttled this run. Null without a quota.
    */
   readonly commandQuota?: { readonly cpus: number; readonly throttled: number } | null | undefined;
   /** When the contention and its effects ended, in ms since the run began. Later elections measure recovery. */
@@ -36,7 +36,7 @@ export interface Run {
   readonly withoutLeaderMs: number;
   /**
    * How often a leader transferred leadership of its own accord, as to a node with a higher priority. These handovers
-   * are not among the elections. Absent in results of earlier releases, which list them with the fault `transfer`.
+   * are not among the elections. Where it is absent, they are listed there with the fault `transfer`.
    */
   readonly handovers?: number | undefined;
   /** The number of heartbeats that arrived in time, but after at least 80% of the election timeout. */
@@ -58,14 +58,11 @@ export interface Run {
     readonly outageMs: number;
     /** The duration of the longest outage, in ms. */
     readonly longestOutageMs: number;
-    /**
-     * The longest time for which writes were due and none was acknowledged, in ms, however short. Absent in
-     * results of earlier releases.
-     */
+    /** The longest time for which writes were due and none was acknowledged, in ms, however short. */
     readonly longestWaitMs?: number | undefined;
     /**
      * The latency of all writes, from when each was due until it was acknowledged. A failed write counts as the slowest
-     * write, and as at least `method.deadlineMs`. Absent if no write was due, and in results of earlier releases.
+     * write, and as at least `method.deadlineMs`. Absent if no write was due.
      */
     readonly latency?:
       | {
@@ -77,10 +74,7 @@ export interface Run {
           readonly maxMs: number;
         }
       | undefined;
-    /**
-     * The number of attempts that ended in an error, although a retry may have acknowledged their write. Absent in
-     * results of earlier releases.
-     */
+    /** The number of attempts that ended in an error, although a retry may have acknowledged their write. */
     readonly failedAttempts?: number | undefined;
     /** The most frequent of these errors. Absent if there was none. */
     readonly commonestError?:
@@ -93,7 +87,7 @@ export interface Run {
       | undefined;
     /**
      * The part of `latency` that passed in the client, from when each write was due until it had been sent. Absent if
-     * no write was sent, and in results of earlier releases.
+     * no write was sent.
      */
     readonly lateness?:
       | {
@@ -106,8 +100,8 @@ export interface Run {
         }
       | undefined;
     /**
-     * How the client measured. Absent in results of earlier releases, whose client sent each write once, left a leader
-     * after one election timeout, and omitted the writes that were due while its own thread was paused.
+     * How the client measured. Where it is absent, the client sent each write once, left a leader after one election
+     * timeout, and omitted the writes that were due while its own thread was paused.
      */
     readonly method?:
       | {
@@ -120,7 +114,7 @@ export interface Run {
   } | null;
   /**
    * True if writes to the cluster were open at the end of the run, and none of them was acknowledged by its deadline.
-   * Absent otherwise, for a system, and in results of earlier releases.
+   * Absent otherwise, and for a system.
    */
   readonly stoppedServing?: boolean | undefined;
   /**
@@ -130,9 +124,9 @@ export interface Run {
    * in it. A follower's own stalls count only if it timed out because of them. Null if there were no gaps.
    */
   readonly heartbeatGaps: Summary | null;
-  /** How many of the heartbeat gaps ended in a timeout. Absent in results of earlier releases. */
+  /** How many of the heartbeat gaps ended in a timeout. */
   readonly timedOutGaps?: number | undefined;
-  /** The course of the run over time. Absent if it was not measured, and in results of earlier releases. */
+  /** The course of the run over time. Absent if it was not measured. */
   readonly series?: RunSeries | undefined;
   /** The cluster's election timeout over time. It has one entry unless the timeout is adaptive. */
   readonly timeouts: readonly { readonly atMs: number; readonly electionTimeoutMs: number }[];
@@ -236,7 +230,7 @@ export interface RunLoad extends DeclaredLoad {
   readonly exerted: boolean;
   /**
    * Whether the load kept every CPU of the nodes busy by itself, without a lowered priority. Only Linux can show that.
-   * Absent for a load that does not compete for all CPUs, and in results of earlier releases.
+   * Absent for a load that does not compete for all CPUs.
    */
   readonly keptCpusBusy?: boolean | undefined;
   /**
@@ -253,8 +247,8 @@ export interface RunLoad extends DeclaredLoad {
   /** How often leadership passed between a node with this load and one without. Absent if unknown. */
   readonly leaderMoves?: number | undefined;
   /**
-   * The pauses of `hog`, `stop`, `freeze` or a periodic `disk` in a run without a fault. Absent for other loads and runs,
-   * for a system, and in results of earlier releases.
+   * The pauses of `hog`, `stop`, `freeze` or a periodic `disk` in a run without a fault. Absent for other loads and
+   * runs, and for a system.
    */
   readonly pauseCounts?: PauseCounts | undefined;
 }

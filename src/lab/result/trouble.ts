@@ -7,7 +7,7 @@ export interface Trouble {
   readonly type: string;
   /** What the events mean, which decides their finding. */
   readonly class: TroubleClass;
-  /** For `snapshotFailed`, the `source` of the events. Absent in results of earlier releases. */
+  /** For `snapshotFailed`, the `source` of the events. */
   readonly source?: 'stateMachine' | 'store' | undefined;
   /** The node that the events concern. Null if there is none, or for all further nodes after the first ten. */
   readonly node: string | null;

@@ -305,8 +305,7 @@ export const cellOptionTable: OptionTable = table;
 
 /**
  * The options of one benchmark case. All are optional: `{}` crashes the leader of five nodes 60 times.
- * An option that would have no effect is rejected with `invalidOption`, or causes an `ElectorateWarning` if an
- * earlier release accepted it.
+ * An option that would have no effect is rejected with `invalidOption`, or causes an `ElectorateWarning`.
  */
 export interface CellOptions extends OptionsOf<typeof table> {}
 

@@ -1,7 +1,4 @@
-/**
- * The options that have no effect in a case, but that a release has accepted there. They cause a warning, and the
- * result still records them.
- */
+/** The options that a case accepts although they have no effect in it. They cause a warning, and the result records them. */
 import { readContention } from '../contention/contentions.js';
 import { offDefault, optionsWhere, resolveClusterOptions } from '../../base/options/cluster-options.js';
 import { listed } from '../../base/text/format.js';

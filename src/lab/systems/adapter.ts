@@ -46,11 +46,7 @@ export function leaderLimitMs({ cluster }: Cell): number {
 
 /** How long a group may take until all its members serve. */
 export function startLimitMs({ startTimeoutMs }: Adapter, cell: Cell): number {
-  return isStartTimeout(startTimeoutMs) ? Math.min(maxDurationMs, startTimeoutMs) : leaderLimitMs(cell);
-}
-
-export function isStartTimeout(value: unknown): value is number {
-  return typeof value === 'number' && value > 0;
+  return startTimeoutMs === undefined ? leaderLimitMs(cell) : Math.min(maxDurationMs, startTimeoutMs);
 }
 
 /** Says which members are restarted when they exit, and records their exits in the result. */

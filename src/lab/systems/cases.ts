@@ -17,7 +17,7 @@ import { electorateFor, type SystemCommand } from './electorate.js';
 import { etcd } from './etcd.js';
 import { traceOf } from './failures.js';
 import { writesOf, type Adapter } from './group.js';
-import { callModule, isStartTimeout, settingsOf } from './adapter.js';
+import { callModule, settingsOf } from './adapter.js';
 
 export interface SystemOptions extends CellOptions {
   /** The name of a built-in system, or the path of an adapter module. */
@@ -51,7 +51,7 @@ export async function resolveSystemCases(
     if (cell.fault === 'transfer' && system.canTransfer !== true)
       refuseOption('fault', cell.fault, `to be kill or hang for ${name}, which cannot transfer leadership`);
     if (![...systems.values()].includes(system)) {
-      warnOfWrongValues(system);
+      checkProperties(system);
       warnOfMisspelledKeys(system);
     }
     const about = String(await callModule(name, signal, () => describe(system, cell)));
@@ -72,18 +72,16 @@ export async function resolveSystemCases(
   return systems;
 }
 
-/** Released adapters may use these names for data of their own, so a wrong value is ignored and not refused. */
-function warnOfWrongValues({ name, writes, restartOnExit, startTimeoutMs }: Adapter): void {
-  const ignore = (property: string, value: unknown, rule: string): void =>
-    warn(
-      `\`${property}\` of the adapter ${name} is ignored, because it must be ${rule}, got ${inspect(value)}`,
-    );
-  if (typeof writes === 'string' && !optionalProperties.writes(writes))
-    ignore('writes', writes, "'leader' or 'none', or left out if every member takes writes");
-  if (restartOnExit !== undefined && !isBoolean(restartOnExit))
-    ignore('restartOnExit', restartOnExit, 'true or false');
-  if (startTimeoutMs !== undefined && !isStartTimeout(startTimeoutMs))
-    ignore('startTimeoutMs', startTimeoutMs, 'a number of ms above 0');
+/** @throws {ElectorateError} `systemFailed` if an optional property of the adapter has a wrong value. */
+function checkProperties({ name, writes, restartOnExit, startTimeoutMs }: Adapter): void {
+  const check = (property: keyof typeof optionalProperties, value: unknown, rule: string): void => {
+    if (value === undefined || optionalProperties[property](value)) return;
+    const why = `\`${property}\` of the adapter ${name} must be ${rule}, got ${inspect(value)}`;
+    throw new ElectorateError('systemFailed', plainText(why));
+  };
+  check('writes', writes, "'leader' or 'none', or left out if every member takes writes");
+  check('restartOnExit', restartOnExit, 'true or false');
+  check('startTimeoutMs', startTimeoutMs, 'a number of ms above 0');
 }
 
 const isBoolean = (value: unknown): boolean => typeof value === 'boolean';
@@ -96,7 +94,7 @@ const optionalProperties: Readonly<
   waitsForTimeout: isBoolean,
   writes: (value) => value === 'leader' || value === 'none',
   restartOnExit: isBoolean,
-  startTimeoutMs: isStartTimeout,
+  startTimeoutMs: (value) => typeof value === 'number' && value > 0,
 };
 
 /** An adapter may have data of its own, so a key counts only if both its name and its value fit a missing property. */

@@ -21,9 +21,9 @@ export interface Group extends Required<Pick<SystemGroup, 'leads' | 'write' | 't
   leaderships(signal: AbortSignal): Promise<unknown>;
 }
 
-/** A released adapter may have a property `writes` of its own, so only the two known values count. */
+/** Says which members take writes. */
 export function writesOf({ writes }: Adapter): Group['writes'] {
-  return writes === 'leader' || writes === 'none' ? writes : 'all';
+  return writes ?? 'all';
 }
 
 /** @param runningPidOf Returns the id of a member's process, or null while that is down or suspended. */

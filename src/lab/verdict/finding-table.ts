@@ -352,7 +352,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: ['timeout'],
     isShownByFigures: true,
   },
-  // A result from before 0.6.0 cannot show any of the four findings above.
+  // A stored result without `loads` cannot show any of the four findings above.
   unrecordedLoad: {
     what: 'has no record of which nodes its load hit',
     isAboutMeasurement: true,

@@ -28,7 +28,7 @@ export function flushesToMemory({ machine: { fileSystem }, cells }: Result): str
   );
 }
 
-/** Version 0.1.0 wrote through LevelDB. Later versions flush through libuv, which uses F_FULLFSYNC as etcd does. */
+/** Reads a stored result of 0.1.0, whose LevelDB stores did not flush with F_FULLFSYNC as etcd does. */
 export function unequalFlushes({ machine, version, cells }: Result): string | null {
   if (version !== '0.1.0' || !String(machine.platform).startsWith('darwin')) return null;
   if (!cells.some(({ cell }) => cell.system?.name === 'etcd')) return null;

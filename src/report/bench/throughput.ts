@@ -162,7 +162,7 @@ function throughputTrends(cells: readonly CellResult[], cores: number): Block[] 
   ];
 }
 
-/** Summarises the write outages. Without a fault, or in results of earlier releases, the longest gap stands in. */
+/** Summarises the write outages. Without `outageMs`, the longest gap stands in. */
 function outagesOf(runs: readonly Throughput[]): Summary {
   return summarize(
     runs.map(({ outageMs, writes, keptLeader }) =>

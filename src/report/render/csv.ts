@@ -116,8 +116,8 @@ const cast = {
   string: (text: string): string => (/^\s*[=+\-@＝＋－＠]/u.test(text) ? `'${text}` : text),
 };
 
-/** The measured columns of an election that 0.7.0 had, in its order. The figures that it lacked follow them. */
-const releasedElectionColumns: Row = Object.fromEntries(
+/** The order of the measured columns of an election. A figure that is not listed follows them. */
+const electionColumns: Row = Object.fromEntries(
   `electedMs readyMs knownMs outageMs detectMs lostRoundsMs preVoteMs voteMs establishMs commitMs rounds splitVotes
   termSteps messages stalled`
     .split(/\s+/u)
@@ -135,7 +135,7 @@ function electionRows({ cell, elections }: CellResult, { select, from }: Piece):
       outcome: election?.outcome,
       leader: election?.leader,
       winner: election?.winner,
-      ...releasedElectionColumns,
+      ...electionColumns,
       detectMs: phases?.detect,
       lostRoundsMs: phases?.lostRounds,
       preVoteMs: phases?.preVote,
@@ -172,27 +172,24 @@ function throughputRows({ throughput }: CellResult, { select }: Piece): Row[] {
   }));
 }
 
-/** The columns of a contention run that 0.6.0 had, in its order. The figures that it lacked follow them. */
-const releasedColumns =
-  `exerted measuredMs falseElections falseElectionsPerMinute saved nearMisses withoutLeaderMs
+const runColumns = `exerted measuredMs falseElections falseElectionsPerMinute saved nearMisses withoutLeaderMs
   longestWaitMs outageMs longestGapShare longestStallMs faults unelected electedP50Ms violations reason handovers
-  writeP50Ms writeP99Ms writeMaxMs writesSent writesAcknowledged`.split(/\s+/u);
-const releasedSystemColumns =
-  'writesFailed interruptions interruptionsExact cpuPercent throttledPercent startMs stoppedServing'.split(
-    ' ',
-  );
-const laterReleasedSystemColumns = ['failedAttempts', 'clientLateP99Ms', 'severalLeaders', 'notTested'];
+  writeP50Ms writeP99Ms writeMaxMs writesSent writesAcknowledged`;
+
+/** The order of the measured columns for each kind of contention run. A figure that is not listed follows them. */
+const contentionColumns = {
+  cluster: runColumns,
+  recovery: `${runColumns} recoveryFalseElections`,
+  system: `${runColumns} writesFailed interruptions interruptionsExact cpuPercent throttledPercent startMs
+  stoppedServing failedAttempts clientLateP99Ms severalLeaders notTested`,
+};
 
 function contentionRows(measured: CellResult, { select, cells }: Piece): Row[] {
   const { cell } = measured;
   const isSystem = cell.system !== undefined;
   const figures = runFigures.filter((figure) => cells.some((each) => appliesTo(figure, each)));
-  const columns = [
-    ...releasedColumns,
-    ...(isSystem ? releasedSystemColumns : []),
-    ...figures.map(({ column }) => column).filter((column) => column === 'recoveryFalseElections'),
-    ...(isSystem ? laterReleasedSystemColumns : []),
-  ];
+  const ofCluster = cells.some((each) => each.cell.recovery) ? 'recovery' : 'cluster';
+  const columns = contentionColumns[isSystem ? 'system' : ofCluster].split(/\s+/u);
   return select(samplesOf(measured)).map((sample) => {
     const { run, missing, exerted, system } = sample?.runs[0] ?? {};
     const values = figures.map((figure) => [

@@ -1,4 +1,4 @@
-/** Names the hosts whose release lacks a rule that the measured cluster had on. This is no finding. */
+/** Names the hosts of a stored result that lacked a rule that the measured cluster had on. This is no finding. */
 import { listed } from '../../base/text/format.js';
 import type { CellResult } from '../../lab/result/result.js';
 
@@ -6,6 +6,6 @@ export function describeOlderHosts(cells: readonly CellResult[]): string[] {
   const hosts = [...new Set(cells.flatMap(({ hostsWithoutBackdating }) => hostsWithoutBackdating ?? []))];
   if (hosts.length === 0) return [];
   return [
-    `The nodes on ${listed(hosts)} ran without the rule \`backdateHeartbeats\`, which hosts of 1.2.0 and earlier lack.`,
+    `The nodes on ${listed(hosts)} ran without the rule \`backdateHeartbeats\`, which their release lacked.`,
   ];
 }

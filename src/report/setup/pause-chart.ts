@@ -5,7 +5,7 @@ import { aboutCases, onPage, type Block, type Chart } from '../blocks.js';
 import { durationUnitOf } from '../../lab/contention/pause-file/pause-file.js';
 import { inMs } from '../../base/text/format.js';
 
-/** Returns a chart for each file, which only the page shows. A result of version 1.3.0 has no data for it. */
+/** Returns a chart for each file, which only the page shows. A stored result may have no data for it. */
 export function pauseCharts(cells: readonly CellResult[]): Block[] {
   const files = new Map<string, PauseFile>();
   for (const file of cells.flatMap(({ cell }) => cell.pauseFiles ?? []))

@@ -55,7 +55,7 @@ export function describeTuning(cluster: ResolvedClusterOptions): string[] {
   return settingsOf(cluster).filter((setting) => !defaults.includes(setting));
 }
 
-/** Words each option whose entry has a `setupText`. Results of earlier releases lack some. */
+/** Words each option whose entry has a `setupText`. A stored result may lack some. */
 function settingsOf(cluster: ResolvedClusterOptions): string[] {
   // Without ranked successors, the setup line always shows the range of the timeout.
   const shown = cluster.rules.rankedSuccessors ? cluster : { ...cluster, electionJitterMs: null };

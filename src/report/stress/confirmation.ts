@@ -23,8 +23,8 @@ const minRandomPeriods = 5;
 const restTimeouts = 4;
 
 /**
- * Returns nothing unless all cases were simulated to their end, and some under a load. A result of 1.2.0 has no record of
- * its pauses.
+ * Returns nothing unless all cases were simulated to their end, and some under a load. A stored result may have no
+ * record of its pauses.
  * @param advice A timeout that it names takes the place of those that were tested.
  */
 export function confirmation(

@@ -1,4 +1,4 @@
-/** Tests the warnings about the properties of an adapter. No system is started. */
+/** Tests the warnings and errors about the properties of an adapter. No system is started. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { mock } from 'node:test';
@@ -30,4 +30,20 @@ for (const [properties, meant] of [
       warnings.calls.map((call) => /did you mean `(\w+)`/u.exec(String(call.arguments[0]))?.[1]),
       [...meant],
     );
+  });
+
+for (const [properties, message] of [
+  ["writes: 'Leader'", /^`writes` of the adapter lock must be 'leader' or 'none', .* got 'Leader'$/u],
+  ['writes: false', /^`writes` of the adapter lock must be .* got false$/u],
+  ["restartOnExit: 'yes'", /^`restartOnExit` of the adapter lock must be true or false, got 'yes'$/u],
+  ['startTimeoutMs: 0', /^`startTimeoutMs` of the adapter lock must be a number of ms above 0, got 0$/u],
+] as const)
+  test(`an adapter with { ${properties} } is refused`, async (t) => {
+    await using folder = await temporaryFolder();
+    const system = join(folder.path, 'adapter.mjs');
+    await writeFile(
+      system,
+      `export default { name: 'lock', describe: () => '1', start() {}, ${properties} };`,
+    );
+    await t.throwsAsync(resolveSystemCases('bench', [{ system }], 5), { code: 'systemFailed', message });
   });

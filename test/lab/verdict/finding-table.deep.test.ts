@@ -91,7 +91,7 @@ drifted               ok      load    faults  load    load    load    inside  in
 adviceUnconfirmed     ok      ok      advise  ok      ok      ok      advise  advise  advise  advise  ok
 mixedPlacement        ok      virtual map     ok      ok      ok      inside  inside  inside  inside  virtual
 logsInMemory          ok      virtual ok      ok      ok      ok      ok      ok      ok      ok      virtual
-unequalFlushes        system  system  system  system  system  system  ok      ok      ok      ok      system
+unequalFlushes        system  system  system  system  system  system  C       C       C       C       system
 throttled             ok      ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
 stolenCpu             ok      ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
 busyMachine           ok      ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
@@ -257,6 +257,7 @@ const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | 
     /in processes under stop.*`cluster.placement`/u,
   ],
   logsInMemory: [onMachine({ fileSystem: { type: 'tmpfs', inMemory: true } }), /no flush reached a disk/u],
+  // Its comparison fails because of the version, and not because of the finding.
   unequalFlushes: [
     (of) => ({
       ...onMachine({ platform: 'darwin arm64' })(

@@ -16,7 +16,7 @@ export function withoutPauses(file: PauseFile): PauseFile {
   return kept;
 }
 
-/** Repeats what was read, so that a wrong column or unit shows. A result of version 1.3.0 has only the figures. */
+/** Repeats what was read, so that a wrong column or unit shows. A stored result may have only the figures. */
 export function describePauseFile(file: PauseFile): string {
   const { name, count, durationMs, longestMs, longestSingleMs } = file;
   const { unit, unitMs } = durationUnitOf(durationMs);

@@ -222,7 +222,7 @@ function writeMarkup(place: NodePosition, share: number): string {
 
 /**
  * Returns the rate at which followers acknowledged heartbeats in the two seconds before `atMs`. It is null until the
- * leader has been polled twice, and in recordings of earlier releases.
+ * leader has been polled twice, and in a stored recording without these counts.
  */
 export function heartbeatsPerSecond(timeline: ClusterTimeline, atMs: number): number | null {
   const { leader } = timeline.viewAt(atMs);

@@ -69,7 +69,7 @@ export interface NodeView {
   readonly snapshot: number;
   /** The node's minimum election timeout. */
   readonly timeoutMs: number;
-  /** False for a node without an election timer, such as a learner. Recordings of earlier releases lack it. */
+  /** False for a node without an election timer, such as a learner. A stored recording may lack it. */
   readonly isVoter?: boolean;
   /** The node's latest period of being unfit to lead, which may have expired. `untilMs` is a time of the timeline. */
   readonly unfit?: { readonly cause: string; readonly untilMs: number } | null;
