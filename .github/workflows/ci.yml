@@ -46,7 +46,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          # The compatibility tests build earlier releases from the history.
+          # The compatibility tests build the latest release from the history.
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-node@v7

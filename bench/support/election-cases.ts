@@ -40,7 +40,7 @@ function onLine(...placesMs: number[]): number[][] {
   return placesMs.map((from) => placesMs.map((to) => Math.max(0.1, Math.abs(from - to))));
 }
 
-/** Cases that were slow in release 0.3.0. They take the first seeds, so that a short run includes them. */
+/** Regression cases. They take the first seeds, so that a short run includes them. */
 const regressions: readonly (Partial<Case> & Pick<Case, 'faultName' | 'delays'>)[] = [
   { faultName: 'start', delays: onLine(0, 120, 240), isAdaptive: true, timeoutMs: 1000 },
   { faultName: 'isolate', delays: onLine(0, 0, 100), isAdaptive: true, timeoutMs: 400 },

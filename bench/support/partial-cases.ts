@@ -32,7 +32,7 @@ export interface PartialCase {
   readonly hasReads?: boolean;
 }
 
-/** Cases that release 0.4.0 fails. They take the first seeds, so that a short run includes them. */
+/** Regression cases. They take the first seeds, so that a short run includes them. */
 // prettier-ignore
 const regressions: readonly Omit<PartialCase, 'seed'>[] = [
   { voters: 3, faults: [[2, 'crash'], [1, 'disk ms', 400]] },

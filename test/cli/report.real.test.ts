@@ -3,8 +3,7 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
 import { temporaryFolder } from '../cluster/support.js';
-import { releasedFile } from '../released/files.js';
-import { commits, releasesSince } from '../released/releases.js';
+import { releasedFile, releasedResults } from '../released/files.js';
 import { inProcess } from './in-process.js';
 
 const withoutPaths = (text: string): string =>
@@ -38,13 +37,12 @@ for (const line of [
 test.serial('report reads every released benchmark and stress result', async (t) => {
   await using outputs = await temporaryFolder();
   const charts = join(outputs.path, 'charts.svg');
-  for (const folder of ['', ...releasesSince('0.4.0').map((release) => `${commits[release]}/`)])
-    for (const name of ['bench-simulation', 'bench-threads', 'bench-writes', 'stress']) {
-      const file = releasedFile(`${folder}${name}.json`);
-      const { code, stdout, stderr } = await inProcess(['report', file, '--svg', charts]);
-      t.is(code, 0, `${file}: ${stderr}`);
-      t.notRegex(stdout + (await readFile(charts, 'utf8')), /undefined|NaN/u, file);
-    }
+  for (const name of releasedResults) {
+    const file = releasedFile(name);
+    const { code, stdout, stderr } = await inProcess(['report', file, '--svg', charts]);
+    t.is(code, 0, `${file}: ${stderr}`);
+    t.notRegex(stdout + (await readFile(charts, 'utf8')), /undefined|NaN/u, file);
+  }
 });
 
 test.serial(

@@ -10,21 +10,8 @@ import { ts } from 'ts-morph';
  */
 type Use = 'reads' | 'writes' | 'names';
 
-interface Strictness {
-  /**
-   * Whether a program may build any type but a class, as a test does with a fake status. Otherwise it builds only the
-   * arguments that the package never hands out.
-   */
-  readonly protectsFakes: boolean;
-}
-
-/** Returns one sentence for each break, such as `ClusterEvent(voteRefused).leaseRemainingMs is gone`. */
-export function declarationBreaks(
-  program: ts.Program,
-  oldFile: string,
-  newFile: string,
-  strictness: Strictness,
-): string[] {
+/** Returns one sentence for each break, such as `ClusterEvent(voteRefused).term is gone`. */
+export function declarationBreaks(program: ts.Program, oldFile: string, newFile: string): string[] {
   const checker = program.getTypeChecker();
   const exportsOf = (file: string): Map<string, ts.Symbol> => {
     const source = program.getSourceFile(file);
@@ -37,43 +24,31 @@ export function declarationBreaks(
     );
   };
   const current = exportsOf(newFile);
-  const comparison = new Comparison(program, strictness);
-  return comparison.settle(() =>
-    [...exportsOf(oldFile)].flatMap(([name, old]) => {
-      const now = current.get(name);
-      const meanings = [
-        [ts.SymbolFlags.Value, 'reads', (symbol: ts.Symbol) => checker.getTypeOfSymbol(symbol)],
-        [ts.SymbolFlags.Type, 'names', (symbol: ts.Symbol) => checker.getDeclaredTypeOfSymbol(symbol)],
-      ] as const;
-      return meanings.flatMap(([meaning, use, typeOf]) => {
-        if (!(old.flags & meaning)) return [];
-        if (now === undefined || !(now.flags & meaning)) return [`${name} is gone`];
-        return comparison.types(typeOf(old), typeOf(now), use, name);
-      });
-    }),
-  );
+  const comparison = new Comparison(program);
+  const breaks = [...exportsOf(oldFile)].flatMap(([name, old]) => {
+    const now = current.get(name);
+    const meanings = [
+      [ts.SymbolFlags.Value, 'reads', (symbol: ts.Symbol) => checker.getTypeOfSymbol(symbol)],
+      [ts.SymbolFlags.Type, 'names', (symbol: ts.Symbol) => checker.getDeclaredTypeOfSymbol(symbol)],
+    ] as const;
+    return meanings.flatMap(([meaning, use, typeOf]) => {
+      if (!(old.flags & meaning)) return [];
+      if (now === undefined || !(now.flags & meaning)) return [`${name} is gone`];
+      return comparison.types(typeOf(old), typeOf(now), use, name);
+    });
+  });
+  return [...new Set(breaks)];
 }
 
 class Comparison {
   readonly #program: ts.Program;
   readonly #checker: ts.TypeChecker;
-  readonly #protectsFakes: boolean;
   /** The breaks of each pair of types, so that recursive types end and a break is reported under one path. */
   readonly #known = new Map<ts.Type, Map<ts.Type, Partial<Record<Use, string[]>>>>();
-  /** The old types that the package hands out. A program passes these back, and builds them only as fakes. */
-  readonly #returned = new Set<ts.Type>();
 
-  constructor(program: ts.Program, { protectsFakes }: Strictness) {
-    this.#protectsFakes = protectsFakes;
+  constructor(program: ts.Program) {
     this.#program = program;
     this.#checker = program.getTypeChecker();
-  }
-
-  /** Runs the comparison twice, because only the first pass finds out which types the package hands out. */
-  settle(compare: () => string[]): string[] {
-    compare();
-    this.#known.clear();
-    return [...new Set(compare())];
   }
 
   types(old: ts.Type, now: ts.Type, use: Use, path: string): string[] {
@@ -81,7 +56,6 @@ class Comparison {
     if (now.isTypeParameter() && !old.isTypeParameter()) now = now.getDefault() ?? now;
     if (old === now || old.flags & (ts.TypeFlags.Instantiable | ts.TypeFlags.Never)) return [];
     if (use === 'writes' ? isAnything(now) : isAnything(old)) return [];
-    if (use === 'reads') this.#returned.add(old);
     const pairs = this.#known.get(old) ?? new Map<ts.Type, Partial<Record<Use, string[]>>>();
     const uses = pairs.get(now) ?? {};
     const known = uses[use];
@@ -141,8 +115,8 @@ class Comparison {
     const checker = this.#checker;
     const before = fieldsOf(old);
     const after = fieldsOf(now);
-    const isClass = ((old.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
-    const isBuilt = !isClass && (this.#protectsFakes || (use === 'writes' && !this.#returned.has(old)));
+    // A program may build any type but a class, as a test does with a fake status.
+    const isBuilt = ((old.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) === 0;
     const breaks = [...before].flatMap(([name, field]) => {
       const other = after.get(name);
       const place = `${path}.${name}`;

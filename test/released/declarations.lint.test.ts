@@ -4,14 +4,35 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
 import { Project } from 'ts-morph';
+import { temporaryFolder } from '../cluster/support.js';
+import { linkPackages } from '../support/packages.js';
 import { testRequiring } from '../support/requirements.js';
+import { acceptedBreaks } from './accepted-breaks.js';
+import { breakProblems } from './break-problems.js';
 import { declarationBreaks } from './declaration-breaks.js';
-import { compilerOptions, project, testDeclarations } from './declarations.js';
-import { latestRelease } from './releases.js';
-import { history } from './sources.js';
+import { breaksSince, compilerOptions, project } from './declarations.js';
+import { release } from './release.js';
+import { extract, history } from './sources.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
-const breaksSince = testDeclarations([latestRelease]);
+let folder: Awaited<ReturnType<typeof temporaryFolder>> | undefined;
+let sources = '';
+
+test.serial.before('extract the release', async () => {
+  if (!history.isPresent) return;
+  folder = await temporaryFolder();
+  linkPackages(folder.path);
+  sources = join(folder.path, release.version);
+  await extract(['src'], sources);
+});
+test.after.always(async () => await folder?.[Symbol.asyncDispose]());
+
+testRequiring(history).serial(
+  `every entry point declares what ${release.version} declared, but for the accepted breaks`,
+  (t) => {
+    t.deepEqual(breakProblems('declarations', breaksSince(sources), acceptedBreaks), []);
+  },
+);
 
 testRequiring(history).serial(
   'the check fails when a field of an event is renamed, or a status gains a required one',
@@ -23,7 +44,7 @@ testRequiring(history).serial(
     const status = project.addSourceFileAtPath(join(root, 'dist/src/replica/status.d.ts'));
     const added = status.getInterfaceOrThrow('ReplicaStatus').addProperty({ name: 'added', type: 'number' });
     t.teardown(() => added.remove());
-    const breaks = breaksSince(latestRelease).join('\n');
+    const breaks = breakProblems('declarations', breaksSince(sources), acceptedBreaks).join('\n');
     t.regex(breaks, /\(\w+\)\.sharedSilentMs is gone/u);
     t.regex(breaks, /\.added is new and required/u);
   },
@@ -115,13 +136,13 @@ const changes: readonly Change[] = [
   ],
   [
     "export function f(): { type: 'a'; n?: 1 }",
-    "export function f(o?: 1): { type: 'a'; n: 1; more: 2 } | { type: 'b' }",
+    "export function f(o?: 1): { type: 'a'; n?: 1; more?: 2 } | { type: 'b' }",
     "[m.f()].map((e) => e.type === 'a' && e.n)",
     null,
   ],
   [
     'export interface R { a: 1 } export function get(): R; export function put(r: R): void',
-    'export interface R { a: 1; b: 2 } export function get(): R; export function put(r: R | null): void',
+    'export interface R { a: 1; b?: 2 } export function get(): R; export function put(r: R | null): void',
     'm.put(m.get())',
     null,
   ],
@@ -181,14 +202,14 @@ const changesForFakes: readonly Change[] = [
 ];
 
 test('the check reports a change if, and only if, the compiler then refuses a program', (t) => {
-  checkChanges(t, changes, false);
+  checkChanges(t, changes);
 });
 
 test('regression: the check reports a required field that a typed fake lacks', (t) => {
-  checkChanges(t, changesForFakes, true);
+  checkChanges(t, changesForFakes);
 });
 
-function checkChanges(t: ExecutionContext, rows: readonly Change[], protectsFakes: boolean): void {
+function checkChanges(t: ExecutionContext, rows: readonly Change[]): void {
   const small = new Project({
     compilerOptions: { ...compilerOptions, types: [] },
     useInMemoryFileSystem: true,
@@ -206,7 +227,7 @@ function checkChanges(t: ExecutionContext, rows: readonly Change[], protectsFake
   for (const [at, [, after, , expected]] of rows.entries()) {
     const compiles = users[at]?.map((user) => program.getSemanticDiagnostics(user.compilerNode).length === 0);
     t.deepEqual(compiles, [true, expected === null], after);
-    const breaks = declarationBreaks(program, `/before${at}.d.ts`, `/after${at}.d.ts`, { protectsFakes });
+    const breaks = declarationBreaks(program, `/before${at}.d.ts`, `/after${at}.d.ts`);
     t.deepEqual(breaks, expected === null ? [] : [expected], after);
   }
 }

@@ -1,15 +1,10 @@
-/** A TypeScript program that compiles against the declarations of a release compiles against today's. */
+/** Compares the declarations of every entry point with those of the latest release. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import test from 'ava';
-import { Project, ts, type CompilerOptions, type SourceFile } from 'ts-morph';
-import { temporaryFolder } from '../cluster/support.js';
-import { linkPackages, packagePath } from '../support/packages.js';
-import { testRequiring } from '../support/requirements.js';
+import { Project, ts, type CompilerOptions } from 'ts-morph';
+import { packagePath } from '../support/packages.js';
 import { declarationBreaks } from './declaration-breaks.js';
-import { releasesBefore, type Release } from './releases.js';
-import { extract, history } from './sources.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 export const compilerOptions: CompilerOptions = {
@@ -22,12 +17,6 @@ export const compilerOptions: CompilerOptions = {
   typeRoots: [packagePath('@types/node', '..')],
 };
 
-/**
- * Releases up to 0.5.0 added required fields to the types of these, such as `ReplicaStatus.work`. Programs now rely on
- * those fields, so they stay. The comparison with 0.5.0 finds any further one.
- */
-const releasesWithBrokenFakes = new Set(releasesBefore('0.5.0'));
-
 /** Returns the path of each entry point's declarations, by the name under which a program imports it. */
 function entryPointsOf(folder: string): Map<string, string> {
   const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
@@ -39,45 +28,17 @@ function entryPointsOf(folder: string): Map<string, string> {
 
 export const project: Project = new Project({ compilerOptions });
 
-function pairsOf(folder: string): { name: string; old: SourceFile; now: SourceFile }[] {
+/** Lists the breaks since the release whose manifest and sources are in this folder. */
+export function breaksSince(folder: string): string[] {
   const today = entryPointsOf(root);
-  return [...entryPointsOf(folder)].map(([name, types]) => ({
+  const pairs = [...entryPointsOf(folder)].map(([name, types]) => ({
     name,
     // The sources of a release declare the same types as its build, and take less time to get.
     old: project.addSourceFileAtPath(join(folder, types.replace(/dist\/(.*)\.d\.ts/u, '$1.ts'))),
     now: project.addSourceFileAtPath(join(root, today.get(name) ?? `the entry point ${name}`)),
   }));
-}
-
-/** Declares a test for each of these releases, and returns the function that lists the breaks since one of them. */
-export function testDeclarations(releases: readonly Release[]): (release: Release) => string[] {
-  let folder: Awaited<ReturnType<typeof temporaryFolder>> | undefined;
-  const folderOf = (release: Release): string => join(folder?.path ?? '', release);
-  test.serial.before('extract the releases', async () => {
-    if (!history.isPresent) return;
-    folder = await temporaryFolder();
-    linkPackages(folder.path);
-    for (const release of releases) await extract(release, ['src'], folderOf(release));
-  });
-  test.after.always(async () => await folder?.[Symbol.asyncDispose]());
-  let pairsByRelease: Map<string, ReturnType<typeof pairsOf>> | undefined;
-  const breaksSince = (release: Release): string[] => {
-    // Adding a file discards the compiler's work, so all releases are added at once.
-    pairsByRelease ??= new Map(releases.map((each) => [each, pairsOf(folderOf(each))]));
-    const program = project.getProgram().compilerObject;
-    const protectsFakes = !releasesWithBrokenFakes.has(release);
-    return (pairsByRelease.get(release) ?? pairsOf(folderOf(release))).flatMap(({ name, old, now }) =>
-      declarationBreaks(program, old.getFilePath(), now.getFilePath(), { protectsFakes }).map(
-        (text) => `${name}: ${text}`,
-      ),
-    );
-  };
-  for (const release of releases)
-    testRequiring(history).serial(
-      `every entry point still declares what release ${release} declared`,
-      (t) => {
-        t.deepEqual(breaksSince(release), []);
-      },
-    );
-  return breaksSince;
+  const program = project.getProgram().compilerObject;
+  return pairs.flatMap(({ name, old, now }) =>
+    declarationBreaks(program, old.getFilePath(), now.getFilePath()).map((text) => `${name}: ${text}`),
+  );
 }

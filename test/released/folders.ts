@@ -1,23 +1,18 @@
-/** Copies and compares data folders. */
-import { cpSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+/** Data folders that a released version has written. */
+import { cpSync, readdirSync } from 'node:fs';
+import { basename, dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { crc32 } from 'node:zlib';
+
+const data = fileURLToPath(new URL('../../../test/released/data/', import.meta.url));
+
+/** The name of every stored data folder, such as `COMMIT/cluster`. */
+export const releasedFolders: readonly string[] = readdirSync(data, { recursive: true, encoding: 'utf8' })
+  .filter((name) => basename(name) === 'electorate.json')
+  .map((name) => dirname(name).replaceAll(sep, '/'))
+  .toSorted();
 
 /** Copies a folder of `test/released/data`, and returns the path of the copy. */
 export function copyReleased(name: string, to: string): string {
-  cpSync(fileURLToPath(new URL(`../../../test/released/data/${name}`, import.meta.url)), to, {
-    recursive: true,
-  });
+  cpSync(join(data, name), to, { recursive: true });
   return to;
-}
-
-/** Returns the checksum of every file below a folder. It skips `LOCK`, because reading that file would unlock it. */
-export function checksumsIn(folder: string): Record<string, number> {
-  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
-  return Object.fromEntries(names.map((name) => [name, checksumOf(join(folder, name))]));
-}
-
-function checksumOf(path: string): number {
-  return path.endsWith('LOCK') || statSync(path).isDirectory() ? 0 : crc32(readFileSync(path));
 }

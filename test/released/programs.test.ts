@@ -1,4 +1,4 @@
-/** Calls, flags and files that programs of earlier releases rely on. */
+/** Calls, flags and files that programs of the latest release rely on. */
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
 import { Command } from 'commander';
@@ -71,24 +71,18 @@ test('regression: a valid duration without a unit causes no warning', async (t) 
   t.deepEqual(printed, []);
 });
 
-/** The columns of 6158ad09, the first release with `--csv`, and those that were added later. */
+/** The released columns. Programs may read them by position, so a new column comes last. */
 const columns = {
-  'bench-simulation.json': [
-    'case,fault,run,election,falseElection,outcome,leader,winner,electedMs,readyMs,knownMs,outageMs,detectMs,lostRoundsMs,preVoteMs,voteMs,establishMs,commitMs,rounds,splitVotes,termSteps,messages,stalled',
-    'campaignMs',
-  ],
-  'bench-writes.json': [
-    'case,run,writesPerSecond,writeP50Ms,writeP99Ms,writeMaxMs,writeLongestGapMs,writesOfferedPerSecond,writesRefused,readsPerSecond,readP50Ms,readP99Ms,readMaxMs,readLongestGapMs,readsOfferedPerSecond,readsRefused,newTerms',
-    'handovers,outageMs',
-  ],
-  'stress.json': [
-    'case,contention,run,status,exerted,measuredMs,falseElections,falseElectionsPerMinute,saved,nearMisses,withoutLeaderMs,longestWaitMs,outageMs,longestGapShare,longestStallMs,faults,unelected,electedP50Ms,violations,reason',
-    'handovers,writeP50Ms,writeP99Ms,writeMaxMs,writesSent,writesAcknowledged',
-  ],
+  'bench-simulation.json':
+    'case,fault,run,election,falseElection,outcome,leader,winner,electedMs,readyMs,knownMs,outageMs,detectMs,lostRoundsMs,preVoteMs,voteMs,establishMs,commitMs,rounds,splitVotes,termSteps,messages,stalled,campaignMs',
+  'bench-writes.json':
+    'case,run,writesPerSecond,writeP50Ms,writeP99Ms,writeMaxMs,writeLongestGapMs,writesOfferedPerSecond,writesRefused,readsPerSecond,readP50Ms,readP99Ms,readMaxMs,readLongestGapMs,readsOfferedPerSecond,readsRefused,newTerms,handovers,outageMs',
+  'stress.json':
+    'case,contention,run,status,exerted,measuredMs,falseElections,falseElectionsPerMinute,saved,nearMisses,withoutLeaderMs,longestWaitMs,outageMs,longestGapShare,longestStallMs,faults,unelected,electedP50Ms,violations,reason,handovers,writeP50Ms,writeP99Ms,writeMaxMs,writesSent,writesAcknowledged',
 };
 
-for (const [name, parts] of Object.entries(columns))
-  test(`regression: the CSV of ${name} has its new columns after the released ones`, (t) => {
+for (const [name, header] of Object.entries(columns))
+  test(`regression: the CSV of ${name} keeps the released order of its columns`, (t) => {
     const [text = ''] = csvOf(JSON.parse(readReleased(name)) as Result);
-    t.is(text.split('\n')[0], parts.join(','));
+    t.is(text.split('\n')[0], header);
   });

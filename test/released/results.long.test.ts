@@ -1,12 +1,14 @@
 /** The commands open the results and recordings of a released version, and altered files do no harm. */
 import { execFile } from 'node:child_process';
+import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { electorate } from '../cli/electorate.js';
 import { temporaryFolder } from '../cluster/support.js';
-import { releasedFile } from './files.js';
-import { commits, releasesSince } from './releases.js';
+import { releasedFile, releasedFiles } from './files.js';
+
+const commits = new Set(releasedFiles.filter((name) => name.includes('/')).map((name) => dirname(name)));
 
 for (const [command, names, told] of [
   [
@@ -22,8 +24,8 @@ for (const [command, names, told] of [
     ['recording.html'],
     /n1 has crashed\n.*n2 gives n1 up .*n2 is elected in term 2, by n2 and n3/su,
   ],
-  ...releasesSince('0.4.0').flatMap((release) => {
-    const file = (name: string): string => `${commits[release]}/${name}`;
+  ...[...commits].flatMap((commit) => {
+    const file = (name: string): string => `${commit}/${name}`;
     return [
       ['explain', [file('bench-simulation.json')], /elected [\d.]+ ms after the fault/u],
       [

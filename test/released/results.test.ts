@@ -1,15 +1,35 @@
-/** Results written by a released version open completely. */
+/** Every stored result and recording opens completely. */
 import test from 'ava';
 import { parseResult } from '../../src/lab/result/read.js';
-import { readReleased } from './files.js';
-import { commits, releasesSince } from './releases.js';
+import { readRecording } from '../../src/report/live/recording.js';
+import { readReleased, releasedFile, releasedFiles, releasedResults } from './files.js';
 
-const names = ['bench-simulation.json', 'bench-threads.json', 'bench-writes.json', 'stress.json'];
-const folders = ['', ...releasesSince('0.4.0').map((release) => `${commits[release]}/`)];
+const recordings = releasedFiles.filter((name) => name.endsWith('recording.html'));
 
-for (const name of folders.flatMap((folder) => names.map((file) => folder + file))) {
+for (const name of releasedResults)
   test(`${name} is read as it was written`, (t) => {
     const text = readReleased(name);
     t.deepEqual(parseResult(text, name), JSON.parse(text));
   });
-}
+
+for (const name of recordings)
+  test(`${name} is read with every event`, async (t) => {
+    const [, story = ''] = readReleased(name).split('id="story">');
+    const lines = story.split('\n').filter((line) => line.startsWith('['));
+    const written = lines.flatMap((line): { atMs: number }[] => JSON.parse(line));
+    t.not(written.length, 0);
+    t.deepEqual<unknown, unknown>(
+      await readRecording(releasedFile(name)),
+      written.toSorted((a, b) => a.atMs - b.atMs),
+    );
+  });
+
+test('every other stored file is a result of `simulate`, which `results.long.test.ts` opens', (t) => {
+  const others = releasedFiles.filter(
+    (name) => !releasedResults.includes(name) && !recordings.includes(name),
+  );
+  t.deepEqual(
+    others.filter((name) => !name.endsWith('simulate.json')),
+    [],
+  );
+});

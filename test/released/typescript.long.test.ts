@@ -1,11 +1,14 @@
-/** A TypeScript state machine that any release loaded still loads, with each compiler and each `target` of a project. */
+/** A TypeScript state machine that the latest release loaded still loads, with each compiler and each `target` of a project. */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { ExecutionContext } from 'ava';
 import { packageRoot, runProgram, writeProgram } from '../apps/program.js';
 import { nodeBinary, toolsFolder } from '../apps/tools.js';
 import { testRequiring } from '../support/requirements.js';
-import { buildReleases, fileOf } from './builds.js';
-import { recentReleases } from './releases.js';
+import { acceptedBreaks } from './accepted-breaks.js';
+import { breakProblems } from './break-problems.js';
+import { buildRelease, releaseFolder } from './build.js';
+import { release } from './release.js';
 import { history } from './sources.js';
 
 const targets = ['none', 'es5', 'es2015', 'es2021', 'es2022', 'esnext'];
@@ -36,15 +39,6 @@ const features: Readonly<Record<string, readonly [head: string, expression: stri
   ],
   using: ['{\n  using unused = null;\n}', '5'],
 };
-
-/**
- * 1.3.0 alone ignored a project's target, so it ran some classes that fail in the project's own build, and broke others.
- * It raised ES5, whose classes cannot extend native ones, and with TypeScript 4.5 it lowered every target to ES5.
- */
-const ignoredTargets = [
-  /^typescript\S* 1\.3\.0 es5(?:-helpers)?\/(?:(?:decorated-)?native-base|error-base|super-getter)$/u,
-  /^typescript-4 1\.3\.0 es(?:2015|2021|next)\/(?:mixin|called-class|array-like)$/u,
-];
 
 /** Prints those of the named state machines that work. */
 const program = `const [entry, ...names] = process.argv.slice(2);
@@ -78,34 +72,43 @@ for (const [project, compilerOptions] of projects) {
   }
 }
 
-buildReleases(recentReleases);
+buildRelease();
 
-for (const compiler of ['typescript-4', 'typescript', 'typescript-6', 'tsx', 'vitest'] as const)
-  for (const version of ['20.19.0', 26] as const)
-    testRequiring(history).serial(
-      `with ${compiler} on Node.js ${version}, each state machine that a release loaded still loads`,
-      async (t) => {
-        const installed = join(await toolsFolder(compiler), 'node_modules', compiler);
-        const folder = writeProgram(t, files, { [compiler.replace(/-\d$/u, '')]: installed });
-        const node = await nodeBinary(version);
-        const working = async (entry: string, names: readonly string[]): Promise<string[]> => {
-          const command = [node, 'load.mjs', pathToFileURL(entry).href, ...names];
-          const { stdout, stderr } = await runProgram(folder, command);
-          const lines = stdout.trimEnd().split('\n');
-          t.is(lines.pop(), 'end', stderr);
-          return lines;
-        };
+const compilers = ['typescript-4', 'typescript', 'typescript-6', 'tsx', 'vitest'] as const;
+const nodeVersions = ['20.19.0', 26] as const;
 
-        const loaded = await working(join(packageRoot, 'dist/src/index.js'), machines);
-        t.true(loaded.includes('es2021/plain'));
-        const failing = machines.filter((name) => !loaded.includes(name));
-        const breaks: string[] = [];
-        for (const release of recentReleases)
-          for (const name of await working(fileOf(release, 'src/index.js'), failing))
-            breaks.push(`${compiler} ${release} ${name}`);
-        t.deepEqual(
-          breaks.filter((each) => !ignoredTargets.some((pattern) => pattern.test(each))),
-          [],
-        );
-      },
-    );
+testRequiring(history)(
+  `each state machine that ${release.version} loaded still loads, but for the accepted breaks`,
+  async (t) => {
+    t.timeout(900_000);
+    const breaks: string[] = [];
+    for (const compiler of compilers)
+      for (const version of nodeVersions)
+        for (const name of await lostMachines(t, compiler, version))
+          breaks.push(`${compiler} on Node.js ${version}: ${name}`);
+    t.deepEqual(breakProblems('typescript', breaks, acceptedBreaks), []);
+  },
+);
+
+/** Returns the state machines that work on the release, and not on this checkout. */
+async function lostMachines(
+  t: ExecutionContext,
+  compiler: (typeof compilers)[number],
+  version: (typeof nodeVersions)[number],
+): Promise<string[]> {
+  const installed = join(await toolsFolder(compiler), 'node_modules', compiler);
+  const folder = writeProgram(t, files, { [compiler.replace(/-\d$/u, '')]: installed });
+  const node = await nodeBinary(version);
+  const working = async (checkout: string, names: readonly string[]): Promise<string[]> => {
+    const entry = pathToFileURL(join(checkout, 'dist/src/index.js')).href;
+    const { stdout, stderr } = await runProgram(folder, [node, 'load.mjs', entry, ...names]);
+    const lines = stdout.trimEnd().split('\n');
+    t.is(lines.pop(), 'end', stderr);
+    return lines;
+  };
+
+  const loaded = await working(packageRoot, machines);
+  t.true(loaded.includes('es2021/plain'), `${compiler} on Node.js ${version}`);
+  const failing = machines.filter((name) => !loaded.includes(name));
+  return await working(releaseFolder, failing);
+}
