@@ -54,8 +54,8 @@ OwnsName(s, c) == IsSameStore(StoreOf(c, s.id), s.store)
 \* Rule 2, counting: a response counts only from the expected store, and progress belongs to one store.
 IsFrom(m, store) == IsSameStore(m.fromStore, store)
 KeepsProgress(peer, store) == IsSameStore(peer.store, store)
-\* Rule 3, addressing: a server drops messages meant for another store. Earlier releases do not.
-IsFor(s, m) == s.rules.addressing => IsSameStore(m.toStore, s.store)
+\* Rule 3, addressing: a server drops messages meant for another store.
+IsFor(s, m) == IsSameStore(m.toStore, s.store)
 \* Rule 4, remembering: "the same candidate" and "the same leader" include the store.
 IsRemembered(remembered, store) == remembered = store
 \* Rule 5, changing: a voter's store never changes, and a leader that is not a voter accepts no change.

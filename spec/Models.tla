@@ -15,7 +15,7 @@ VARIABLES
 Group(voters, old, learners) ==
   [voters |-> voters, old |-> old, learners |-> learners, stores |-> <<>>, firstTerm |-> 0]
 Rules(preVote, lease) ==
-  [preVote |-> preVote, lease |-> lease, addressing |-> TRUE,
+  [preVote |-> preVote, lease |-> lease,
    restartWait |-> TRUE, exitNotice |-> TRUE, askWhileWriting |-> TRUE, stepDownOnVoteTimeout |-> TRUE]
 Entry(term, c) == [term |-> term, config |-> c]
 
@@ -23,15 +23,15 @@ Entry(term, c) == [term |-> term, config |-> c]
 \* `has`: by server, how many of those entries it holds, and how many it knows to be committed.
 \* `candidates`: the names that may campaign first, second and so on. `batches`: how many entries a message may
 \* have; `Rest` means all that the peer lacks. `served`: the names that leaders replicate to. `frail`: the
-\* names that may crash. `configs`: the configurations that leaders try to append. `deaf`: the servers that
-\* ignore `toStore`, as earlier releases do. `offers`: how often a server that does not lead sends entries.
+\* names that may crash. `configs`: the configurations that leaders try to append. `offers`: how often a
+\* server that does not lead sends entries.
 Names == {"a", "b", "c"}
 Rest == 99
 Three == Group(Names, {}, {})
 Defaults ==
   [rules |-> Rules(FALSE, FALSE), boot |-> Three, log |-> <<Entry(1, Three)>>, leader |-> <<"a", None>>,
    has |-> [q \in Names \X {None} |-> <<1, 1>>], batches |-> {1}, served |-> Names, frail |-> Names,
-   configs |-> {}, deaf |-> {},
+   configs |-> {},
    late |-> 0, crashes |-> 0, commands |-> 0, reads |-> 0, transfers |-> 0, snapshots |-> 0, offers |-> 0]
 
 Votes == [log |-> <<>>, candidates |-> <<{"a"}, {"a", "b"}>>, batches |-> {}, crashes |-> 1, late |-> 1] @@ Defaults
@@ -85,12 +85,13 @@ Successor ==
    configs |-> {After("a", {"b"}, {}, {"a"}), After("a", {"a"}, {"b"}, {}), After("a", {"a"}, {}, {})},
    candidates |-> <<{"b"}, {"a"}>>] @@ Reuse
 
-\* c is removed but keeps running an earlier release. Its successor has just become a voter.
+\* c is removed but keeps running. Its successor has just become a voter. This model runs without rule 3,
+\* which would hide a breach of rule 2.
 Replaced ==
   [log |-> <<Entry(1, Before(Names, {}, {})), Entry(1, Before({"a", "b"}, Names, {})),
              Entry(1, Before({"a", "b"}, {}, {})), Entry(1, After("c", {"a", "b"}, {}, {"c"})),
              Entry(1, After("c", Names, {"a", "b"}, {})), Entry(1, After("c", Names, {}, {}))>>,
-   has |-> a1 :> <<6, 6>> @@ b1 :> <<6, 5>> @@ c1 :> <<3, 3>> @@ c2 :> <<3, 3>>, deaf |-> {c1},
+   has |-> a1 :> <<6, 6>> @@ b1 :> <<6, 5>> @@ c1 :> <<3, 3>> @@ c2 :> <<3, 3>>,
    served |-> {"c"}, commands |-> 1, candidates |-> <<{"b"}>>] @@ Reuse
 
 \* The learner c gets another store, and then takes the place of the only voter.
@@ -121,7 +122,6 @@ Swap ==
 -----------------------------------------------------------------------------
 Servers == DOMAIN Model.has
 Named(p) == {q \in Servers : q[1] = p}
-RulesOf(q) == [Model.rules EXCEPT !.addressing = q \notin Model.deaf]
 
 \* The leader knows what each member holds. Members have voted for it, and follow it.
 Led(q) ==
@@ -129,7 +129,7 @@ Led(q) ==
       term == Last(Model.log).term
       log == Prefix(Model.log, Model.has[q][1])
       disk == [term |-> Last(log).term, vote |-> IF Last(log).term = term THEN leader[1] ELSE None, log |-> log]
-      s == [Down(q, RulesOf(q), Model.boot, 1, disk, 0) EXCEPT !.role = "follower", !.commit = Model.has[q][2]]
+      s == [Down(q, Model.rules, Model.boot, 1, disk, 0) EXCEPT !.role = "follower", !.commit = Model.has[q][2]]
       led == [s EXCEPT !.leader = [id |-> leader[1], store |-> leader[2], life |-> 1], !.voteStore = leader[2]]
       Known(peer) == [Peer(peer[2], 0, 0) EXCEPT !.stamp = 1, !.match = IF peer \in Servers THEN Model.has[peer][1] ELSE 0]
   IN IF q = leader
@@ -141,7 +141,7 @@ Init ==
   /\ net = {} /\ late = {} /\ taken = {}
   /\ left = [kind \in {"candidates", "late", "crashes", "commands", "reads", "transfers", "snapshots", "offers"} |-> Model[kind]]
   /\ IF Model.log = <<>>
-     THEN node = [q \in Servers |-> New(q, RulesOf(q), Model.boot)] /\ chosen = <<>> /\ known = <<>> /\ elected = <<>>
+     THEN node = [q \in Servers |-> New(q, Model.rules, Model.boot)] /\ chosen = <<>> /\ known = <<>> /\ elected = <<>>
      ELSE /\ node = [q \in Servers |-> Led(q)] /\ chosen = Prefix(Model.log, Model.has[Model.leader][2])
           /\ known = Last(Model.log).term :> Len(chosen) /\ elected = Last(Model.log).term :> Model.leader
 

@@ -82,8 +82,7 @@ export function storeOf({ places }: Pick<Configuration, 'places'>, id: NodeId): 
 }
 
 /**
- * Compares two store IDs. A missing ID matches any other, because the nodes of a `Cluster` have none and
- * older versions send no `toStore`.
+ * Compares two store IDs. A missing ID matches any other, because the nodes of a `Cluster` have none.
  */
 export function isSameStore(a: string | undefined, b: string | undefined): boolean {
   return a === undefined || b === undefined || a === b;

@@ -104,7 +104,7 @@ export interface LogBase {
  */
 export interface Snapshot extends LogBase {
   readonly bytes: number;
-  /** The CRC-32 of the data, from the node that took the snapshot. Earlier releases omit it. */
+  /** The CRC-32 of the data, from the node that took the snapshot. Older snapshot files lack it. */
   readonly sum?: number;
 }
 

@@ -93,7 +93,7 @@ export interface PreVoteReply extends Envelope, VoteReplyFields {
   readonly type: 'preVoteReply';
   /**
    * Entries that continue the candidate's log (`extensions/voter-entries.ts`). They travel as bulk data, in a second
-   * copy of a refusal, which earlier releases take for a duplicate.
+   * copy of a refusal.
    */
   readonly missing?: LogPart;
 }
@@ -160,8 +160,8 @@ export interface AppendEntries extends Envelope {
 export interface LongLinks {
   /** The round trip to the successor's nearest quorum without the leader, including jitter. */
   readonly quorumMs: number;
-  /** An extra wait before a campaign. Only release 0.3.0 uses it, and rejects a message without it. */
-  readonly leewayMs: number;
+  /** Always 0, and never read. A replica of 1.4.0 rejects a message without it. */
+  readonly leewayMs?: number;
 }
 
 /** Measures the round trip between two followers (`extensions/survey.ts`). */
@@ -227,7 +227,7 @@ export interface AppendEntriesReply extends Envelope {
 export interface Comparison {
   readonly asked: readonly [firstIndex: number, lastIndex: number] | null;
   readonly told: readonly [firstIndex: number, lastIndex: number, checksum: number] | null;
-  /** A second checksum of the `told` range, for results that are not strict JSON. Earlier releases omit it. */
+  /** A second checksum of the `told` range, for results that are not strict JSON. 1.4.0 compares both. */
   readonly extended?: number;
 }
 

@@ -47,12 +47,12 @@ export interface Rules {
   readonly askWhileWriting: boolean;
   /**
    * A node repeats a pre-vote, vote or transfer request whose reply is overdue. If false, a lost message costs a
-   * timeout. Results of releases before 0.3.0 omit this rule, which means false.
+   * timeout. A stored result without this rule ran without it.
    */
   readonly resendVoteRequests?: boolean;
   /**
    * A voter that keeps refusing a candidate for its stale log sends it the missing entries. If false, a group elects
-   * no leader while only such a node reaches a quorum. It acts only with `preVote`. Older results omit this rule.
+   * no leader while only such a node reaches a quorum. It acts only with `preVote`. A stored result may lack this rule.
    */
   readonly voterSendsEntries?: boolean;
   /**
@@ -72,8 +72,8 @@ export interface Rules {
   readonly runningClock: boolean;
   /**
    * After a stall of its own, a follower counts its election timeout and its lease from when the waiting heartbeats would
-   * have arrived, so that its stall does not delay a failover. It is on only in the design `standard`. A `Replica`, and a
-   * host of 1.2.0 or earlier, run without it whatever its value. Results of those releases omit this rule.
+   * have arrived, so that its stall does not delay a failover. It is on only in the design `standard`. A `Replica`
+   * runs without it whatever its value. A stored result without this rule ran without it.
    */
   readonly backdateHeartbeats?: boolean;
   /**

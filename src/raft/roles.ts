@@ -294,8 +294,8 @@ export function armRetryWait(turn: Turn): number {
 }
 
 /**
- * Returns the term to campaign for. A node's term can be between 0 and `firstTerm` if an older version that
- * ignores that field led first.
+ * Returns the term to campaign for. A stored term can be between 0 and `firstTerm`, if the group's first leader
+ * did not know that field.
  */
 function nextTerm({ currentTerm, log }: RaftState): Term {
   const { firstTerm = 0 } = configurationInForce(log).configuration;

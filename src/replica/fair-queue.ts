@@ -48,7 +48,7 @@ export class FairQueue<Client> {
       this.#accounts.set(client, account);
     }
     const { waiting } = account;
-    // A current client limits itself. One of an earlier release does not, nor does one whose calls time out.
+    // A client limits itself, unless its calls time out.
     if (waiting.count >= maxWaitingCalls.reads || waiting.bytes >= maxLaneBytes) return false;
     account.batches.push(requests);
     for (let at = 0; at < rows.length; at += requestWidths[type]) add(waiting, 1, bytesAt(requests, at));

@@ -41,7 +41,7 @@ export const raftNetworks: MutantsByFile = {
     ['a dead voter counts towards a quorum', '< state.timeoutMs', '< Infinity'],
   ],
   'raft/extensions/survey.ts': [
-    ['an earlier release is probed', '.filter(({ survey }) => survey !== null)', ''],
+    ['a follower is probed before its first report', '.filter(({ survey }) => survey !== null)', ''],
     ['a report outlives its incarnation', 'peer.survey?.incarnation !== incarnation', 'false'],
     ['a cut link keeps its round trip', 'sentMs > sinceMs', 'true'],
     ['a survey is never repeated', 'leadership.surveyAge > surveyInterval', 'false'],

@@ -124,7 +124,7 @@ export class Stores {
   }
 }
 
-/** The message as an older version handles it: that version ignores `toStore`. */
+/** Removes `toStore`, so that the rule of addressing does not hide the rule under test. */
 export function unaddressed<M extends Message>(message: M): M {
   return { ...message, toStore: undefined };
 }

@@ -98,7 +98,7 @@ export class FinalCheck {
         await cluster.sleep(pauseMs, { signal });
       }
     } catch (error) {
-      if (signal.aborted) return { id, status: last, isStuck: last === null || showsStuckCall(last) };
+      if (signal.aborted) return { id, status: last, isStuck: true };
       // The node or the whole cluster has ended meanwhile. Unless a script did that, an event has reported it.
       if (!(error instanceof ElectorateError)) throw error;
     }
@@ -138,11 +138,6 @@ function isWorking(status: NodeStatus, earlier: NodeStatus): boolean {
     status.appliedIndex > earlier.appliedIndex ||
     status.machineProgress !== earlier.machineProgress
   );
-}
-
-/** A host of an earlier release reports no progress, so only the node itself can tell a stuck call from a long batch. */
-function showsStuckCall({ machineProgress, waitsFor }: NodeStatus): boolean {
-  return machineProgress !== undefined || waitsFor !== undefined;
 }
 
 /** Says how far a silent node is behind, if a leader knows that. */

@@ -2,7 +2,7 @@
  * The survey of the links between followers, which carry no other traffic. A leader with long links asks its
  * followers in a few heartbeats to probe each other, and they report the round trips in their replies.
  *
- * An earlier release would reject a probe. The leader therefore names only followers that have sent a report.
+ * A follower's first report starts the survey again, so the leader names only followers that have sent a report.
  */
 import type { NodeId } from '../brands.js';
 import { isVoter, storeOf } from '../configuration.js';
@@ -59,7 +59,7 @@ export function recordSurvey(
   reply: AppendEntriesReply,
 ): void {
   const { incarnation, roundTrips } = reply;
-  // The follower may have restarted elsewhere, or with an earlier release.
+  // The follower may have restarted elsewhere.
   if (peer.survey?.incarnation !== incarnation) peer.survey = null;
   if (leadership === null || roundTrips === undefined || peer.distance === null) return;
   if (peer.survey === null) leadership.surveyAge = 0;

@@ -271,10 +271,8 @@ function recordPeerContact({ state, time }: Turn, peer: Progress, message: Appen
     // Keep the latest expiry of any single reply. Combining the newest contact with the longest lease would
     // exceed what the peer granted.
     const newestMs = Math.max(beforeMs, sent.nowMs);
-    // Discard a lease from a peer that ran version 0.1.0, because that lease did not survive the peer's
-    // upgrade.
-    const keptMs = peer.reportedMs > 0 ? peer.promisedMs : 0;
-    peer.promisedMs = Math.max(keptMs - (newestMs - beforeMs), promiseMs - (newestMs - sent.nowMs));
+    const keptMs = peer.promisedMs - (newestMs - beforeMs);
+    peer.promisedMs = Math.max(keptMs, promiseMs - (newestMs - sent.nowMs));
   }
   // A newer reply has already arrived.
   if (peer.contact !== null && sent.nowMs < peer.contact.nowMs) return;

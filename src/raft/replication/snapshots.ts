@@ -55,7 +55,7 @@ export function handleSnapshotTaken(turn: Turn, snapshot: Snapshot): void {
 
 /**
  * Adopts a snapshot that replaced a damaged one at the same index. If its bytes differ, a peer could mix parts of the
- * two. Peers of every release start over in a new term, so the leader steps down.
+ * two. Peers start over in a new term, so the leader steps down.
  */
 function replaceSnapshot(turn: Turn, snapshot: Snapshot): void {
   const { state } = turn;

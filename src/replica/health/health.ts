@@ -19,24 +19,28 @@ import type { CertificateStatus } from '../renewal.js';
 /** How long to wait for the node's status, in ms. The node's thread may be stalled. */
 const nodeTimeoutMs = 1_000;
 
+/**
+ * A replica's response to `GET /status`. That request has no hello, so a reader requires few fields: `electorate
+ * status` must also show the version of a replica that its peers refuse as too old.
+ */
 export interface ReplicaHealth {
   readonly id: string;
   readonly group: string;
-  /** The random id of the replica's store. Older versions omit it. */
+  /** The random id of the replica's store. */
   readonly store?: string | undefined;
   /** The version of electorate. */
   readonly version: string;
   /** Whether the service holds the leader lease. */
   readonly isLeading: boolean;
-  /** The status of the job. Older versions omit it, and {@link isReplicaHealth} does not validate it. */
+  /** The status of the job. {@link isReplicaHealth} does not validate it. */
   readonly work?: WorkStatus;
   /** Why the replica is not participating in the group, or null if it is. */
   readonly problem: string | null;
-  /** Present while the replica knows of a second group with its name. Older versions omit it. */
+  /** Present while the replica knows of a second group with its name. */
   readonly otherGroup?: string | undefined;
-  /** Whether `problem` is a failure of the node. Older versions omit it. */
+  /** Whether `problem` is a failure of the node. */
   readonly isFailing?: boolean;
-  /** Present if the peers should not wait for this replica's node. Older versions omit it. */
+  /** Present if the peers should not wait for this replica's node. */
   readonly failure?: NodeFailure;
   readonly certificate: CertificateStatus | null;
   /** Null if the Raft node is not running or does not reply. */
@@ -47,18 +51,18 @@ export interface ReplicaHealth {
     readonly lastLogIndex: number;
     readonly commitIndex: number;
     readonly appliedIndex: number;
-    /** How far the state machine lags behind the log, in ms. Older versions omit it. */
+    /** How far the state machine lags behind the log, in ms. */
     readonly applyLagMs?: number | undefined;
-    /** Whether that lag ranks the node last for leadership. Older versions omit it. */
+    /** Whether that lag ranks the node last for leadership. */
     readonly isBehind?: boolean | undefined;
-    /** Present while the node is unfit to lead. Older versions omit it, and {@link isReplicaHealth} does not validate it. */
+    /** Present while the node is unfit to lead. {@link isReplicaHealth} does not validate it. */
     readonly unfit?: NodeStatus['unfit'];
   } | null;
   /** All members, including this replica. Before the group has formed, those in the `members` option. */
   readonly members: readonly {
     readonly id: string;
     readonly address: string | null;
-    /** The store that the configuration records for this member. Older versions omit it. */
+    /** The store that the configuration records for this member. */
     readonly store?: string | undefined;
     readonly votes: boolean;
     readonly connected: boolean;
@@ -66,7 +70,7 @@ export interface ReplicaHealth {
      * The highest log index known to be replicated on this member. Null unless this replica is the leader.
      */
     readonly matchIndex: number | null;
-    /** The cause and the remedy while the link to this member is down. Older versions omit it. */
+    /** The cause and the remedy while the link to this member is down. */
     readonly problem?: string | undefined;
   }[];
 }

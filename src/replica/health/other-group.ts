@@ -80,7 +80,6 @@ export class OtherGroupDetector {
     suspect.isAsked = false;
     const { id, members } = this.#options;
     const own = { id, address: members[id] ?? '', configuration: this.#configuration() };
-    // Version 0.1.0 reports only its bootstrap configuration.
     const configuration = reply?.configuration ?? reply?.founding ?? null;
     if (reply === null || configuration === null || !areSeparateGroups(configuration, own.configuration)) {
       this.#suspects.delete(suspect.address);

@@ -34,7 +34,6 @@ export async function identifyApplicant(
       const why = `Replica ${id} at ${address} has not found this group. Start it with this group's members in \`members\``;
       throw new ElectorateError('nodeDown', why, { details: { node: id } });
     }
-    // Version 0.1.0 reports only its bootstrap configuration.
     return { id, store, configuration: configuration ?? founding };
   } catch (error) {
     if (error instanceof ElectorateError) throw error;

@@ -128,8 +128,7 @@ export async function findLaterMembers(
 }
 
 /**
- * Whether the peer knows a newer configuration, or null if its response does not tell. This uses the hello,
- * which every version sends.
+ * Whether the peer knows a newer configuration, or null if its response does not tell.
  */
 function knowsLater(reply: Hello | Refusal | null, self: Hello): boolean | null {
   if (reply === null) return null;

@@ -23,7 +23,7 @@ export interface Introduction {
   readonly members: readonly NodeId[];
   /** The replica's bootstrap configuration, or null if it belongs to no group yet. */
   readonly founding: Configuration | null;
-  /** The current configuration. Older versions omit it. */
+  /** The current configuration. It is optional, so that a replica that is too old is refused at its hello, with the remedy. */
   readonly configuration?: Configuration;
   /**
    * Why the replica's data folder is permanently refused, with the remedy. Such a replica does not read its

@@ -33,8 +33,8 @@ export function isLeftOut(
 ): boolean {
   if (!isLater(announced, configuration.generation)) return false;
   if (isStoreExcluded(announced, store)) return true;
-  // The configuration alone does not prove exclusion: a new member replays old configurations first, and a
-  // leader of version 0.1.0 drops the generation. But every member of a generation has reached that
+  // The configuration alone does not prove exclusion: a new member replays old configurations first, and an
+  // older log may hold one that lacks the generation. But every member of a generation has reached that
   // generation's first term.
   if (term >= announced.term) return false;
   // Require a store in common, because a newly formed group can have the same name and addresses.

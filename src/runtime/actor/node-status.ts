@@ -41,19 +41,18 @@ export interface NodeStatus {
   /** The index of the last entry that the state machine has applied. */
   readonly appliedIndex: LogIndex;
   /**
-   * How long the oldest committed entry has been waiting for the state machine, in ms, or 0 if none is waiting. Absent
-   * if the node runs an earlier release.
+   * How long the oldest committed entry has been waiting for the state machine, in ms, or 0 if none is waiting.
    */
-  readonly applyLagMs?: number;
+  readonly applyLagMs: number;
   /**
    * Whether the state machine is far behind, so that the node ranks last as a successor: it still replays the stored
    * log, or `applyLagMs` exceeds the election timeout, or the heartbeat interval while the node applies entries
-   * that it has missed. Absent if the node runs an earlier release.
+   * that it has missed.
    */
-  readonly isBehind?: boolean;
+  readonly isBehind: boolean;
   /**
    * A number that changes whenever the state machine starts a call, whereas `appliedIndex` moves only after a whole
-   * batch. Only its changes have a meaning. Absent without a state machine, or if the node runs an earlier release.
+   * batch. Only its changes have a meaning. Absent without a state machine.
    */
   readonly machineProgress?: number;
   /** If the state machine has halted or is stuck, a description of what the node waits for. Absent otherwise. */
@@ -144,11 +143,8 @@ export interface Strain {
    * follower's own stalls are excluded. At most the first 4096 intervals are kept.
    */
   readonly heartbeatGaps: readonly number[];
-  /**
-   * How punctual the leader's messages were, however many writes it replicated. Absent if the node runs an
-   * earlier release.
-   */
-  readonly heartbeats?: {
+  /** How punctual the leader's messages were, however many writes it replicated. */
+  readonly heartbeats: {
     /** The time in which the leader's messages were at most a heartbeat interval apart, in ms. */
     readonly onTimeMs: number;
     /** The longer gaps, in no particular order. Of more than 1023, only the longest are kept. */

@@ -43,8 +43,8 @@ async function isAnyLocked(paths: readonly string[]): Promise<boolean> {
 }
 
 /**
- * If `dataDir` holds nothing but the subfolders of experiments, moves the newest cluster's data up into it. The
- * benchmarks of earlier releases left their data there, so programs open that folder afterwards.
+ * If `dataDir` holds nothing but the subfolders of experiments, moves the newest cluster's data up into it. Programs
+ * open `dataDir` itself after a benchmark.
  *
  * @throws {ElectorateError} `dataDirUnusable`, or `storeForeign` if the subfolder's identity file is damaged.
  */

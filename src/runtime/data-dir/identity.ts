@@ -55,8 +55,8 @@ export interface Identity extends Members {
   /** The nodes that were removed from the cluster. Their stores are kept. */
   readonly removed: readonly string[];
   /**
-   * The start marks, including those of removed nodes. Only a cluster has them. Older versions preserve this
-   * field unchanged.
+   * The start marks, including those of removed nodes. Only a cluster has them, and an older
+   * `electorate.json` lacks them.
    */
   readonly starts?: Starts;
   /**
@@ -223,8 +223,8 @@ function write(folder: string, identity: Identity, isNew: boolean): void {
 }
 
 /**
- * The checksum counts only on a line of its own. An earlier release keeps the field when it changes the file, but
- * writes everything on one line.
+ * The checksum counts only on a line of its own. An older `electorate.json` is one line, and has no checksum or an
+ * outdated one that its writer did not know.
  */
 function textOf(identity: Identity): string {
   return `${JSON.stringify(identity).slice(0, -1)},${checksumLine}${checksumOf(identity)}}\n`;
@@ -257,7 +257,7 @@ function readIdentity(folder: string, onChange?: (path: string) => void): Identi
   }
 }
 
-/** Such a file is still used, because a tool that sorts the fields, or an earlier release, has the same effect. */
+/** Such a file is still used, because a tool that sorts the fields has the same effect, as did older writers. */
 function warnOfChange(path: string): void {
   warn(
     `${path} was formatted anew and no longer matches its checksum. If a value other than \`nodes\` and ` +

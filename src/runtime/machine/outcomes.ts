@@ -55,8 +55,8 @@ export class Outcomes {
   /** A ring buffer, by log index, of the cumulative sum of result hashes. */
   #sums: Int32Array = new Int32Array(initialEntries);
   /**
-   * The same for extended results only. In `#sums` they count as errors, as in earlier releases, which ignore
-   * this second checksum.
+   * The same for extended results only. In `#sums` they count as errors, as they do at a replica of 1.4.0,
+   * which compares both checksums.
    */
   #extendedSums: Int32Array = new Int32Array(initialEntries);
   /** Results are known for the entries from `#firstIndex` to `#lastIndex`. */

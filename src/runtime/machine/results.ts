@@ -2,7 +2,7 @@
  * Serializes what a state machine returns or throws, and rebuilds it for the caller. A command has taken
  * effect by the time it returns, so its result cannot be refused the way a proposed value can.
  *
- * A result is a string of JSON, which every release can parse. A leading space marks an extended result: one
+ * A result is a string of JSON. A leading space marks an extended result: one
  * that is not strict JSON data, and in which values that JSON lacks appear as `{ $type, value }`.
  */
 import { types } from 'node:util';
@@ -28,7 +28,7 @@ export function asError(thrown: unknown): Error {
   return isError(thrown) ? thrown : Object.assign(new Error(describe(thrown)), { stack: '' });
 }
 
-/** Whether a result is extended. Earlier releases report an error in place of such a result. */
+/** Whether a result is extended. */
 export function isExtended(result: MachineResult): result is string {
   return typeof result === 'string' && result.startsWith(extendedMark);
 }
@@ -70,7 +70,7 @@ export function readThrown({ error: message, fields = '{}', stack }: Thrown): Er
   return error;
 }
 
-/** Whether an error is an earlier release's report of a result that was not strict JSON data. */
+/** Whether an error stands for a result that was not strict JSON data. Sessions in older snapshots hold such errors. */
 export function isRefusedResult({ error, fields }: Thrown): boolean {
   return fields === undefined && /^Expected `value.*?` to be (?:JSON|plain JSON|nested)/su.test(error);
 }
@@ -82,13 +82,13 @@ export function describe(thrown: unknown): string {
   return typeof thrown === 'object' && thrown !== null ? 'an object without a message' : String(thrown);
 }
 
-/** Whether every release accepts the value as a result. This rule is part of the wire protocol. */
+/** Whether the value is strict JSON data. Replicas must agree on this rule, or their checksums differ. */
 function isStrictJson(part: unknown, depth: number): boolean {
   if (depth > maxValueDepth) return false;
   if (typeof part !== 'object')
     return typeof part === 'string' || typeof part === 'boolean' || Number.isFinite(part);
   if (part === null) return true;
-  // Unlike `isRecord`, earlier releases refuse the objects of another realm.
+  // Unlike `isRecord`, this excludes the objects of another realm.
   const prototype: unknown = Object.getPrototypeOf(part);
   if (!Array.isArray(part) && prototype !== Object.prototype && prototype !== null) return false;
   for (const child of Array.isArray(part) ? part : Object.values(part))

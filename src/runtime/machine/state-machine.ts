@@ -99,7 +99,7 @@ export type CommandResult = MachineResult | LargeResult | Digest | Halt;
 /** Returned for a query that was not run, because the answers before it must reach their clients first. */
 export const deferred: unique symbol = Symbol('deferred');
 
-/** An error that the state machine threw. Earlier releases send only `error`. */
+/** An error that the state machine threw. A session's result in an older snapshot has only `error`. */
 export type Thrown = {
   /** The error's message. */
   readonly error: string;

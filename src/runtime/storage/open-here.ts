@@ -15,13 +15,11 @@ import {
   fstatSync,
   openSync,
   readdirSync,
-  readFileSync,
   readSync,
   statSync,
   type BigIntStats,
 } from 'node:fs';
 import { join } from 'node:path';
-import { hasCode } from '../../base/files/files.js';
 import { randomUint32 } from '../../base/real-random.js';
 import { realSleep } from '../../base/time/real-timers.js';
 
@@ -75,13 +73,7 @@ function isOfHolder(descriptor: number): boolean {
   } catch {
     return true;
   }
-  // An earlier release in this process sets no mark, but Linux lists the lock that it holds.
-  try {
-    return /^lock:/mu.test(readFileSync(`/proc/self/fdinfo/${descriptor}`, 'latin1'));
-  } catch (error) {
-    if (hasCode(error, ['EMFILE', 'ENFILE'])) throw error;
-    return false;
-  }
+  return false;
 }
 
 /** Returns this process's descriptors of a file or folder, without opening it. */

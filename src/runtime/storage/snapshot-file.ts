@@ -201,13 +201,13 @@ function check(file: number): Verified {
   for (let at = 0; at < bytes; at += snapshotPieceBytes)
     addToSums(sums, at, readAt(file, at, Math.min(snapshotPieceBytes, bytes - at)));
   const sum = sums.at(-1);
-  // An earlier release computes `sum` from whatever it has received, but keeps the one inside `snapshot`.
+  // An older file has no `sum` inside `snapshot`, or an outer one that covers whatever its writer had received.
   const isIntact = trailer['sum'] === sum && (snapshot.sum ?? sum) === sum && snapshot.bytes === bytes;
   if (!isIntact || metadataSum !== sumOfMetadata(snapshot)) throw new Error('its checksum does not match');
   return { snapshot, sums };
 }
 
-/** Protects the snapshot's position and configuration. Earlier releases neither write nor check it. */
+/** Protects the snapshot's position and configuration. Older snapshot files lack this checksum. */
 function sumOfMetadata(snapshot: Snapshot): number {
   return crc32(JSON.stringify(snapshot));
 }

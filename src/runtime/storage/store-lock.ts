@@ -1,6 +1,6 @@
 /**
  * Locks a store's folder for one process. Node.js has no file locks, so the lock is an open LevelDB database in
- * that folder. Format 1 kept its data in the same database, so the lock also excludes earlier releases.
+ * that folder. A store in format 1 has its data in the same database.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -35,7 +35,7 @@ const properties =
 export async function checkModels(work: string): Promise<boolean> {
   let holds = true;
   for (const name of new Set(trials.map(([model]) => model))) {
-    const said = await explore(work, `Model <- ${name}`, properties);
+    const said = await explore(work, constantsOf(name), properties);
     const states = /No error has been found.* (\d+) distinct states found, 0 states left/su.exec(said)?.[1];
     console.log(
       `model ${name}: ${states === undefined ? `FAILS\n${said}` : `holds in all ${states} states`}`,
@@ -49,7 +49,7 @@ export async function checkModels(work: string): Promise<boolean> {
 export async function checkWrongRules(work: string): Promise<boolean> {
   let areNoticed = true;
   for (const [name, rule, property] of trials) {
-    const said = await explore(work, `Model <- ${name} ${rule}`, property);
+    const said = await explore(work, `${constantsOf(name)} ${rule}`, property);
     const isNoticed = said.includes(`Invariant ${property} is violated`);
     console.log(
       `model ${name} with ${rule || 'the correct rules'}: ${isNoticed ? `breaks ${property}` : `SURVIVES\n${said}`}`,
@@ -57,6 +57,11 @@ export async function checkWrongRules(work: string): Promise<boolean> {
     areNoticed &&= isNoticed;
   }
   return areNoticed;
+}
+
+/** `Replaced` runs without the rule of addressing, to show that the rule of counting is enough there. */
+function constantsOf(name: string): string {
+  return name === 'Replaced' ? 'Model <- Replaced IsFor <- Always' : `Model <- ${name}`;
 }
 
 function explore(work: string, constants: string, invariants: string): Promise<string> {

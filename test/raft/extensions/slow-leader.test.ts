@@ -64,7 +64,7 @@ for (const [ownMs, otherMs, linkMs, limitMs] of [
     assert.ok(peer !== undefined && other !== undefined);
     peer.distance = other.distance = { leaderMs: linkMs, jitterMs: 0, quorumMs: linkMs };
     const beats = (workMs: number) => isMuchFaster({ ...state, delay: { ...state.delay, workMs } }, peer);
-    t.false(beats(1e9), 'an older release reports no delay');
+    t.false(beats(1e9), 'no delay has been reported');
     [peer.delayMs, other.delayMs] = [ownMs, otherMs];
     t.false(beats(limitMs));
     t.true(beats(limitMs + 1));

@@ -1,8 +1,8 @@
-/** Who is asked to probe whom, beside replicas of earlier releases. */
+/** Who is asked to probe whom, and what a probe does. */
 import test from 'ava';
 import { followerOf, leader } from '../harness.js';
 
-test('a survey names only followers whose current incarnation has reported, so an earlier release gets no probe', (t) => {
+test('a survey names only followers whose current incarnation has reported', (t) => {
   const node = leader({ voters: ['n1', 'n2', 'n3', 'n4'] });
   /** Runs heartbeats over long links, and returns all followers that the later ones name. */
   const named = (reporting: readonly string[], incarnation: number): string[] =>

@@ -2,7 +2,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
 import { join } from 'node:path';
 import type { Work } from '../../../src/replica/leader-work.js';
 import { eventually } from '../../cluster/support.js';
@@ -14,13 +13,13 @@ const ids = ['a', 'b', 'c'];
 const alert = 'ALERTS{alertname="ElectorateJobNotRunning",alertstate="firing"}';
 const works: Work = ({ signal }) => once(signal, 'abort');
 
-/** Starts a Prometheus that scrapes `/a`, `/b` and `/c` at `target`. */
-async function scrapeLive(folder: string, target: string) {
+/** Starts a Prometheus that scrapes each replica. */
+async function scrapeLive(folder: string, monitorOf: (id: string) => string) {
   const rules = await readFile(new URL('../../../../docs/alerts.yml', import.meta.url), 'utf8');
   await writeFile(join(folder, 'alerts.yml'), rules.replaceAll(/for: \d+m/gu, 'for: 0s'));
   const targets = ids.map((id) => ({
-    targets: [target],
-    labels: { instance: id, __metrics_path__: `/${id}` },
+    targets: [monitorOf(id)],
+    labels: { instance: id },
   }));
   const config = {
     global: { scrape_interval: '500ms', evaluation_interval: '250ms' },
@@ -57,26 +56,9 @@ async function scrapeLive(folder: string, target: string) {
 
 testRequiring('prometheus')('the job alert fires when no replica works, and at no other time', async (t) => {
   await using group = await Group.create({ windUpMs: 200 });
-  const [proxyPort, ...ports] = await freePorts(4);
+  const ports = await freePorts(3);
   const monitorOf = (id: string): string => `127.0.0.1:${ports[ids.indexOf(id)]}`;
-  // An older replica serves the same metrics, except those of the job.
-  let isLeaderOlder = false;
-  const proxy = createServer(({ url = '' }, response) => {
-    response.setHeader('content-type', 'text/plain; version=0.0.4');
-    fetch(`http://${monitorOf(url.slice(1))}/metrics`)
-      .then((scraped) => scraped.text())
-      .then((text) =>
-        isLeaderOlder && text.includes('\nelectorate_leading 1\n')
-          ? text.replaceAll(/^.*electorate_work_.*\n/gmu, '')
-          : text,
-      )
-      .then(
-        (text) => response.end(text),
-        () => response.destroy(),
-      );
-  }).listen(proxyPort, '127.0.0.1');
-  t.teardown(() => void proxy.close());
-  await using prometheus = await scrapeLive(group.path, `127.0.0.1:${proxyPort}`);
+  await using prometheus = await scrapeLive(group.path, monitorOf);
   const start = (id: string) => group.start(id, { monitorAt: monitorOf(id) });
   const leadAll = (work: Work): void => {
     for (const replica of group.running.values()) replica.lead(work).catch(() => {});
@@ -114,11 +96,8 @@ testRequiring('prometheus')('the job alert fires when no replica works, and at n
     await isQuietWith(1, 'running');
   }
 
-  isLeaderOlder = true;
   leadAll(() => Promise.reject(new Error('The database is down')));
   await transferUntilAll('failed');
-  await isQuietWith(2, 'failed');
-  isLeaderOlder = false;
   await prometheus.sees(alert);
   await prometheus.sees('ALERTS{alertname="ElectorateJobKeepsFailing"}');
 

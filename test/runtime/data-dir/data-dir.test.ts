@@ -200,7 +200,7 @@ test('a flipped bit in the identity file is refused or harmless, and a rewritten
       t.regex(String(error), /(?:is damaged|Cannot parse).*"Damaged files"/su);
     }
   }
-  // An earlier release keeps the outdated checksum, and a user may edit the list of nodes.
+  // An older file on one line may have an outdated checksum, and a user may edit the list of nodes.
   await writeFile(path, JSON.stringify({ ...JSON.parse(String(bytes)), founded: true }));
   t.deepEqual<unknown, object>(findIdentity(folder), { ...expected, founded: true });
   await writeFile(

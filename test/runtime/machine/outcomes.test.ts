@@ -48,7 +48,7 @@ test('an early difference is still found after the buffers have grown', (t) => {
 const withoutExtended = ({ outcomes, ...message }: Message): Message =>
   outcomes === undefined ? message : { ...message, outcomes: { asked: outcomes.asked, told: outcomes.told } };
 
-test('results that are not strict JSON are compared, but match the error of an earlier release', (t) => {
+test('results that are not strict JSON are compared, but count as errors in the first checksum', (t) => {
   const ours = writeResult({ n: 1n });
   const theirs = writeResult({ n: 2n });
   t.is(talk(having([ours]), having([theirs])).length, 2);

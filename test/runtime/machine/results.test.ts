@@ -13,7 +13,7 @@ import { seeded } from '../../support/seeded.js';
 
 const carried = (value: unknown): unknown => readResult(writeResult(value)).value;
 
-test('a result that is strict JSON has the same text as in earlier releases', (t) => {
+test('a result that is strict JSON is its plain JSON text', (t) => {
   assert(
     property(jsonValue({ maxDepth: 5 }), (value) => writeResult(value) === JSON.stringify(value)),
     seeded(100, 20),
@@ -21,7 +21,7 @@ test('a result that is strict JSON has the same text as in earlier releases', (t
   t.is(writeResult({ $type: 'Date', value: 1 }), '{"$type":"Date","value":1}');
 });
 
-test('an object that earlier releases refuse as a result is extended, so that their checksums agree', (t) => {
+test('an object with a foreign prototype is extended, so that the checksums agree with 1.4.0', (t) => {
   const inheriting: unknown = Object.assign(Object.create(Object.create(null)), { a: 1 });
   for (const value of [runInNewContext('({ a: 1 })'), inheriting]) {
     t.true(isExtended(writeResult([value])));
@@ -30,7 +30,7 @@ test('an object that earlier releases refuse as a result is extended, so that th
   t.is(writeResult(Object.assign(Object.create(null), { a: 1 })), '{"a":1}');
 });
 
-test('values that JSON lacks arrive with their type, in text that earlier releases can parse', (t) => {
+test('values that JSON lacks arrive with their type, in text that is valid JSON', (t) => {
   for (const value of [
     new Date(5),
     -(2n ** 70n),

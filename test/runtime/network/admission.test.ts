@@ -95,7 +95,7 @@ test('groups are separate only if neither descends from the other, whichever of 
   const generation = { number: 1, term: asTerm(9), survivor: asNodeId('x'), leftOut };
   for (const [kind, other, expected] of [
     ['formed later', later, true],
-    ['formed by the first release', configurationOf(['x1']), true],
+    ['stored without a first term', configurationOf(['x1']), true],
     ['all members replaced', { ...later, firstTerm: own.firstTerm }, false],
     ['recovered from this store', { ...own, firstTerm: later.firstTerm }, false],
     ['recovered without this store', { ...later, generation }, false],

@@ -34,7 +34,7 @@ test.before('create the certificates of both ends of an exit socket', async () =
   ofWatcher = await makeCredentials(authority, { group: 'g', id: 'b', days: 1 });
 });
 
-const olderPeer: Hello = {
+const peerWithoutSupport: Hello = {
   group: 'g',
   id: asNodeId('a'),
   address: `${host}:1`,
@@ -44,8 +44,8 @@ const olderPeer: Hello = {
   configured: { term: asTerm(0), index: asLogIndex(0) },
 };
 const peers = {
-  local: { ...olderPeer, exitSocket: { machine: 'this', tcp: false } },
-  tcp: { ...olderPeer, exitSocket: { machine: 'other', tcp: true } },
+  local: { ...peerWithoutSupport, exitSocket: { machine: 'this', tcp: false } },
+  tcp: { ...peerWithoutSupport, exitSocket: { machine: 'other', tcp: true } },
 };
 
 /** Replica `b` watches replica `a`. The test carries the requests from one to the other. */
@@ -146,12 +146,12 @@ for (const kind of ['local', 'tcp'] as const)
   });
 
 test.serial(
-  'no exit socket is requested from an older version, or over TCP unless both ends allow it',
+  'no exit socket is requested from a peer that offers none, or over TCP unless both ends allow it',
   async (t) => {
     await using withTcp = new Pair(true);
     await using withoutTcp = new Pair(false);
-    withTcp.watcher.watch(olderPeer);
-    withTcp.watcher.watch({ ...olderPeer, exitSocket: { machine: 'other', tcp: false } });
+    withTcp.watcher.watch(peerWithoutSupport);
+    withTcp.watcher.watch({ ...peerWithoutSupport, exitSocket: { machine: 'other', tcp: false } });
     withoutTcp.watcher.watch(peers.tcp);
     t.deepEqual([...withTcp.requests, ...withoutTcp.requests], []);
   },
@@ -272,7 +272,7 @@ test.serial('a client without a certificate cannot open a TCP exit socket', asyn
 });
 
 test.serial('if both ends allow TCP, it replaces a local socket that fails', async (t) => {
-  await using pair = await Pair.watch({ ...olderPeer, exitSocket: { machine: 'this', tcp: true } });
+  await using pair = await Pair.watch({ ...peerWithoutSupport, exitSocket: { machine: 'this', tcp: true } });
   const { name, secret } = await pair.nextRequest();
   const broken = connect(localAddress(name ?? '').path).on('error', () => {});
   broken.resume().write(secret);

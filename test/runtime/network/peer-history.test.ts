@@ -31,7 +31,7 @@ test('a store with a lower incarnation, a reused incarnation or a lower term is 
     t.is(seen().refuse(hello)?.reason, 'oldCopy');
 });
 
-test('a reconnect, the next incarnation, an earlier version and a new store are not old copies', (t) => {
+test('a reconnect, the next incarnation, a hello without a life and a new store are not old copies', (t) => {
   for (const hello of [helloOf(3, 5), helloOf(4, 7), helloOf(4), { ...helloOf(1, 0), store: 'new' }])
     t.is(seen().refuse(hello), null);
 });

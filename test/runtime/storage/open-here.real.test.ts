@@ -7,7 +7,6 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import test from 'ava';
-import { ClassicLevel } from 'classic-level';
 import { openDiskStore } from '../../../src/runtime/storage/disk-store.js';
 import { ownerOf } from '../../../src/runtime/storage/store.js';
 import { temporaryFolder } from '../../cluster/support.js';
@@ -99,12 +98,4 @@ test('a child that was spawned while the store was open can open it afterwards, 
   child.stdin.end();
   await once(child, 'exit');
   t.deepEqual(outcomes, ['storeLocked', 'opened', 'storeLocked', 'LEVEL_LOCKED']);
-});
-
-testRequiring('linux')('the lock of an earlier release in this process survives a second open', async (t) => {
-  await using folder = await temporaryFolder();
-  await using earlier = new ClassicLevel(folder.path);
-  await earlier.open();
-  await t.throwsAsync(openDiskStore(folder.path, owner), { code: 'storeLocked' });
-  t.is(await evaluate(lockingWithLevel(folder.path)), 'LEVEL_LOCKED');
 });

@@ -117,7 +117,7 @@ export class Snapshotter {
     parts.push(data);
     this.#received = offset + data.length < snapshot.bytes ? { parts, sum } : { parts: [], sum: 0 };
     if (offset + data.length < snapshot.bytes) return;
-    // A leader of an earlier release sends no checksum.
+    // The leader's snapshot has no checksum if it comes from a file that was stored without `sum`.
     if ((snapshot.sum ?? sum) === sum)
       return this.#save(
         (this.#saving ?? Promise.resolve()).then(() => this.#install({ ...snapshot, sum }, parts)),

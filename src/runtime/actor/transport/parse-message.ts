@@ -203,7 +203,9 @@ function isRange(field: unknown, length: number): boolean {
 }
 
 function isLongLinks(field: unknown): boolean {
-  return isRecord(field) && isWait(field['quorumMs']) && isWait(field['leewayMs']);
+  if (!isRecord(field)) return false;
+  const { quorumMs, leewayMs = 0 } = field;
+  return isWait(quorumMs) && isWait(leewayMs);
 }
 
 function isRoundTrips(field: unknown): boolean {

@@ -157,7 +157,7 @@ export function droppedBefore(message: FlatMessage): Drops | null {
 
 type Drops = Record<LaneName, number>;
 
-/** The optional field that reports drops. Earlier releases ignore it. */
+/** The optional field that reports drops. */
 interface Tally {
   readonly dropped?: Drops;
 }

@@ -42,7 +42,7 @@ const expectations = {
   isUnfit: 'true or false',
   delayMs: 'a duration in ms',
   probedMs: 'a time in ms',
-  longLinks: 'the durations `quorumMs` and `leewayMs`',
+  longLinks: 'the duration `quorumMs`, and optionally `leewayMs`',
   survey: 'a list of node ids',
   roundTrips: 'a list of pairs of a node id and a duration in ms',
   unapplied: 'a whole number',

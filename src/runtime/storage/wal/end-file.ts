@@ -34,7 +34,7 @@ export function writeEnd(file: number, { segment, salt, offset, isClosed }: Know
   writeAllAt(file, bytes, 0);
 }
 
-/** Reads the end file of the log in `folder`. Returns null if it is missing or damaged. */
+/** Reads the end file of the log in `folder`. Returns null if it is damaged, or missing as in a log of 0.2.0. */
 export function readEnd(folder: string): KnownEnd | null {
   let bytes: Buffer;
   try {

@@ -175,7 +175,7 @@ export class LogWriter {
       if (this.#state === 'ended') return;
       this.#recordEnd(true);
       fdatasyncSync(this.#endFile);
-      // This record protects the last write if the end file is lost, or the next release does not know that file.
+      // This record protects the last write if the end file is lost.
       if (this.#state === 'open') appendTo(this.#open, closedJson);
     } catch {
       // Every write is durable already. Without these records, the log looks as it does after a crash.

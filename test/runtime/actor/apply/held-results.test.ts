@@ -89,7 +89,7 @@ test('one reply carries a bounded amount of text', (t) => {
   t.is(packer.buffers.length, 90);
 });
 
-test('a result has the same checksum as bytes, text and digest, so earlier releases see no divergence', (t) => {
+test('a result has the same checksum as bytes, text and digest, so peers see no divergence', (t) => {
   const heartbeat = { type: 'appendEntries', entries: [], from: 'n1', to: asNodeId('n1'), incarnation: 1 };
   const checksumOf = (result: Parameters<Outcomes['note']>[1]): unknown => {
     const outcomes = new Outcomes();

@@ -144,7 +144,7 @@ test("the leader's snapshot is asked for again if it cannot be saved", async (t)
   t.deepEqual(await settle(1000), ['snapshotFailed', 'snapshotDiscarded']);
 });
 
-test('the snapshot of an earlier release is installed, and gets a checksum', async (t) => {
+test('a snapshot that was stored without a checksum is installed, and gets one', async (t) => {
   const { settle, receive } = snapshotterOf();
   receive(data, {});
   t.deepEqual(await settle(), ['restored', 'snapshotInstalled']);

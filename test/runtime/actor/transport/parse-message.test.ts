@@ -310,7 +310,7 @@ test('measurements of links are finite, and those that delay a campaign are with
     ...probes.map((probe) => [probe, 'probedMs', [...noTime, undefined]] as const),
     [surveying, 'longLinks', [null, []]],
     [surveying, 'longLinks.quorumMs', noWait],
-    [surveying, 'longLinks.leewayMs', noWait],
+    [surveying, 'longLinks.leewayMs', [...noTime, -1, maxDurationMs + 1]],
     [surveying, 'survey', [null, 'n3', [3]]],
     [appendReply(), 'roundTrips', [null, {}, ['n3', 1], [[3, 1]], ...noWait.map((ms) => [['n3', ms]])]],
   ] as const) {

@@ -41,7 +41,7 @@ export function history(length: number): StoreBatch[] {
 /**
  * Returns the files of a log with these writes, either after a crash or after a clean close. Most of the
  * preallocated zeros are cut off, so that a test can visit every byte. The end file is left out unless
- * `hasEndFile` is set, as in a log of an earlier release.
+ * `hasEndFile` is set, as in a log that was stored without that file.
  */
 export function filesAfter(
   t: ExecutionContext,
