@@ -8,6 +8,7 @@ const read = (path: string): string => readFileSync(new URL(`../../../${path}`, 
 const all = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].map(([, found = '']) => found);
 const boldFiguresOf = (text: string): string[] => all(text, /\*\*(\d[\d,.]*)[^*]*\*\*/gu);
+const versionsIn = (text: string): string[] => all(text, /(?:electorate|version) (\d+\.\d+\.\d+)/giu);
 const rowsOf = (text: string): string[] => all(text.replaceAll(/ +/gu, ' '), /^(\|.*\| \**\d.*)$/gmu);
 
 /** Returns the text up to the next heading, by the anchor of its own. */
@@ -23,7 +24,6 @@ const results = read('docs/results.md');
 const headlines = sectionsOf(readme).get('results') ?? '';
 
 test('the results, their chart and the README name the one version that was measured', (t) => {
-  const versionsIn = (text: string): string[] => all(text, /(?:electorate|version) (\d+\.\d+\.\d+)/giu);
   t.is(versionsIn(results).length, 1);
   for (const text of [headlines, read('docs/images/election-latency-by-load.svg')])
     t.deepEqual(versionsIn(text), versionsIn(results));

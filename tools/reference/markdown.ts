@@ -14,7 +14,7 @@ export function renderItem(
     .map((symbol) => linkTo({ symbol }));
   return paragraphs([
     `### ${item.name}`,
-    ...[{ ...item, fields: rows }, ...item.overloads].map(renderMember),
+    renderMember({ ...item, fields: rows }),
     command === undefined
       ? ''
       : `The flags are those of [\`electorate ${command}\`](cli.md#electorate-${command}).`,
@@ -28,9 +28,8 @@ export function renderItem(
           item.variants.map(({ name, doc }) => [code(name), inlineDoc(doc)]),
         ),
     links.length === 0 ? '' : `Related types: ${links.join(', ')}.`,
-    ...item.methods.flatMap((method, at) => [
-      // Overloads share a heading.
-      method.name === item.methods[at - 1]?.name ? '' : `#### ${code(`${item.name}.${method.name}`)}`,
+    ...item.methods.flatMap((method) => [
+      `#### ${code(`${item.name}.${method.name}`)}`,
       renderMember(method),
     ]),
   ]);

@@ -156,9 +156,7 @@ function linksOf(sections: readonly Section[]): Map<Item['symbol'], string> {
 function undocumentedIn(item: Item): string[] {
   // A variant that only names another type is described by that type.
   const variants = item.variants.filter(({ name }) => !/^[A-Z]/u.test(name));
-  const members = [...item.fields, ...item.overloads, ...item.methods, ...variants].filter(
-    ({ doc }) => doc.text === '',
-  );
+  const members = [...item.fields, ...item.methods, ...variants].filter(({ doc }) => doc.text === '');
   return [...(item.doc.text === '' ? [item.name] : []), ...members.map(({ name }) => `${item.name}.${name}`)];
 }
 

@@ -22,9 +22,6 @@ export interface Field {
 /** A top-level function, class, constant or type. */
 export interface Item extends Member {
   readonly symbol: ts.Symbol;
-  /** The signatures of a function after its first. */
-  readonly overloads: readonly Member[];
-  /** Each overload of a method is an entry of its own. */
   readonly methods: readonly Member[];
   readonly variants: readonly Member[];
   /** The types of this package that the item mentions. */
@@ -72,7 +69,7 @@ export class PublicApi {
   }
 
   describe(symbol: ts.Symbol): Item {
-    const [node, ...others] = symbol.declarations ?? [];
+    const [node] = symbol.declarations ?? [];
     if (node === undefined) throw new Error(`${symbol.name} has no declaration`);
     this.#references = new Set();
     const item = {
@@ -82,9 +79,6 @@ export class PublicApi {
       references: this.#references,
       signature: '',
       fields: [],
-      overloads: others
-        .filter((other) => ts.isFunctionDeclaration(other) && !this.#implementsOverloads(other))
-        .map((other) => this.#memberOf(other)),
       methods: [],
       variants: [],
     };
@@ -118,18 +112,13 @@ export class PublicApi {
     const inherited = type.getProperties().flatMap((property) => property.declarations ?? []);
     return [...new Set<ts.Declaration>([...node.members, ...inherited])]
       .filter((member) => ts.isFunctionLike(member) && !ts.isIndexSignatureDeclaration(member))
-      .filter((member) => isPublic(member) && !this.#implementsOverloads(member))
+      .filter((member) => isPublic(member))
       .map((member) => this.#memberOf(member));
   }
 
   #memberOf(node: ts.Declaration): Member {
     const name = ts.getNameOfDeclaration(node)?.getText() ?? 'constructor';
     return { name, signature: this.#signatureOf(node), doc: docOf(node), fields: [] };
-  }
-
-  /** Callers cannot use the signature of such a declaration. */
-  #implementsOverloads(node: ts.Declaration): boolean {
-    return ts.isFunctionLike(node) && this.#checker.isImplementationOfOverload(node) === true;
   }
 
   /** Returns no variants if the union is simple enough to print as it is written. */
