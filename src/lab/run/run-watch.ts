@@ -181,8 +181,8 @@ export class RunWatch {
     tally.blockedMs += strain.blockedMs;
     tally.allocatedMb += strain.allocatedMb;
     tally.dropped.set(incarnation, mailbox.droppedControl + mailbox.droppedData);
-    this.#onTime.push({ atMs: sharedNowMs(), forMs: strain.heartbeats.onTimeMs });
-    for (const gap of strain.heartbeats.late) this.#late.push(gap);
+    this.#onTime.push({ atMs: sharedNowMs(), forMs: strain.heartbeats?.onTimeMs ?? 0 });
+    for (const gap of strain.heartbeats?.late ?? []) this.#late.push(gap);
   }
 }
 

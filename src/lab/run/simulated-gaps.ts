@@ -43,7 +43,7 @@ export class SimulatedGaps {
       if (follower === undefined) continue;
       const { timeoutMs, options } = follower.node.state;
       const { heartbeatMs } = options;
-      const { late, onTimeMs } = follower.gaps.take().heartbeats;
+      const { late = [], onTimeMs = 0 } = follower.gaps.take().heartbeats ?? {};
       for (const gap of late) this.#record(Math.max(gap.gapMs, heartbeatMs) / gap.timeoutMs);
       for (follower.onTimeMs += onTimeMs; follower.onTimeMs >= heartbeatMs; follower.onTimeMs -= heartbeatMs)
         this.#record(heartbeatMs / timeoutMs);

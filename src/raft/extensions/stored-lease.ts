@@ -25,8 +25,8 @@ export function restartLeaseMs(state: RaftState): number {
   // In a `Cluster`, a broken lease costs only an election. With an adaptive timeout, waiting for the maximum
   // would cost more than it saves.
   if (!isReplica) return isAlone(state) ? 0 : options.electionTimeoutMs;
-  // Wait at least one election timeout: a store of version 0.1.0 records no lease, or one that is outdated because
-  // that version ran on it later. Without this wait, two leaders could work at once after an upgrade.
+  // Wait at least one election timeout: a store that an older release wrote last records no lease, or an outdated
+  // one. Without this wait, two leaders could work at once after an upgrade.
   return storedLease.writtenMs === 0 ? 0 : Math.max(storedLease.writtenMs ?? 0, options.electionTimeoutMs);
 }
 

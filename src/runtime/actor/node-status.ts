@@ -43,13 +43,13 @@ export interface NodeStatus {
   /**
    * How long the oldest committed entry has been waiting for the state machine, in ms, or 0 if none is waiting.
    */
-  readonly applyLagMs: number;
+  readonly applyLagMs?: number;
   /**
    * Whether the state machine is far behind, so that the node ranks last as a successor: it still replays the stored
    * log, or `applyLagMs` exceeds the election timeout, or the heartbeat interval while the node applies entries
    * that it has missed.
    */
-  readonly isBehind: boolean;
+  readonly isBehind?: boolean;
   /**
    * A number that changes whenever the state machine starts a call, whereas `appliedIndex` moves only after a whole
    * batch. Only its changes have a meaning. Absent without a state machine.
@@ -144,7 +144,7 @@ export interface Strain {
    */
   readonly heartbeatGaps: readonly number[];
   /** How punctual the leader's messages were, however many writes it replicated. */
-  readonly heartbeats: {
+  readonly heartbeats?: {
     /** The time in which the leader's messages were at most a heartbeat interval apart, in ms. */
     readonly onTimeMs: number;
     /** The longer gaps, in no particular order. Of more than 1023, only the longest are kept. */
