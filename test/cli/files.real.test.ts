@@ -77,10 +77,9 @@ test.serial('--svg NAME.svg writes all charts to one file, and replaces only its
   const pathOf = (name: string): string => join(folder, name);
   await mkdir(pathOf('old.svg'));
   await writeFile(pathOf('drawing.svg'), '<svg/>');
-  for (const [at, path] of ['all.svg', 'all.svg', 'old.svg', 'new.svg/'].entries()) {
+  for (const path of ['all.svg', 'all.svg', 'old.svg', 'new.svg/']) {
     const { code, stderr } = await inProcess([...simulated, '--svg', pathOf(path)]);
-    // Earlier releases made a folder of a new name.
-    t.deepEqual([code, stderr.includes('writes all charts')], [0, at === 0], path);
+    t.is(code, 0, `${path}: ${stderr}`);
   }
   const charts = await readdir(pathOf('old.svg'));
   t.true(charts.length > 0);

@@ -65,6 +65,7 @@ test('regression: the time in which an adaptive timeout learns its load on threa
   } as const;
   const older = cellOf(options, [electionOf(140)], [runOf({ durationMs: 60_000 })]);
   t.is(falseElectionsOf(older).observedMs, 60_000);
+  t.true(learningMs(older.cell) > 0);
   t.is(falseElectionsOf({ ...older, pauseMethod: 'corrected' }).observedMs, 60_000 - learningMs(older.cell));
 });
 

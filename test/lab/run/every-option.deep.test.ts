@@ -1,6 +1,6 @@
 /**
  * Tries every option with every fault, engine, placement and kind of case. Each combination is honored or
- * warned of, or else refused as in every release.
+ * warned of, or else refused.
  * `every-option.long.test.ts` checks the effects on real threads and processes.
  */
 import test from 'ava';

@@ -5,7 +5,7 @@ import { PeerHistory } from '../../../src/runtime/network/peer-history.js';
 import { asLogIndex, asNodeId, asTerm } from '../../../src/raft/brands.js';
 import { deliveryOf } from './support.js';
 
-/** @param term omit it for a hello from cc8e636, which has no term */
+/** @param term omit it for a hello without a life */
 function helloOf(incarnation: number, term?: number, name = `life ${incarnation}`): Hello {
   return {
     group: 'g',

@@ -60,7 +60,7 @@ test('cgroup v2: enabling cpu in a cgroup with processes succeeds, and makes its
   t.is(machine.folders.read(join(session, 'cgroup.type')), 'domain threaded\n');
   machine.folders.make(join(session, 'child'));
   t.throws(() => machine.spawn(join(session, 'child')), { code: 'EOPNOTSUPP' });
-  // An earlier release left sessions in this state.
+  // Another program may have left the session in this state.
   t.is(parentFor('freezer', machine.own, machine.folders), slice);
   t.is(parentFor('cpu', machine.own, machine.folders), slice);
 });
