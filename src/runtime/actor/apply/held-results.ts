@@ -50,7 +50,7 @@ export class HeldResults {
   }
 }
 
-export function bufferOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
+function bufferOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, length);
 }
 
