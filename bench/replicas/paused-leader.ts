@@ -1,25 +1,39 @@
 /**
- * Checks the timeout that `stress` names for a pause against real replicas. It suspends the leading process of three idle
- * replicas, and counts how often that ends its job. The same pause also meets timeouts of which it is 0.7 and 0.85.
+ * Checks the timeout that `stress` names for a pause against real replicas. It suspends the leading process of three
+ * replicas, and counts how often that ends its job: idle and with writes, with TLS and without. The named timeout allows
+ * for a leader that resumes 50 ms late, so a job that ends after a longer delay is listed, but blamed on the machine.
  *
- *   node dist/bench/replicas/paused-leader.js [PAUSE_MS] [SUSPENSIONS]
+ *   node dist/bench/replicas/paused-leader.js [--suspensions N] [PAUSE_MS...]
  */
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
 import { sharedNowMs } from '../../src/base/time/clock.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
-import { checkTarget, printHeader, size } from '../support/harness.js';
+import { checkTarget, isSmoke, printHeader, size } from '../support/harness.js';
 import { sendReport, serveCalls } from '../support/replica-child.js';
 import { ReplicaGroup, type JobReport } from '../support/replica-group.js';
 import { ForkedReplica } from '../support/replica-process.js';
 
 const ids = ['n1', 'n2', 'n3'];
+const allowedDelayMs = 50;
 
-if (process.argv[2] === 'replica') await serve(JSON.parse(process.argv[3] ?? ''));
+interface Calls {
+  /** Returns the number of this replica's writes that have committed. */
+  written(): number;
+}
+
+interface Case {
+  readonly pauseMs: number;
+  readonly hasWrites: boolean;
+  readonly hasTls: boolean;
+}
+
+if (process.argv[2] === 'replica') await serve(JSON.parse(process.argv[3] ?? ''), process.argv[4] === 'true');
 else await measure();
 
 /** Runs one replica in a child process. */
-async function serve(options: ReplicaOptions): Promise<void> {
+async function serve(options: ReplicaOptions, hasWrites: boolean): Promise<void> {
   const { Replica } = await import('../../src/replica/replica.js');
   const replica = await Replica.start(options);
   const leading = replica.lead(async ({ signal }) => {
@@ -28,51 +42,95 @@ async function serve(options: ReplicaOptions): Promise<void> {
     sendReport<JobReport>({ type: 'ended', atMs: sharedNowMs() });
   });
   await replica.waitForLeader();
-  serveCalls({});
-  await leading;
+  let written = 0;
+  serveCalls({ written: () => written } satisfies Calls);
+  if (!hasWrites) return await leading;
+  for (; ; written += 1) {
+    await replica.propose(written);
+    await setTimeout(100);
+  }
 }
 
 async function measure(): Promise<void> {
-  const { resolveClusterOptions } = await import('../../src/base/options/cluster-options.js');
-  const { withTimeoutFor } = await import('../../src/lab/result/margin.js');
-  const numbers = process.argv.slice(2).map(Number).filter(Number.isInteger);
-  const [pauseMs = 400, suspensions = size(50, 1)] = numbers;
-  const namedMs = Number(withTimeoutFor(pauseMs, resolveClusterOptions())?.electionTimeoutMs);
+  const { values, positionals } = parseArgs({
+    options: { smoke: { type: 'boolean' }, suspensions: { type: 'string' } },
+    allowPositionals: true,
+  });
+  const suspensions = Number(values.suspensions ?? size(25, 1));
+  const usualMs = isSmoke ? [400] : [400, 1_000, 2_000, 6_000];
+  const pausesMs = positionals.length > 0 ? positionals.map(Number) : usualMs;
   printHeader(
-    `Jobs of three idle replicas that ${suspensions} suspensions of the leader for ${pauseMs} ms end`,
+    `Jobs of three replicas that ${suspensions} suspensions of the leader end, at the named timeout`,
   );
-  const timeoutsMs = [namedMs, Math.round(pauseMs / 0.7), Math.round(pauseMs / 0.85)];
-  const counts = await Promise.all(timeoutsMs.map((ms) => countEndedJobs(ms, pauseMs, suspensions)));
-  for (const [at, timeoutMs] of timeoutsMs.entries())
-    console.log(
-      `timeout ${timeoutMs} ms, of which the pause is ${(pauseMs / timeoutMs).toFixed(2)}: ${counts[at]}`,
-    );
-  checkTarget(`ended jobs at the named timeout of ${namedMs} ms`, Number(counts[0]), '≤', 0, '');
+  let ended = 0;
+  const measureInTurn = async (turnsMs: readonly number[]): Promise<void> => {
+    for (const pauseMs of turnsMs) {
+      const cases = [false, true].flatMap((hasWrites) =>
+        [false, true].map((hasTls) => ({ pauseMs, hasWrites, hasTls })),
+      );
+      for (const count of await Promise.all(cases.map((each) => countEndedJobs(each, suspensions))))
+        ended += count;
+    }
+  };
+  // The last pause takes as long as all others together.
+  await Promise.all([measureInTurn(pausesMs.slice(0, -1)), measureInTurn(pausesMs.slice(-1))]);
+  checkTarget('ended jobs whose leader resumed in time', ended, '≤', 0, '');
 }
 
-async function countEndedJobs(
-  electionTimeoutMs: number,
-  pauseMs: number,
-  suspensions: number,
-): Promise<number> {
-  await using group = await ReplicaGroup.start<object>(ids, (options) => {
-    return new ForkedReplica(import.meta.url, ['replica', JSON.stringify({ ...options, electionTimeoutMs })]);
-  });
+/** Prints the result of a case. Returns the number of jobs that ended although their leader resumed in time. */
+async function countEndedJobs(measured: Case, suspensions: number): Promise<number> {
+  const { resolveClusterOptions } = await import('../../src/base/options/cluster-options.js');
+  const { withTimeoutFor } = await import('../../src/lab/result/margin.js');
+  const { pauseMs, hasWrites, hasTls } = measured;
+  const named = withTimeoutFor(pauseMs, resolveClusterOptions());
+  if (named === null) throw new Error(`No timeout outlasts a pause of ${pauseMs} ms`);
+  await using group = await startGroup(measured, named.electionTimeoutMs);
   await group.firstJob();
   // The replicas warm up a second after their start.
   await setTimeout(size(5000, 0));
-  let hasEnded = false;
-  for (const id of ids) group.process(id).onReport(({ type }) => (hasEnded ||= type === 'ended'));
-  let count = 0;
+  const jobs = { ended: 0, isRunning: true };
+  for (const id of ids)
+    group.process(id).onReport(({ type }) => {
+      jobs.isRunning = type === 'leads';
+      if (type === 'ended') jobs.ended += 1;
+    });
+  /** For each job that ended, how late its leader resumed. */
+  const delaysMs: number[] = [];
   for (let suspension = 0; suspension < suspensions; suspension += 1) {
-    hasEnded = false;
+    if (!jobs.isRunning) await group.nextJob();
+    const endedBefore = jobs.ended;
     const leader = group.process(group.leader);
+    const dueMs = sharedNowMs() + pauseMs;
     leader.signal('SIGSTOP');
     await setTimeout(pauseMs);
     leader.signal('SIGCONT');
+    await leader.call('written');
+    const delayMs = Math.round(sharedNowMs() - dueMs);
     // The next suspension begins at another point between two heartbeats.
-    await setTimeout(electionTimeoutMs * (2 + ((suspension * 0.618) % 1)));
-    if (hasEnded) count += 1;
+    await setTimeout(1_000 + named.heartbeatMs * ((suspension * 0.618) % 1));
+    if (jobs.ended > endedBefore) delaysMs.push(delayMs);
   }
-  return count;
+  const written = await Promise.all(ids.map((id) => group.process(id).call('written')));
+  const load = hasWrites ? `${written.reduce((sum, count) => sum + count)} writes` : 'idle';
+  const delays = delaysMs.length > 0 ? `, resumed ${delaysMs.join(', ')} ms late` : '';
+  console.log(
+    `pause ${pauseMs} ms, timeout ${named.electionTimeoutMs} ms, ${hasTls ? 'TLS' : 'no TLS'}, ${load}: ${delaysMs.length}${delays}`,
+  );
+  return delaysMs.filter((delayMs) => delayMs <= allowedDelayMs).length;
+}
+
+async function startGroup(
+  { hasWrites, hasTls }: Case,
+  electionTimeoutMs: number,
+): Promise<ReplicaGroup<Calls>> {
+  const { makeAuthority, makeCredentials } = await import('../../src/runtime/network/tls/certificates.js');
+  const authority = await makeAuthority('bench', 1);
+  const credentials = await Promise.all(
+    ids.map((id) => makeCredentials(authority, { group: 'bench', id, days: 1 })),
+  );
+  return await ReplicaGroup.start<Calls>(ids, (options) => {
+    const tls = hasTls ? credentials[ids.indexOf(options.id)] : null;
+    const json = JSON.stringify({ ...options, electionTimeoutMs, tls });
+    return new ForkedReplica(import.meta.url, ['replica', json, String(hasWrites)]);
+  });
 }

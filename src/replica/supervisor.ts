@@ -54,6 +54,7 @@ import { noWork, whileBlocked } from './health/work-status.js';
 import { manifest } from '../base/version.js';
 import { SharedLease } from '../runtime/lease/shared-lease.js';
 import { waits } from '../base/text/waits.js';
+import { longestTimeout } from '../raft/options.js';
 
 /** How long a peer may take for its health report, in ms. It waits up to a second for its own node. */
 const healthTimeoutMs = 3_000;
@@ -360,8 +361,9 @@ export class ReplicaSupervisor {
     const { options, store } = this.#init;
     const { id, group, members, credentials } = options;
     const address = members[id] ?? '';
+    const timeoutMs = longestTimeout(options.node);
     return new Network(
-      { group, id, address, store, credentials, addresses: members, history, exitSocket },
+      { group, id, address, store, timeoutMs, credentials, addresses: members, history, exitSocket },
       beforeAllEntries(founding),
       {
         onMet: (remote) => this.#meet(remote),
@@ -409,8 +411,9 @@ export class ReplicaSupervisor {
   }
 
   #createPeerFailures(): PeerFailures {
-    const { group, credentials } = this.#init.options;
+    const { group, credentials, node } = this.#init.options;
     return new PeerFailures({
+      heartbeatMs: node.heartbeatMs,
       peers: () => this.#network.links,
       healthOf: (peer, at) =>
         fetchPeerInfo({ id: peer, group, address: at }, credentials, {

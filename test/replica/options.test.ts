@@ -30,6 +30,12 @@ test('valid options are accepted, and node options get their defaults', (t) => {
   t.is(hostPatienceMs, 10_000);
 });
 
+test('by default, a service may be blocked for as long as the election timeout tolerates a pause', (t) => {
+  const patienceWith = (more: object): number => resolveReplicaOptions({ ...good, ...more }).hostPatienceMs;
+  t.is(patienceWith({ electionTimeoutMs: 25_000 }), 25_000);
+  t.is(patienceWith({ electionTimeoutMs: 25_000, hostPatienceMs: 300 }), 300);
+});
+
 test('each invalid option is named in its error', (t) => {
   for (const [option, options] of [
     ['id', { id: 'd' }],

@@ -117,6 +117,7 @@ export class Peer {
             listener.onRefused(refusal, isByPeer);
           },
         },
+        self().timeoutMs,
       );
     this.#connections = { control: open('control'), bulk: open('bulk') };
   }

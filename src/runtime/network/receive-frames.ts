@@ -7,7 +7,8 @@ import { watchLiveness, type Keepalive } from './liveness.js';
 import { ReadLimiter } from './read-limiter.js';
 
 interface Listener<F> {
-  readonly pings: PingTimes;
+  /** Returns the times that currently apply. */
+  readonly pings: () => PingTimes;
   /** Handles a frame. Throws if it is malformed, which closes only this connection. */
   onFrame(frame: F): void;
   /** Called after a malformed frame has closed the connection. */

@@ -44,7 +44,7 @@ test.serial(
     const configuration = { voters: [a, b], oldVoters: [a], learners: [] };
     const self = { group: 'g', id: b, address, store: 'of b', credentials: null };
     const other = new Network(
-      self,
+      { ...self, timeoutMs: 500 },
       { position: { term, index: asLogIndex(100) }, configuration },
       {
         onMet: ignore,

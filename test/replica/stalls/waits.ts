@@ -157,7 +157,7 @@ export const waits: Readonly<Record<string, Wait>> = {
     run: () =>
       new Promise((resolve) => {
         const socket = { terminate: () => resolve('terminated'), once: ignore };
-        watchLiveness(socket, { bytesRead: 0, bytesWritten: 0 }, { ping: ignore }, peerPings);
+        watchLiveness(socket, { bytesRead: 0, bytesWritten: 0 }, { ping: ignore }, () => peerPings);
       }),
   },
   'a host': {

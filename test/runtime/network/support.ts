@@ -32,7 +32,7 @@ export class End {
     this.#port = port;
     const tell = (): void => this.#waiting.forEach((check) => check());
     const init = { id: asNodeId(id), group: 'g', address: `127.0.0.1:${port}`, store: id, credentials: null };
-    this.network = new Network({ ...init, ...more }, members, {
+    this.network = new Network({ ...init, timeoutMs: 500, ...more }, members, {
       onMet: (remote) => {
         this.remotes.set(remote.id, remote);
         tell();
