@@ -99,6 +99,9 @@ export function restoreEnvironment({ nodeOptions }: Application): void {
  * ends the thread with that error, whatever `--unhandled-rejections` says.
  */
 export function runThread(main: () => Promise<void>): void {
+  // `process.report.getReport()` makes each thread look up the names of its sockets, which would block our heartbeats.
+  // The setting belongs to this thread, so the application's own part of the report stays complete.
+  if ('excludeNetwork' in process.report) process.report.excludeNetwork = true;
   main().catch((error: unknown) =>
     process.nextTick(() => {
       throw error;
