@@ -6,7 +6,8 @@ import { replace } from '../support/replace.js';
 
 for (const line of [
   'simulate --seeds 1 --seed 1 --threads 1 --profile replicas --nodes 1',
-  'simulate --replay 1 --profile replicas --nodes 1',
+  // The history of this seed adds no member.
+  'simulate --replay 4 --profile replicas --nodes 1',
   'explore --states 1 --nodes 1 --terms 1 --log-length 1 --in-flight 1 --crashes 1',
 ]) {
   test.serial(`a count of one has a singular noun: ${line}`, async (t) => {

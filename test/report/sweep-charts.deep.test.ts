@@ -62,9 +62,9 @@ for (const [kind, measured, subtitle] of [
   [
     'a benchmark',
     kinds.bench,
-    /electorate 1\.0\.0, measured in real time\. Fault: the leader crashes; 6 elections\. Setup: 5 nodes, election timeout 150 ms.* 2 × Engine/u,
+    /electorate \d+\.\d+\.\d+, measured in real time\. Fault: the leader crashes; 6 elections\. Setup: 5 nodes, election timeout 150 ms.* 2 × Engine/u,
   ],
-  ['a simulation', kinds.simulation, /electorate 1\.0\.0, simulated\. /u],
+  ['a simulation', kinds.simulation, /electorate \d+\.\d+\.\d+, simulated\. /u],
   ['a system', kinds.systemBench, /service 1, measured from outside.* requested election timeout \d+ ms/u],
   [
     'a stress test',
