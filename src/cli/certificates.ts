@@ -14,6 +14,7 @@ import { refuseOption, resolveOptions } from '../base/options/option-table.js';
 import { resolveMembers } from '../base/options/members.js';
 import { certificateStatus } from '../replica/renewal.js';
 import type { CommandSpec } from './command.js';
+import { ignoreFiles } from './ignore-files.js';
 
 const table = {
   out: { type: 'path', default: '.', flag: '--out <folder>', about: 'output folder' },
@@ -39,7 +40,8 @@ export const certificates: CommandSpec = {
     'Writes a certificate and a private key for each named replica, and ca.pem, the certificate ' +
     "authority (CA) that signed them. Copy each machine's own two files and ca.pem to it. Keep " +
     'ca-key.pem secret: anyone who has it can join the group. An existing CA in the output folder is ' +
-    'reused, so replicas can be added later.',
+    "reused, so replicas can be added later. The keys are added to that folder's .gitignore, and to its " +
+    '.npmignore if it has one.',
   examples: ['certificates --out ./tls --group billing a b c', 'certificates --out ./tls --group billing d'],
   options: table,
   run: async ([given], replicas) => {
@@ -74,7 +76,8 @@ export const certificates: CommandSpec = {
     } catch (error) {
       refuseOption('out', out, `to be a writable folder (${messageOf(error)})`);
     }
-    writeAll([...texts].map(([name, text]) => [fileOf(name), text]));
+    const keys = ['ca', ...voters].map((name) => `${name}-key.pem`);
+    writeAll(out, texts, keys);
     for (const id of voters) process.stdout.write(`${id}: ${fileOf(id)}, ${fileOf(`${id}-key`)}\n`);
     process.stdout.write(
       `CA certificate, for every machine: ${fileOf('ca')}. Keep ${fileOf('ca-key')} secret\n`,
@@ -107,15 +110,17 @@ function readAuthority(out: string, certFile: string, keyFile: string): Authorit
 }
 
 /**
- * Creates all of the files or none. The writes are synchronous so that a signal handler cannot run when only
+ * Creates all of the files or none, and hides the keys from git and npm. The writes are synchronous so that a signal handler cannot run when only
  * some exist.
  *
+ * @param texts The content of each file, by its name without `.pem`.
  * @throws {ElectorateError} `resultUnwritable` if a file cannot be written.
  */
-function writeAll(files: readonly (readonly [path: string, text: string])[]): void {
+function writeAll(out: string, texts: ReadonlyMap<string, string>, keys: readonly string[]): void {
   const made: string[] = [];
   try {
-    for (const [path, text] of files) {
+    for (const [name, text] of texts) {
+      const path = join(out, `${name}.pem`);
       const file = openSync(path, 'wx', text.includes('PRIVATE KEY') ? 0o600 : 0o644);
       made.push(path);
       try {
@@ -125,6 +130,7 @@ function writeAll(files: readonly (readonly [path: string, text: string])[]): vo
         closeSync(file);
       }
     }
+    ignoreFiles(out, keys);
   } catch (error) {
     for (const path of made) rmSync(path, { force: true });
     throw new ElectorateError('resultUnwritable', `No certificate was written: ${messageOf(error)}`, {

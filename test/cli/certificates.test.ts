@@ -1,5 +1,5 @@
 /** `electorate certificates` writes all files that were asked for, or none. */
-import { readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
 import { certificates } from '../../src/cli/certificates.js';
@@ -35,8 +35,8 @@ test.serial('replicas are added to a directory, and one CA signs them all', asyn
   const before = await contentsOf(out);
   await make(out, 'c');
   const after = await contentsOf(out);
-  t.like(after, before);
-  t.is(Object.keys(after).length, 8);
+  t.like(after, { ...before, '.gitignore': '/ca-key.pem\n/a-key.pem\n/b-key.pem\n/c-key.pem\n' });
+  t.is(Object.keys(after).length, 9);
   const all = ['a', 'b', 'c'].map((id) => readCertificate(join(out, `${id}.pem`)));
   t.is(new Set(all.map(({ ca }) => ca)).size, 1);
 });
@@ -109,4 +109,11 @@ testRequiring('posix').serial('a write that fails midway leaves no file behind',
   await symlink('nowhere', join(folder.path, 'b.pem'));
   await t.throwsAsync(refused(folder.path, 'a', 'b'), { code: 'resultUnwritable', message: /b\.pem/u });
   t.deepEqual(await readdir(folder.path), ['b.pem']);
+});
+
+testRequiring('posix').serial('no key is left behind if it cannot be hidden from git', async (t) => {
+  await using folder = await temporaryFolder();
+  await mkdir(join(folder.path, '.gitignore'));
+  await t.throwsAsync(refused(folder.path, 'a'), { code: 'resultUnwritable' });
+  t.deepEqual(await readdir(folder.path), ['.gitignore']);
 });
