@@ -3,8 +3,8 @@
  * An HTTP key-value store with three replicas. Run `node examples/key-value.js` after
  * `npm install && npm run build`. Every replica accepts reads and writes, and reads are linearizable:
  *
- *     curl -X PUT -d red localhost:8000/color
- *     curl localhost:8002/color
+ *     curl -X PUT -d red 127.0.0.1:8000/color
+ *     curl 127.0.0.1:8002/color
  *
  * `node examples/key-value.js a` starts only replica `a`.
  */
@@ -53,5 +53,5 @@ if (id === undefined) {
     } catch (/** @type {any} */ error) {
       response.writeHead(503).end(`${error.message}\n`);
     }
-  }).listen(port, () => console.log(`${id} is listening on http://localhost:${port}`));
+  }).listen(port, '127.0.0.1', () => console.log(`${id} is listening on http://127.0.0.1:${port}`));
 }

@@ -68,13 +68,13 @@ test.serial('a value written to one replica of the store is read from another', 
         cwd: root,
       });
       t.teardown(() => child.kill());
-      await child.prints(`${id} is listening on http://localhost:${8000 + at}`);
+      await child.prints(`${id} is listening on http://127.0.0.1:${8000 + at}`);
       return child;
     }),
   );
-  t.is((await fetch('http://localhost:8000/color', { method: 'PUT', body: 'red' })).status, 200);
-  t.is(await (await fetch('http://localhost:8002/color')).text(), 'red\n');
-  t.is((await fetch('http://localhost:8001/size')).status, 404);
+  t.is((await fetch('http://127.0.0.1:8000/color', { method: 'PUT', body: 'red' })).status, 200);
+  t.is(await (await fetch('http://127.0.0.1:8002/color')).text(), 'red\n');
+  t.is((await fetch('http://127.0.0.1:8001/size')).status, 404);
   for (const child of children) child.signal('SIGTERM');
   await Promise.all(children.map((child) => child.ends()));
 });

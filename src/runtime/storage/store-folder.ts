@@ -1,5 +1,6 @@
 /** The files that the folder of a store may contain. */
-import { readdirSync } from 'node:fs';
+import { chmodSync, readdirSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { isSystemFile } from '../../base/files/system-files.js';
 import { openFailure } from './open-failure.js';
 import { draftFolderName, makeStoreFolder } from './wal/create-log.js';
@@ -10,7 +11,7 @@ export const levelFile: RegExp = /^(?:CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d+|\d+
 const otherFiles = new Set([logFolderName, draftFolderName, 'snapshot', 'snapshot.new']);
 
 /**
- * Creates the folder of a store if it is missing, and lists it without the files that the system has left there.
+ * Creates the folder of a store if it is missing, makes it private, and lists it without the files that the system has left there.
  *
  * @throws {ElectorateError} `storeForeign` if it contains another file. File system errors are passed on.
  */
@@ -18,10 +19,30 @@ export function openStoreFolder(path: string): string[] {
   makeStoreFolder(path);
   const names = readdirSync(path).filter((name) => !isSystemFile(name));
   const foreign = names.find((name) => !levelFile.test(name) && !otherFiles.has(name));
-  if (foreign === undefined) return names;
+  if (foreign === undefined) {
+    makePrivate(path);
+    return names;
+  }
   throw openFailure(
     'storeForeign',
     path,
     `\`${foreign}\` is not a file of an electorate store. Move it out of that folder, or choose another \`dataDir\``,
   );
+}
+
+/**
+ * Closes a store to other users, because the data folder above it may be a volume that all of them can enter. If one
+ * user owns both, the store admits the group that this user has admitted to the data folder, as for backups.
+ */
+function makePrivate(path: string): void {
+  const store = statSync(path);
+  const dataDir = statSync(dirname(path));
+  const isGroupAdmitted = dataDir.uid === store.uid && (dataDir.mode & 0o007) === 0;
+  const mode = (store.mode & 0o7700) | (isGroupAdmitted ? dataDir.mode & 0o070 : 0);
+  if (mode === (store.mode & 0o7777)) return;
+  try {
+    chmodSync(path, mode);
+  } catch {
+    // Only the owner may change the mode, and some file systems have none. The store still works as it is.
+  }
 }
