@@ -14,6 +14,8 @@ interface Destinations {
   readonly svg: string | null;
   readonly report: string | null;
   readonly force: boolean;
+  /** Whether only its owner may read the HTML report. */
+  readonly isPrivate?: boolean;
   /** Saves the result itself, and returns its path. */
   readonly saveJson?: (() => Promise<string>) | null;
 }
@@ -26,12 +28,12 @@ interface Destinations {
  */
 export async function presentResult(
   result: Result,
-  { csv, svg, report: html, force, saveJson }: Destinations,
+  { csv, svg, report: html, force, isPrivate, saveJson }: Destinations,
   limits: readonly Limit[],
   screen: NodeJS.WriteStream,
   signal?: AbortSignal,
 ): Promise<void> {
-  const outputs = new ResultOutputs(result, { csv, svg, html }, force, signal);
+  const outputs = new ResultOutputs(result, { csv, svg, html }, force, { signal, isPrivate });
   await outputs.writeData(saveJson ?? null);
   const verdict = judgeResult(result, limits);
   // Without limits, the report says all that there is to say.

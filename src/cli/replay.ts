@@ -1,9 +1,12 @@
 /** `electorate replay`: opens a recording in a browser, or exports its last election as an animated SVG. */
+import { randomUUID } from 'node:crypto';
+import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { refuseOption, resolveOptions } from '../base/options/option-table.js';
 import { animateElection } from '../report/live/animation.js';
-import { ClusterTimeline } from '../report/live/browser/timeline.js';
+import { ClusterTimeline, type TimelineEvent } from '../report/live/browser/timeline.js';
+import { livePage, serializeEvents } from '../report/live/page.js';
 import { readRecording } from '../report/live/recording.js';
 import type { CommandSpec } from './command.js';
 import { openBrowser } from '../report/live/open-browser.js';
@@ -24,9 +27,9 @@ const replayTable = {
 export const replay: CommandSpec = {
   usage: 'replay <recording>',
   description:
-    'Opens a recording made with `up --record` in a browser, where it can be played at any speed, and ' +
-    'prints its event log. A recording is a self-contained HTML file, so anyone with a browser can ' +
-    'view it.',
+    'Prints the event log of a recording made with `up --record`. In a terminal, it also opens the ' +
+    "recording in a browser, where it can be played at any speed. It uses this version's player, and " +
+    'runs no script of the file.',
   examples: ['up --record cluster.html', 'replay cluster.html', 'replay cluster.html --picture election.svg'],
   options: replayTable,
   run: async ([given], [file = '']) => {
@@ -49,8 +52,16 @@ export const replay: CommandSpec = {
     const heading = (['failure', 'origin'] as const).flatMap(
       (field) => events.find((event) => event[field] !== undefined)?.[field] ?? [],
     );
-    const address = pathToFileURL(resolve(file)).href;
-    process.stdout.write(`${[...heading, ...lines, '', `Open the recording: ${address}`].join('\n')}\n`);
-    openBrowser(address);
+    process.stdout.write(`${[...heading, ...lines].join('\n')}\n`);
+    if (process.stdout.isTTY) await openInPlayer(events);
   },
 };
+
+/** Opens a private page with our own player and the validated events. The user's file may contain any script. */
+async function openInPlayer(events: readonly TimelineEvent[]): Promise<void> {
+  const path = resolve(tmpdir(), `electorate-replay-${randomUUID().slice(0, 8)}.html`);
+  await writePage(path, `${await livePage()}\n${serializeEvents(events)}</script>`, { isPrivate: true });
+  const address = pathToFileURL(path).href;
+  process.stdout.write(`\nOpen the recording: ${address}\n`);
+  openBrowser(address);
+}

@@ -42,12 +42,14 @@ export async function runAndReport(
   measure: (run: ExperimentRun) => Promise<Result>,
 ): Promise<void> {
   const [flags] = combinations;
+  // Results that nobody has asked for go to the temporary folder, which other users share.
+  const isPrivate = typeof flags.json !== 'string' && typeof flags.report !== 'string';
   const {
     json,
     report: file,
     svg,
     csv,
-  } = resolveOutputs(withTempFiles(name, flags), `"experiment":"${name}"`);
+  } = resolveOutputs(isPrivate ? withTempFiles(name, flags) : flags, `"experiment":"${name}"`);
   const { limits, warnings } = parseLimits((flags['failAbove'] ?? []) as string[], name, combinations);
   for (const warning of warnings) process.stderr.write(stderrLine(`warning: ${warning}`));
   if (flags['page'] === true && combinations.some(({ engine }) => engine === 'simulation'))
@@ -74,7 +76,7 @@ export async function runAndReport(
       process.stderr.write(stderrLine('Stopping. Press Ctrl-C again to exit at once, without a report.'));
     });
   await using page = flags['page'] === true ? await showExperiment() : null;
-  const resultFile = json === null ? null : new ResultFile(json, signal);
+  const resultFile = json === null ? null : new ResultFile(json, { signal, isPrivate });
   const present = (result: Result): Promise<void> =>
     presentResult(
       result,
@@ -83,6 +85,7 @@ export async function runAndReport(
         svg,
         report: file,
         force: flags.force === true,
+        isPrivate,
         saveJson: resultFile && (() => resultFile.save(result)),
       },
       limits,
@@ -154,9 +157,8 @@ function listOf(combinations: readonly Options[]): string {
   return `${names.join('; ')}${combinations.length > names.length ? `; ${combinations.length - names.length} more` : ''}`;
 }
 
-/** Defaults the JSON and HTML outputs to new files in the temporary folder if the user named neither. */
+/** Sets the JSON and HTML outputs to new files in the temporary folder. */
 function withTempFiles(name: string, flags: OutputFlags): OutputFlags {
-  if (typeof flags.json === 'string' || typeof flags.report === 'string') return flags;
   const stamp = new Date().toISOString().slice(0, 19).replaceAll(':', '-');
   const folder = tmpdir();
   try {

@@ -1,5 +1,5 @@
 /** Runs commands in this process: which files they write or replace, and what they say if they cannot. */
-import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
 import { writePage } from '../../src/report/output/files.js';
@@ -24,6 +24,27 @@ test.serial(
     const { stdout, left } = await inProcess(simulated);
     t.deepEqual(left.map((name) => name.replace(/^.*\./u, '')).toSorted(), ['html', 'json']);
     for (const name of left) t.true(stdout.includes(name));
+  },
+);
+
+testRequiring('posix').serial(
+  'results that nobody asked for are private, and named ones follow the umask',
+  async (t) => {
+    const folder = await folderOf(t);
+    const umask = process.umask(0o022);
+    t.teardown(() => void process.umask(umask));
+    await inProcess([...simulated, '--csv', join(folder, 'named.csv')], { env: { TMPDIR: folder } });
+    await inProcess([
+      ...simulated,
+      '--json',
+      join(folder, 'named.json'),
+      '--report',
+      join(folder, 'named.html'),
+    ]);
+    const names = await readdir(folder);
+    t.is(names.length, 5);
+    for (const name of names)
+      t.is((await stat(join(folder, name))).mode & 0o777, name.startsWith('named') ? 0o644 : 0o600, name);
   },
 );
 

@@ -1,9 +1,12 @@
 /** Runs `up` and `replay` in this process, without a terminal. */
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { checkOutput } from '../../src/report/output/files.js';
+import { readRecording } from '../../src/report/live/recording.js';
+import { replace } from '../support/replace.js';
+import { testRequiring } from '../support/requirements.js';
 import { inProcess } from './in-process.js';
 import { brisk, folderOf } from './support.js';
 
@@ -35,7 +38,7 @@ test.serial('up records a cluster until it is stopped, and replay plays the reco
   const replayed = await inProcess(['replay', file]);
   t.is(replayed.code, 0, replayed.stderr);
   t.regex(replayed.stdout, /^ +\d+\.\d{3} {2}n\d is elected in term \d+/mu);
-  t.true(replayed.stdout.trimEnd().endsWith('/cluster.html'));
+  t.deepEqual(replayed.left, [], 'without a terminal, it only prints');
   // A new recording may overwrite the file.
   t.notThrows(() => checkOutput('record', file, false));
 });
@@ -69,6 +72,31 @@ test.serial(
     await t.throwsAsync(readFile(picture), { code: 'ENOENT' });
   },
 );
+
+testRequiring('posix').serial(
+  "replay opens a foreign page's data in a private copy of our own player",
+  async (t) => {
+    const folder = await folderOf(t);
+    const file = join(folder, 'foreign.html');
+    await writeFile(file, `<script>foreignCode()</script>${await readFile(recording, 'utf8')}`);
+    t.teardown(replace(process.stdout, { isTTY: true }));
+    // The PATH has no opener, so no window opens.
+    const { stdout } = await inProcess(['replay', file], { env: { TMPDIR: folder, PATH: folder } });
+    const opened = fileURLToPath(/^Open the recording: (.*)/mu.exec(stdout)?.[1] ?? '');
+    t.false((await readFile(opened, 'utf8')).includes('foreignCode'));
+    t.is((await stat(opened)).mode & 0o777, 0o600);
+    t.deepEqual(await readRecording(opened), await readRecording(recording));
+  },
+);
+
+test.serial("replay refuses a recording with a script in an election's explanation", async (t) => {
+  const file = join(await folderOf(t), 'foreign.html');
+  const text = await readFile(recording, 'utf8');
+  await writeFile(file, text.replace('"body":"', '"body":"\\u003cimg src=x onerror=foreignCode()>'));
+  const refused = await inProcess(['replay', file]);
+  t.is(refused.code, 2);
+  t.regex(refused.stderr, /`moments\[\d+\]\.election\.body`/u);
+});
 
 for (const [flags, rules] of [
   ['--nodes 1 --store memory --speed 10', '{ exitNotice: false }'],

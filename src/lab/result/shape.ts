@@ -17,7 +17,8 @@ import { isRecord } from '../../base/guards.js';
  */
 export type Shape<T> = (value: unknown) => T;
 
-class ShapeError extends Error {
+/** Thrown by a shape. Its message completes "Expected FIELD to be …". */
+export class ShapeError extends Error {
   /** The path to the invalid field, such as `.cells[0].name`. */
   at = '';
 }

@@ -14,25 +14,17 @@ const openers: Partial<Record<NodeJS.Platform, readonly [command: string, ...arg
 /** The path of the HTML file that redirects the browser to the live page, or null if there is none. */
 let redirectFile: string | null = null;
 
-/** Opens the URL, unless stdout is not a terminal or there is no display. Callers print the URL as well. */
+/** Opens a page that this program has made, unless stdout is not a terminal or there is no display. Callers print the URL as well. */
 export function openBrowser(address: string): void {
   const [command, ...args] = openers[process.platform] ?? [];
   const hasScreen = process.platform !== 'linux' || process.env['DISPLAY'] || process.env['WAYLAND_DISPLAY'];
   if (command === undefined || !process.stdout.isTTY || !hasScreen) return;
-  const shown = address.startsWith('file:') ? pageAt(address) : writeRedirectFile(address);
+  const shown = address.startsWith('file:') ? address : writeRedirectFile(address);
   if (shown === null) return;
-  const opened = spawn(command, [...args, shown], { stdio: 'ignore', detached: true });
+  // On Windows, `cmd` would run the text after an `&` as another command.
+  const opened = spawn(command, [...args, shown.replaceAll('&', '%26')], { stdio: 'ignore', detached: true });
   opened.on('error', removeRedirectFile);
   opened.unref();
-}
-
-/**
- * Returns a file URL that is safe to open, or null if it is not HTML. The OS picks the program by file
- * extension, and would execute a script.
- */
-function pageAt(address: string): string | null {
-  // On Windows, `cmd` would run the text after an `&` as another command.
-  return /\.html?$/iu.test(address) ? address.replaceAll('&', '%26') : null;
 }
 
 /** Deletes the redirect file. The server calls this when a browser requests the page. */

@@ -4,7 +4,6 @@ import { messageOf } from '../../base/errors.js';
 import { maxRecordingBytes } from '../../base/limits.js';
 import {
   boolean,
-  multiline,
   listOf,
   maybe,
   number,
@@ -19,6 +18,7 @@ import {
   type Shape,
 } from '../../lab/result/shape.js';
 import { isReplicationEvent, type TimelineEvent, type NodeView } from './browser/timeline.js';
+import { inertMarkup } from './inert-markup.js';
 import { serializeEvents } from './page.js';
 import { signature } from '../render/signature.js';
 import type { EventFeed } from './feed.js';
@@ -145,7 +145,7 @@ const event: Shape<Omit<TimelineEvent, 'picture'>> = object<Omit<TimelineEvent, 
   script: maybe(string),
   origin: maybe(string),
   failure: maybe(string),
-  election: maybe(object({ lostMs: number, readyMs: number, title: string, body: multiline })),
+  election: maybe(object({ lostMs: number, readyMs: number, title: string, body: inertMarkup })),
 });
 
 const recording = object({ moments: listOf(event) });

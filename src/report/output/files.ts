@@ -15,6 +15,14 @@ import { isWritableDescriptor, writeStream } from './stream-output.js';
 /** Absolute output paths by option, or null for an output that is not written. `-` stands for stdout. */
 export type Paths<Option extends string> = Readonly<Record<Option, string | null>>;
 
+/** How a document is written. */
+export interface WriteOptions {
+  /** Ends the wait for the reader of a named pipe. */
+  readonly signal?: AbortSignal | undefined;
+  /** Whether only its owner may read a new file. Otherwise the umask decides. */
+  readonly isPrivate?: boolean | undefined;
+}
+
 /**
  * Makes the output paths absolute.
  *
@@ -67,17 +75,16 @@ export function checkOutput(option: string, path: string, force: boolean, kind =
  * Writes a document. A file is written synchronously, so that a signal cannot leave it half written.
  *
  * @param pieces Returns the text. It is called again if a file turns out not to be replaceable.
- * @param signal Ends the wait for the reader of a named pipe.
  * @throws {ElectorateError} `resultUnwritable` if the write fails. A replaceable file is then unchanged.
  */
 export async function writeDocument(
   file: string,
   pieces: () => Iterable<string>,
-  signal?: AbortSignal,
+  { signal, isPrivate = false }: WriteOptions = {},
 ): Promise<void> {
   try {
     const destination = destinationOf(file);
-    if (destination.type === 'file') writeFile(destination.path, pieces);
+    if (destination.type === 'file') writeFile(destination.path, pieces, isPrivate ? 0o600 : 0o666);
     else await writeStream(destination, pieces(), signal);
   } catch (error) {
     throw unwritable(file, error);
@@ -90,15 +97,15 @@ export async function writeDocument(
  */
 const notReplaceable = new Set(['EACCES', 'EPERM', 'EROFS', 'EBUSY', 'ENAMETOOLONG']);
 
-function writeFile(path: string, pieces: () => Iterable<string>): void {
+function writeFile(path: string, pieces: () => Iterable<string>, newMode: number): void {
   const stats = statOf(path);
   try {
     // A new file would not be seen through the other hard links.
-    if ((stats?.nlink ?? 1) <= 1) return putFile(path, pieces(), { mode: stats?.mode ?? 0o666 });
+    if ((stats?.nlink ?? 1) <= 1) return putFile(path, pieces(), { mode: stats?.mode ?? newMode });
   } catch (error) {
     if (!notReplaceable.has(String((error as NodeJS.ErrnoException).code))) throw error;
   }
-  const file = openSync(path, 'w');
+  const file = openSync(path, 'w', newMode);
   try {
     for (const piece of pieces()) writeFileSync(file, piece);
   } finally {
@@ -118,7 +125,7 @@ export async function writeResult(
   signal?: AbortSignal,
 ): Promise<string> {
   const target = result.complete ? file : partialPathOf(file);
-  await writeDocument(target, () => [`${JSON.stringify(result)}\n`], signal);
+  await writeDocument(target, () => [`${JSON.stringify(result)}\n`], { signal });
   return target;
 }
 
@@ -127,8 +134,8 @@ export async function writeResult(
  *
  * @throws {ElectorateError} `resultUnwritable` if the write fails.
  */
-export async function writePage(file: string, page: string, signal?: AbortSignal): Promise<void> {
-  await writeDocument(file, () => [`${page.trimEnd()}\n${signature}\n`], signal);
+export async function writePage(file: string, page: string, options?: WriteOptions): Promise<void> {
+  await writeDocument(file, () => [`${page.trimEnd()}\n${signature}\n`], options);
 }
 
 /**

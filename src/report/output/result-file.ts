@@ -5,7 +5,7 @@ import type { Result } from '../../lab/result/result.js';
 import { isMeasured } from '../setup/conditions.js';
 import { isFile } from './destination.js';
 import { holdsCompleteResult, partialPathOf } from './earlier-output.js';
-import { writeDocument } from './files.js';
+import { writeDocument, type WriteOptions } from './files.js';
 
 const minIntervalMs = 1000;
 /** Saving pauses the experiment, so it may take at most this share of the time. */
@@ -13,7 +13,7 @@ const maxTimeShare = 0.05;
 
 export class ResultFile {
   readonly #path: string;
-  readonly #signal: AbortSignal;
+  readonly #options: WriteOptions;
   /** Where the partial result is saved, or null if none has been. */
   #partialPath: string | null = null;
   readonly #startedMs: number = performance.now();
@@ -21,9 +21,9 @@ export class ResultFile {
   /** How long the experiment must run to make up for the last save. */
   #amortizedAfterMs = 0;
 
-  constructor(path: string, signal: AbortSignal) {
+  constructor(path: string, options: WriteOptions) {
     this.#path = path;
-    this.#signal = signal;
+    this.#options = options;
   }
 
   /**
@@ -62,7 +62,7 @@ export class ResultFile {
     // Another run with the same path may have finished since this one began to write there.
     if (this.#partialPath !== null && holdsCompleteResult(this.#partialPath)) this.#partialPath = null;
     const path = result.complete ? this.#path : (this.#partialPath ?? partialPathOf(this.#path));
-    await writeDocument(path, () => textOf(result), this.#signal);
+    await writeDocument(path, () => textOf(result), this.#options);
     if (!result.complete) this.#partialPath = path;
     else if (this.#partialPath !== null && this.#partialPath !== path) removePath(this.#partialPath);
     return path;

@@ -7,7 +7,15 @@ import { csvOf } from '../render/csv.js';
 import { renderPage } from '../render/page.js';
 import { hasPictures, renderPictures, renderSheet } from '../render/pictures.js';
 import { besideEarlierOutput, checkReplaceable } from './earlier-output.js';
-import { checkOutput, isPictureFile, writeDocument, writePage, writePictures, type Paths } from './files.js';
+import {
+  checkOutput,
+  isPictureFile,
+  writeDocument,
+  writePage,
+  writePictures,
+  type Paths,
+  type WriteOptions,
+} from './files.js';
 
 type Format = 'csv' | 'svg' | 'html';
 
@@ -16,16 +24,16 @@ export class ResultOutputs {
   readonly #result: Result;
   readonly #paths: Record<Format, string | null>;
   readonly #force: boolean;
-  readonly #signal: AbortSignal | undefined;
+  readonly #options: WriteOptions;
   readonly #written: string[] = [];
   readonly #failures: ElectorateError[] = [];
 
-  /** @param signal Ends the wait for the reader of a named pipe. */
-  constructor(result: Result, paths: Paths<Format>, force: boolean, signal: AbortSignal | undefined) {
+  /** @param options `isPrivate` applies to the HTML page, because the user has named every other output. */
+  constructor(result: Result, paths: Paths<Format>, force: boolean, options: WriteOptions) {
     this.#result = result;
     this.#paths = { ...paths };
     this.#force = force;
-    this.#signal = signal;
+    this.#options = options;
   }
 
   /** One line for each output so far, such as `CSV: /tmp/a.csv`. Stdout has none. */
@@ -53,7 +61,9 @@ export class ResultOutputs {
    */
   async writeData(saveJson: (() => Promise<string>) | null): Promise<void> {
     if (saveJson !== null) await this.#attempt('JSON result', saveJson);
-    await this.#write('CSV', 'csv', (path) => writeDocument(path, () => csvOf(this.#result), this.#signal));
+    await this.#write('CSV', 'csv', (path) =>
+      writeDocument(path, () => csvOf(this.#result), { signal: this.#options.signal }),
+    );
   }
 
   /**
@@ -64,7 +74,7 @@ export class ResultOutputs {
     const { svg } = this.#paths;
     if (svg !== null) await this.#attempt('SVG charts', () => this.#writeCharts(svg, report));
     await this.#write('HTML report', 'html', async (path) =>
-      writePage(path, await renderPage({ ...report, blocks: [...verdict, ...report.blocks] }), this.#signal),
+      writePage(path, await renderPage({ ...report, blocks: [...verdict, ...report.blocks] }), this.#options),
     );
   }
 
@@ -85,7 +95,7 @@ export class ResultOutputs {
     const names = [...(pictures?.keys() ?? [])];
     const path = this.#targetOf(given, names);
     if (!this.#force) for (const name of names) checkReplaceable('svg', join(path, `${name}.svg`));
-    if (pictures === null) await writePage(path, await renderSheet(report), this.#signal);
+    if (pictures === null) await writePage(path, await renderSheet(report), { signal: this.#options.signal });
     else await writePictures(path, pictures);
     return hasPictures(report) ? path : 'none, because the report has no chart';
   }

@@ -35,9 +35,9 @@ export async function writeScriptReport(
   const signal = AbortSignal.timeout(maxPipeWaitMs);
   const saveJson = (path: string): Promise<string> => {
     checkOutput('json', path, force, `"experiment":${JSON.stringify(given.experiment)}`);
-    return new ResultFile(path, signal).save(inFileOrder(given));
+    return new ResultFile(path, { signal }).save(inFileOrder(given));
   };
-  const outputs = new ResultOutputs(result, paths, force, signal);
+  const outputs = new ResultOutputs(result, paths, force, { signal });
   outputs.dropRefused();
   await outputs.writeData(paths.json === null ? null : saveJson.bind(null, paths.json));
   const report = reportOf(result);

@@ -11,7 +11,7 @@ const resultNamed = (version: string, complete: boolean): Result =>
 
 test('a partial result never overwrites the result of another run, and a run removes only its own', async (t) => {
   await using folder = await temporaryFolder();
-  const open = (): ResultFile => new ResultFile(join(folder.path, 'a.json'), new AbortController().signal);
+  const open = (): ResultFile => new ResultFile(join(folder.path, 'a.json'), {});
   const held = (): Record<string, string> =>
     Object.fromEntries(
       readdirSync(folder.path).map((name) => [
@@ -50,7 +50,7 @@ for (const { runMs, savedAtMs } of [
     let nowMs = 0;
     performance.now = () => nowMs;
     t.teardown(() => void Reflect.deleteProperty(performance, 'now'));
-    const file = new ResultFile(join(folder.path, 'a.json'), new AbortController().signal);
+    const file = new ResultFile(join(folder.path, 'a.json'), {});
     const saves: number[] = [];
     const soFar = (): Result => {
       saves.push(nowMs);

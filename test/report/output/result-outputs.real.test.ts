@@ -26,7 +26,7 @@ test('regression: the line about the charts says if there are none', async (t) =
   const folder = await folderOf(t);
   const empty = resultWith(failed(kinds.systemBench));
   for (const svg of [join(folder, 'charts'), join(folder, 'charts.svg')]) {
-    const outputs = new ResultOutputs(empty, { svg, csv: null, html: null }, false, undefined);
+    const outputs = new ResultOutputs(empty, { svg, csv: null, html: null }, false, {});
     await outputs.writePages(reportOf(empty));
     t.deepEqual(outputs.written, ['SVG charts: none, because the report has no chart']);
   }
