@@ -1,10 +1,11 @@
 /** Three replica processes of one build, each in a cgroup with a CPU limit, for `replicas/cpu-limit.ts`. */
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import type { Watchdog } from '../../src/cluster/watchdog.js';
 import { holdInCgroup, type HeldGroup } from '../../src/lab/contention/cgroup/hold-in-cgroup.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { Loopback } from '../../src/lab/systems/loopback.js';
+import { connectOnward } from './connect-onward.js';
 import type { Calls } from './cpu-limit-service.js';
 import { libraryOf } from './harness.js';
 import { ReplicaGroup } from './replica-group.js';
@@ -79,9 +80,10 @@ function delayingProxy(address: string, port: number, delayMs: number): Server {
     from.on('data', (data) => setTimeout(() => to.write(data), delayMs));
     from.on('close', () => setTimeout(() => to.destroy(), delayMs));
   };
-  return createServer((caller) => {
-    const replica = connect(port, '127.0.0.1');
-    forward(caller, replica);
-    forward(replica, caller);
-  }).listen(Number(address.split(':')[1]), '127.0.0.1');
+  return createServer((caller) =>
+    connectOnward(caller, port, (replica) => {
+      forward(caller, replica);
+      forward(replica, caller);
+    }),
+  ).listen(Number(address.split(':')[1]), '127.0.0.1');
 }

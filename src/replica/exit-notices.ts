@@ -24,8 +24,6 @@ interface ExitNoticesDeps {
   readonly keyring: Keyring | null;
   readonly events: EventPort;
   isOldCopy(): boolean;
-  /** Returns the addresses that an operator has given a member. */
-  listedAt(member: string): (string | undefined)[];
   /** Called when the incarnation with this hello has provably exited. */
   onExit(peer: Hello): void;
 }
@@ -71,7 +69,7 @@ export class ExitNotices {
       address,
       group: options.group,
       credentials: keyring.current,
-      listedAt: this.#deps.listedAt(watcher),
+      listedAt: keyring.addressesOf(watcher),
     };
     events.post({ type: 'openExitSocket', order: { kind: 'tcp', watcher, secret, ...target } });
   }

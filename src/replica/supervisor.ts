@@ -110,8 +110,8 @@ export class ReplicaSupervisor {
   constructor(init: ReplicaInit, events: EventPort, waited: WaitOutcome) {
     this.#events = events;
     this.#waited = waited;
-    this.#keyring =
-      init.options.credentials && new Keyring(init.options.credentials, (member) => this.#listedAt(member));
+    const { credentials, members, id } = init.options;
+    this.#keyring = credentials && new Keyring(credentials, (member) => this.#listedAt(member), members[id]);
     const options = { ...init.options, credentials: this.#keyring };
     this.#init = { ...init, options };
     const record = recordReplica(options.dataDir, {});
@@ -143,7 +143,6 @@ export class ReplicaSupervisor {
       network: this.#network,
       keyring: this.#keyring,
       isOldCopy: () => this.#oldCopy.isRefused,
-      listedAt: (member) => this.#listedAt(member),
       onExit: (peer) => this.#node.peerExited(peer.id, peer.incarnation, history.termOf(peer), peer.store),
     });
     this.#peerFailures = this.#createPeerFailures();

@@ -16,6 +16,40 @@ export const network: MutantsByFile = {
       'false',
     ],
   ],
+  'runtime/network/secret/challenge.ts': [
+    ['secret: a client needs no proof', 'proven.has(socket)', 'socket !== null'],
+    [
+      'secret: a client may send any proof',
+      "!matches(next.toString('latin1', 0, proofLength), proofs.client)",
+      'false',
+    ],
+    ['secret: a server may send any proof', 'matches(proof, proofs.server)', 'true'],
+    ['secret: a proof can be reflected', "sign('client')", "sign('server')"],
+    ['secret: a proof can be relayed', 'connection.join(', 'connection.slice(0, 2).join('],
+    ['secret: a proof can be replayed', "randomBytes(16).toString('hex')", "'0'.repeat(32)"],
+    [
+      'secret: a refusal without a proof keeps its reason',
+      'return untrusted(parseRefusal(',
+      "return parseRefusal(reply.slice(reply.indexOf('{'))) ?? untrusted(parseRefusal(",
+    ],
+  ],
+  'runtime/network/secret/secret-file.ts': [
+    ['secret: others may read its file', 'statSync(path), 0o077', 'statSync(path), 0'],
+    ['secret: others may write to its folder', 'lstatSync(folder), 0o022', 'lstatSync(folder), 0'],
+    ['secret: its folder may be a link', 'lstatSync(folder)', 'statSync(folder)'],
+    ['secret: it may be empty', '{64}', '*'],
+  ],
+  'runtime/network/tls/keyring.ts': [
+    [
+      'by host: a certificate by id accepts hosts too',
+      'this.acceptsHosts ? this.#listedAt(id) : []',
+      'this.#listedAt(id)',
+    ],
+    ['by host: an added host always counts', '() => [address], ownAddress', '() => [address]'],
+  ],
+  'runtime/network/peer-server.ts': [
+    ['by host: any certificate of the CA gets the introduction', 'if (mayBeMember)', 'if (true)'],
+  ],
   'runtime/network/exit-socket/watcher.ts': [
     ['exit socket: any close is an exit', '() => conclude(false)', '() => conclude(true)'],
     [

@@ -1,6 +1,7 @@
 /** TCP proxies in front of replicas that delay or throttle traffic in both directions, and keep its order. */
 import { once } from 'node:events';
-import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { connectOnward } from '../../bench/support/connect-onward.js';
 import { freePorts } from '../runtime/network/support.js';
 import type { Place } from './processes.js';
 
@@ -37,10 +38,12 @@ export class SlowLinks implements AsyncDisposable {
     for (const [at, id] of ids.entries()) {
       const port = ports[at] ?? 0;
       const door = createServer((caller) => {
-        const replica = connect(port, '127.0.0.1');
-        sockets.add(caller).add(replica);
-        forward(caller, replica, slowness);
-        forward(replica, caller, slowness);
+        sockets.add(caller);
+        connectOnward(caller, port, (replica) => {
+          sockets.add(replica);
+          forward(caller, replica, slowness);
+          forward(replica, caller, slowness);
+        });
       });
       doors.push(door);
       await once(door.listen(0, '127.0.0.1'), 'listening');

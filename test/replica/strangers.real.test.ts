@@ -1,9 +1,8 @@
 /** Tests a replica against a process that sends arbitrary frames or introductions. */
-import { createServer } from 'node:http';
 import test from 'ava';
 import { asyncProperty, assert, constantFrom, tuple } from 'fast-check';
 import { fetchPeerInfo } from '../../src/runtime/network/peer-info.js';
-import { listen } from '../../src/runtime/network/server.js';
+import { listen, makeServer } from '../../src/runtime/network/server.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { decideFounding, readIntroduction, type Introduction } from '../../src/replica/joining/founding.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
@@ -113,7 +112,7 @@ const laterOne = (added: unknown): object =>
 
 test('any reply from a member leads to a storable decision or to waiting for that member', async (t) => {
   let reply = '';
-  const server = createServer((_, response) => response.end(reply));
+  const server = makeServer('secret', () => {}).on('request', (_, response) => response.end(reply));
   const address = `127.0.0.1:${await listen(server, { host: '127.0.0.1', port: 0 }, 'listen')}`;
   const id = asNodeId('b');
   await assert(

@@ -6,13 +6,14 @@ import { readBody } from './body.js';
 import { parseUntrustedJson } from './frames.js';
 import { readRefusal } from './peer-connection.js';
 import { lookup } from './addresses/lookup.js';
+import { secretOptions } from './secret/challenge.js';
 import type { Credentials } from './tls/credentials.js';
 import { threadTicker } from '../../base/time/ticker.js';
 import { clientOptions } from './tls/tls.js';
 
 /**
  * Fetches the JSON at `path`, by default the process's introduction. Rejects if the process is unreachable or
- * has the wrong certificate. If `id` is null, any member of the group is accepted.
+ * has the wrong certificate or secret. If `id` is null, any member of the group is accepted.
  */
 export async function fetchPeerInfo(
   { id, group, address }: { readonly id: string | null; readonly group: string; readonly address: string },
@@ -21,14 +22,14 @@ export async function fetchPeerInfo(
 ): Promise<unknown> {
   const timeout = new AbortController();
   using _ = { [Symbol.dispose]: threadTicker.after(timeoutMs, () => timeout.abort()) };
-  const options = { lookup, agent: false as const, signal: timeout.signal };
+  const options = { lookup, signal: timeout.signal };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const request =
       credentials === null
-        ? get(`http://${address}${path}`, options, resolve)
+        ? get(`http://${address}${path}`, { ...options, ...secretOptions(timeout.signal) }, resolve)
         : getOverTls(
             `https://${address}${path}`,
-            { ...options, ...clientOptions(credentials, group, id) },
+            { ...options, agent: false, ...clientOptions(credentials, group, id) },
             resolve,
           );
     request.on('error', reject);

@@ -16,6 +16,7 @@ import { PeerConnection } from './peer-connection.js';
 import { lookup } from './addresses/lookup.js';
 import { AddressSearch } from './addresses/address-search.js';
 import type { Refusal } from './refusal.js';
+import { secretOptions } from './secret/challenge.js';
 import type { Credentials } from './tls/credentials.js';
 import { clientOptions } from './tls/tls.js';
 
@@ -80,7 +81,7 @@ export class Peer {
     const scheme = credentials === null ? 'ws' : 'wss';
     const open = (name: ConnectionName): PeerConnection =>
       new PeerConnection(
-        (options) =>
+        (options, closed) =>
           new WebSocket(`${scheme}://${this.#addressFor(name)}/${name}`, protocol, {
             ...options,
             headers: { [helloHeader]: writeHello(self()) },
@@ -90,7 +91,7 @@ export class Peer {
             // Use a zero mask. Masking only protects caching proxies, and takes half the time of sending
             // and receiving.
             generateMask: (mask) => mask.fill(0),
-            ...(credentials === null ? {} : clientOptions(credentials, self().group, id)),
+            ...(credentials === null ? secretOptions(closed) : clientOptions(credentials, self().group, id)),
           }),
         {
           validate: listener.validate,

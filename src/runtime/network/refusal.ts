@@ -1,4 +1,7 @@
 /** The reasons for refusing a peer's connection. Each message includes the remedy. */
+import type { Duplex } from 'node:stream';
+import { isRecord } from '../../base/guards.js';
+import { plainText } from '../../base/text/plain-text.js';
 import type { Configuration } from '../../raft/configuration.js';
 import { isOlder, type ConfigurationInForce } from '../../raft/log.js';
 import { whichGroup } from '../../base/text/folder-advice.js';
@@ -7,7 +10,8 @@ import type { Hello } from './hello.js';
 export interface Refusal {
   readonly reason:
     /**
-     * The certificate is missing, expired or signed by an unknown CA, or the request comes from a web page.
+     * The certificate is missing, expired or signed by an unknown CA, the peer does not know the user's secret, or
+     * the request comes from a web page.
      */
     | 'untrusted'
     /** The certificate belongs to another node or group. */
@@ -28,11 +32,46 @@ export interface Refusal {
   readonly detail: string;
 }
 
+/** A connection attempt failed because this process does not trust the server. */
+export class RefusedError extends Error {
+  readonly refusal: Refusal;
+
+  constructor(refusal: Refusal) {
+    super(refusal.detail);
+    this.refusal = refusal;
+  }
+}
+
+/** Sends a refusal as an HTTP response, and then destroys the socket, so that the client cannot hold it open. */
+export function writeRefusal(socket: Duplex, refusal: Refusal): void {
+  const body = JSON.stringify(refusal);
+  const fields = ['content-type: application/json', `content-length: ${Buffer.byteLength(body)}`];
+  const response = ['HTTP/1.1 403 Forbidden', ...fields, 'connection: close', '', body].join('\r\n');
+  socket.end(response, () => socket.destroy());
+}
+
+/** Parses the body of a response. Returns null if it is not a refusal. */
+export function parseRefusal(body: string): Refusal | null {
+  try {
+    const value: unknown = JSON.parse(body);
+    if (!isRecord(value) || typeof value['reason'] !== 'string' || typeof value['detail'] !== 'string')
+      return null;
+    // A newer version may send a reason that this one does not know.
+    return { reason: value['reason'] as Refusal['reason'], detail: plainText(value['detail']) };
+  } catch {
+    return null;
+  }
+}
+
 /** The node id (CN) and group (O) in a certificate. */
 export interface CertifiedName {
   readonly id: string;
   readonly group: string;
 }
+
+/** Explains why a certificate for the right host may be refused. */
+export const byHostRule =
+  'A replica accepts a certificate by its host only if its own certificate covers its own host';
 
 /** Describes a certificate by its names. Issuers such as cert-manager leave both empty by default. */
 export function describeCertificate({ id, group }: CertifiedName): string {
@@ -57,7 +96,7 @@ export function wildcardHint(altNames: string | undefined): string {
  * Checks a peer's hello against the certificate, the group and the membership. Returns null if the peer is
  * accepted.
  *
- * @param certified Null without TLS, in which case only local processes can connect.
+ * @param certified Null without TLS, in which case the peer has proved that it knows the user's secret.
  */
 export function refuse(
   hello: Hello,
@@ -69,7 +108,7 @@ export function refuse(
   if (certified !== null && (certified.id !== id || certified.group !== group)) {
     return {
       reason: 'otherName',
-      detail: `${id} of group ${group} presented ${describeCertificate(certified)}: give ${id} its own (\`electorate certificates\`), or list it in the peer's \`members\` under a host name in that certificate`,
+      detail: `${id} of group ${group} presented ${describeCertificate(certified)}: give ${id} its own (\`electorate certificates\`), or list it in the peer's \`members\` under a host name in that certificate. ${byHostRule}`,
     };
   }
   if (group !== self.group) {

@@ -6,13 +6,15 @@ import { createServer, type IncomingMessage, type Server, type ServerOptions } f
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo, Server as NetServer, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { TLSSocket } from 'node:tls';
 import { formatAddress, type Address } from '../../base/options/address.js';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { introductionMs, maxPendingHandshakes } from '../../base/limits.js';
 import type { Credentials } from './tls/credentials.js';
 import { currentOf } from './tls/keyring.js';
-import type { Refusal } from './refusal.js';
-import { serverOptions, isUntrusted, remedyFor } from './tls/tls.js';
+import { writeRefusal, type CertifiedName, type Refusal } from './refusal.js';
+import { acceptWithSecret, refuseUnproven } from './secret/challenge.js';
+import { certifiedName, serverOptions, isUntrusted, remedyFor } from './tls/tls.js';
 
 /** The first byte of a TLS handshake. */
 const tlsHandshake = 0x16;
@@ -39,14 +41,15 @@ const tlsRequired: Refusal = {
  * `timeoutMs`. If more than {@link maxPendingHandshakes} are waiting, it closes the oldest, so that a
  * flood of idle connections cannot lock out peers.
  *
- * @param credentials Null disables TLS.
+ * @param access How clients identify themselves to {@link authenticate}: with TLS and these credentials, or with the
+ * user's secret. Null is for a server that anyone may use.
  * @param onRefused Called for each connection that is closed without a valid request.
  * @param onUpgrade Takes over upgrade requests, and must close their sockets. Without it, they are handled as
  * ordinary requests.
  * @param timeoutMs How long a connection may take to send its request.
  */
 export function makeServer(
-  credentials: Credentials | null,
+  access: Credentials | 'secret' | null,
   onRefused: (refusal: Refusal) => void,
   onUpgrade: ((request: IncomingMessage, socket: Duplex, head: Buffer) => void) | null = null,
   timeoutMs: number = introductionMs,
@@ -56,8 +59,7 @@ export function makeServer(
     requestTimeout: timeoutMs,
     connectionsCheckingInterval: timeoutMs / 5,
   };
-  const server =
-    credentials === null ? createServer(timeouts) : makeTlsServer(credentials, timeouts, onRefused);
+  const server = makeBareServer(access, timeouts, onRefused);
   const idleSockets = new Map<string, Socket>();
   const markActive = ({ socket }: IncomingMessage): void => void idleSockets.delete(portOf(socket));
   server.on('connection', (socket: Socket) => {
@@ -74,6 +76,12 @@ export function makeServer(
       detail: `More than ${maxPendingHandshakes} connections have sent no request: closed the oldest`,
     });
   });
+  // Node.js does not know the connections that are still in their handshake.
+  const closeKnown = server.closeAllConnections.bind(server);
+  server.closeAllConnections = () => {
+    for (const socket of idleSockets.values()) socket.destroy();
+    closeKnown();
+  };
   server.on('request', markActive);
   if (onUpgrade !== null) {
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
@@ -92,7 +100,7 @@ export function makeServer(
     (error: Error & { readonly code?: string; readonly rawPacket?: Buffer }, socket) => {
       const isTls = error.rawPacket?.[0] === tlsHandshake;
       // Any plain-text response shows a TLS client that this server has no TLS.
-      if (isTls) endWith(socket, 'HTTP/1.1 400 Bad Request\r\nconnection: close\r\n\r\n');
+      if (isTls) socket.end('HTTP/1.1 400 Bad Request\r\nconnection: close\r\n\r\n', () => socket.destroy());
       else socket.destroy();
       // Report only HTTP errors. The rest are failed handshakes and broken connections.
       if (!/^(?:HPE|ERR_HTTP)_/u.test(error.code ?? '')) return;
@@ -122,67 +130,87 @@ function refuseHandshake(error: Error & { readonly code?: string }): Refusal | n
     : { reason: 'malformed', detail: `A TLS handshake failed (${code}): clients must use TLS 1.3` };
 }
 
-/** Creates a TLS server that uses the current certificate for each new connection. */
-function makeTlsServer(
-  credentials: Credentials,
-  options: ServerOptions & { readonly requestTimeout: number },
+type Timeouts = ServerOptions & { readonly requestTimeout: number };
+
+function makeBareServer(
+  access: Credentials | 'secret' | null,
+  timeouts: Timeouts,
   onRefused: (refusal: Refusal) => void,
 ): Server {
-  let current = currentOf(credentials);
-  const server = createTlsServer({
-    ...options,
-    ...serverOptions(current),
-    handshakeTimeout: options.requestTimeout,
-  });
-  // The server's own listener starts the TLS handshake. Pass it only the connections that begin with one.
-  const startTls = server.listeners('connection');
-  return server.removeAllListeners('connection').on('connection', (socket: Socket) =>
-    awaitTls(socket, options.requestTimeout, onRefused, () => {
-      if (current !== currentOf(credentials)) {
-        current = currentOf(credentials);
-        server.setSecureContext(serverOptions(current));
-      }
-      for (const start of startTls) start.call(server, socket);
+  if (access === null) return createServer(timeouts);
+  if (access !== 'secret') return makeTlsServer(access, timeouts, onRefused);
+  return screenConnections(createServer(timeouts), timeouts, onRefused, (socket, first, pass) =>
+    acceptWithSecret(socket, first, onRefused, (rest) => {
+      pass(rest);
+      socket.resume();
     }),
   );
 }
 
 /**
- * Peeks at the first byte of a connection, and sends a readable refusal to a client without TLS. OpenSSL
- * would just close the connection, which the client could not distinguish from a network reset.
+ * Creates a TLS server that uses the current certificate for each new connection. It sends a readable refusal to a
+ * client without TLS. OpenSSL would just close the connection, which the client could not distinguish from a network
+ * reset.
  */
-function awaitTls(
-  socket: Socket,
-  timeoutMs: number,
+function makeTlsServer(
+  credentials: Credentials,
+  timeouts: Timeouts,
   onRefused: (refusal: Refusal) => void,
-  onTls: () => void,
-): void {
-  const timer = setTimeout(() => {
-    socket.destroy();
-    onRefused({ reason: 'malformed', detail: 'A connection sent nothing and timed out: check the network' });
-  }, timeoutMs);
-  // An unhandled socket error would crash the process.
-  socket.on('error', () => {});
-  socket.once('close', () => clearTimeout(timer));
-  socket.once('data', (first: Buffer) => {
-    clearTimeout(timer);
-    if (first[0] === tlsHandshake) {
-      socket.pause().unshift(first);
-      return onTls();
+): Server {
+  let current = currentOf(credentials);
+  const server = createTlsServer({
+    ...timeouts,
+    ...serverOptions(current),
+    handshakeTimeout: timeouts.requestTimeout,
+  });
+  return screenConnections(server, timeouts, onRefused, (socket, first, pass) => {
+    if (first[0] !== tlsHandshake) {
+      onRefused({
+        reason: 'untrusted',
+        detail: 'A client connected without TLS: give all processes certificates, or none',
+      });
+      return writeRefusal(socket, tlsRequired);
     }
-    onRefused({
-      reason: 'untrusted',
-      detail: 'A client connected without TLS: give all processes certificates, or none',
-    });
-    const body = JSON.stringify(tlsRequired);
-    const fields = `content-length: ${Buffer.byteLength(body)}\r\nconnection: close`;
-    endWith(socket, `HTTP/1.1 403 Forbidden\r\n${fields}\r\n\r\n${body}`);
+    if (current !== currentOf(credentials)) {
+      current = currentOf(credentials);
+      server.setSecureContext(serverOptions(current));
+    }
+    pass(first);
   });
 }
 
-/** Destroys the socket after the response, so that the client cannot hold it open. */
-function endWith(socket: Duplex, response: string): void {
-  socket.end(response, () => socket.destroy());
+/**
+ * Shows the first bytes of each connection to `screen`. The server's own listener gets the connection, paused, only
+ * when `screen` calls `pass` with the bytes to put back.
+ */
+function screenConnections(
+  server: Server,
+  { requestTimeout }: Timeouts,
+  onRefused: (refusal: Refusal) => void,
+  screen: (socket: Socket, first: Buffer, pass: (unread: Buffer) => void) => void,
+): Server {
+  const ownListeners = server.listeners('connection');
+  return server.removeAllListeners('connection').on('connection', (socket: Socket) => {
+    const timer = setTimeout(() => {
+      socket.destroy();
+      onRefused({
+        reason: 'malformed',
+        detail: 'A connection sent nothing and timed out: check the network',
+      });
+    }, requestTimeout);
+    // An unhandled socket error would crash the process.
+    socket.on('error', () => {});
+    // An HTTP server allows half-open connections, so this one would stay until the timeout.
+    const onEnd = (): void => void socket.end();
+    socket.once('end', onEnd).once('close', () => clearTimeout(timer));
+    socket.once('data', (first: Buffer) =>
+      screen(socket, first, (unread) => {
+        clearTimeout(timer);
+        socket.off('end', onEnd).pause().unshift(unread);
+        for (const listener of ownListeners) listener.call(server, socket);
+      }),
+    );
+  });
 }
 
 /**
@@ -213,6 +241,17 @@ function bind(server: NetServer, address: Address): Promise<NodeJS.ErrnoExceptio
     server.on('error', resolve);
     server.listen(address, () => resolve(null));
   });
+}
+
+/**
+ * Identifies the client of a request. Returns the names in its certificate, null if it has no TLS and knows the user's
+ * secret, or a refusal.
+ */
+export function authenticate(request: IncomingMessage): CertifiedName | Refusal | null {
+  const { socket } = request;
+  return (
+    refuseBrowser(request) ?? (socket instanceof TLSSocket ? certifiedName(socket) : refuseUnproven(socket))
+  );
 }
 
 /**

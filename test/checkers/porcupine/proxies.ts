@@ -3,8 +3,9 @@
  * connections.
  */
 import { once } from 'node:events';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import { helloHeader, readHello } from '../../../src/runtime/network/hello.js';
+import { connectOnward } from '../../../bench/support/connect-onward.js';
 
 const hello = new RegExp(`^${helloHeader}: (.*)$`, 'imu');
 
@@ -16,22 +17,9 @@ export class Proxies {
 
   /** Forwards connections from `port` to the replica at `target`. Cuts apply to every replica named `id`. */
   async open(id: string, port: number, target: number): Promise<void> {
-    const server = createServer((caller) => {
-      this.#keep(caller);
-      let head = Buffer.alloc(0);
-      const readHead = (bytes: Buffer): void => {
-        head = Buffer.concat([head, bytes]);
-        if (!head.includes('\r\n\r\n')) return;
-        caller.off('data', readHead);
-        // A caller that only probes the replica's identity sends no name, so no cut applies to it.
-        const from = readHello(hello.exec(head.toString())?.[1])?.id ?? 'nobody';
-        const callee = this.#keep(connect(target, '127.0.0.1'));
-        this.#deliver(`${from} ${id}`, () => callee.write(head));
-        this.#join(`${from} ${id}`, caller, callee);
-        this.#join(`${id} ${from}`, callee, caller);
-      };
-      caller.on('data', readHead);
-    });
+    const server = createServer((caller) =>
+      connectOnward(this.#keep(caller), target, (callee) => this.#forward(id, caller, this.#keep(callee))),
+    );
     this.#servers.set(port, server);
     await once(server.listen(port, '127.0.0.1'), 'listening');
   }
@@ -55,6 +43,27 @@ export class Proxies {
   close(): void {
     for (const server of this.#servers.values()) server.close();
     for (const socket of this.#sockets) socket.destroy();
+  }
+
+  #forward(id: string, caller: Socket, callee: Socket): void {
+    let head = Buffer.alloc(0);
+    const abandon = (): void => {
+      caller.destroy();
+      callee.destroy();
+    };
+    const readHead = (bytes: Buffer): void => {
+      head = Buffer.concat([head, bytes]);
+      if (!head.includes('\r\n\r\n')) return;
+      caller.off('data', readHead);
+      for (const socket of [caller, callee]) socket.off('close', abandon);
+      // A caller that only probes the replica's identity sends no name, so no cut applies to it.
+      const from = readHello(hello.exec(head.toString())?.[1])?.id ?? 'nobody';
+      this.#deliver(`${from} ${id}`, () => callee.write(head));
+      this.#join(`${from} ${id}`, caller, callee);
+      this.#join(`${id} ${from}`, callee, caller);
+    };
+    caller.on('data', readHead);
+    for (const socket of [caller, callee]) socket.on('close', abandon);
   }
 
   #keep(socket: Socket): Socket {

@@ -2,10 +2,10 @@
 import { once } from 'node:events';
 import { WebSocket, type RawData } from 'ws';
 import { hostProtocol } from '../../../src/cluster/hosts/host-frames.js';
-import { findSecret, secretHeader } from '../../../src/cluster/hosts/host-secret.js';
 import { tickMs } from '../../../src/base/limits.js';
 import { resolveClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { nodeOptions } from '../../../src/base/options/node-options.js';
+import { withSecret } from '../../runtime/network/support.js';
 
 /** A host as `openHost` returns it. */
 interface Host {
@@ -31,10 +31,6 @@ export function startWith(more: object = {}): object {
   return { type: 'start', process: 1, settings: { ...settings, ...more }, reach };
 }
 
-export async function secretOf({ address }: Host): Promise<Readonly<Record<string, string>>> {
-  return { [secretHeader]: (await findSecret(Number(address.split(':').at(-1)))) ?? 'none' };
-}
-
 export class Guest implements Disposable {
   readonly #socket: WebSocket;
   #lastPing = 0;
@@ -47,8 +43,7 @@ export class Guest implements Disposable {
   }
 
   static async visit(host: Host): Promise<Guest> {
-    const headers = await secretOf(host);
-    const socket = new WebSocket(`ws://${host.address}`, hostProtocol, { headers });
+    const socket = new WebSocket(`ws://${host.address}`, hostProtocol, withSecret);
     await once(socket, 'open');
     return new Guest(socket);
   }

@@ -3,22 +3,19 @@
  * wait for a timeout run concurrently: a cluster allows its handshake two seconds, and all hosts here share one thread.
  */
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
-import { stat } from 'node:fs/promises';
 import { get } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import test from 'ava';
 import { array, assert, asyncProperty } from 'fast-check';
 import { childrenOf } from '../../lab/processes.js';
-import { WebSocket, WebSocketServer } from 'ws';
+import { WebSocket, type ClientOptions } from 'ws';
 import { Cluster } from '../../../src/cluster/cluster.js';
-import { secretHeader } from '../../../src/cluster/hosts/host-secret.js';
 import { openHost } from '../../../src/cluster/hosts/host.js';
 import { hostProtocol, readToHost } from '../../../src/cluster/hosts/host-frames.js';
-import { findProcessFolders } from '../../../src/runtime/data-dir/process-folder.js';
+import { readUserSecret } from '../../../src/runtime/network/secret/secret-file.js';
 import { maxClustersPerHost } from '../../../src/base/limits.js';
 import { readRefusal } from '../../../src/runtime/network/peer-connection.js';
 import type { Refusal } from '../../../src/runtime/network/refusal.js';
@@ -26,17 +23,18 @@ import { coreOptions } from '../../../src/base/options/core-options.js';
 import { manifest } from '../../../src/base/version.js';
 import { heartbeat, voteRequest } from '../../runtime/actor/messages.js';
 import { spoilt } from '../../runtime/network/spoilt.js';
+import { rawServer, withSecret } from '../../runtime/network/support.js';
 import { seeded } from '../../support/seeded.js';
-import { anywhere, Guest, secretOf, startWith } from './guest.js';
+import { anywhere, Guest, startWith } from './guest.js';
 import { testRequiring } from '../../support/requirements.js';
 
 /** Connects to a host as an arbitrary client. Resolves to null if the host accepts the connection. */
 async function call(
   address: string,
-  headers: Readonly<Record<string, string>>,
+  options: ClientOptions,
   protocol = hostProtocol,
 ): Promise<Refusal | null> {
-  const socket = new WebSocket(`ws://${address}`, protocol, { headers });
+  const socket = new WebSocket(`ws://${address}`, protocol, options);
   socket.on('error', () => {});
   return await new Promise((resolve) => {
     socket.once('open', () => {
@@ -50,7 +48,7 @@ async function call(
 test.serial('a browser page cannot run nodes on a host', async (t) => {
   const told: string[] = [];
   await using host = await openHost(anywhere, null, (line) => told.push(line));
-  const page = { ...(await secretOf(host)), origin: 'http://page.example' };
+  const page = { ...withSecret, origin: 'http://page.example' };
   t.like(await call(host.address, page), { reason: 'untrusted' });
   t.regex(told.join('\n'), /page\.example/u);
 });
@@ -58,11 +56,7 @@ test.serial('a browser page cannot run nodes on a host', async (t) => {
 test.serial('a host refuses a cluster of another version, and says to install the same one', async (t) => {
   await using host = await openHost(anywhere, null, () => {});
   t.true(hostProtocol.endsWith(manifest.version));
-  const refusal = await call(
-    host.address,
-    await secretOf(host),
-    hostProtocol.replace(manifest.version, '99.0.0'),
-  );
+  const refusal = await call(host.address, withSecret, hostProtocol.replace(manifest.version, '99.0.0'));
   t.is(refusal?.reason, 'otherVersion');
   t.regex(refusal?.detail ?? '', /99\.0\.0.*Install the same electorate version/u);
 });
@@ -77,40 +71,18 @@ test.serial('a host identifies itself to a browser, but not to a script in a pag
   t.regex(await ask({ origin: 'http://page.example' }), /^403 /u);
 });
 
-test.serial(
-  'a host without a certificate accepts clients with its secret, and suggests a fix to the others',
-  async (t) => {
-    await using host = await openHost(anywhere, null, () => {});
-    await using other = await openHost(anywhere, null, () => {});
-    t.is(await call(host.address, await secretOf(host)), null);
-    for (const headers of [{}, { [secretHeader]: '' }, await secretOf(other)]) {
-      const refusal = await call(host.address, headers);
-      t.is(refusal?.reason, 'untrusted');
-      t.regex(refusal?.detail ?? '', /TMPDIR.*`certificate`/u);
-    }
-  },
-);
-
-test.serial(
-  'the secret of a host is readable only by its user, and is removed when the host closes',
-  async (t) => {
-    await using host = await openHost(anywhere, null, () => {});
-    const port = host.address.split(':').at(-1) ?? '';
-    const folders = await findProcessFolders('host');
-    const files = folders.map((folder) => join(folder, port)).filter((file) => existsSync(file));
-    t.is(files.length, 1);
-    const [file = ''] = files;
-    t.is((await stat(file)).mode & 0o777, 0o600);
-    t.is((await stat(dirname(file))).mode & 0o777, 0o700);
-    await host[Symbol.asyncDispose]();
-    t.false(existsSync(dirname(file)));
-  },
-);
+test.serial("a host without a certificate accepts only clients that know its user's secret", async (t) => {
+  await using host = await openHost(anywhere, null, () => {});
+  t.is(await call(host.address, withSecret), null);
+  const refusal = await call(host.address, {});
+  t.is(refusal?.reason, 'untrusted');
+  t.true(refusal?.detail.includes(readUserSecret().path));
+});
 
 test.serial('a host at its cluster limit rejects another cluster with that reason', async (t) => {
   await using host = await openHost(anywhere, null, () => {});
   const guests = await Promise.all(Array.from({ length: maxClustersPerHost }, () => Guest.visit(host)));
-  t.regex((await call(host.address, await secretOf(host)))?.detail ?? '', /already/u);
+  t.regex((await call(host.address, withSecret))?.detail ?? '', /already/u);
   for (const guest of guests) guest[Symbol.dispose]();
 });
 
@@ -176,10 +148,9 @@ for (const [what, answer, why] of [
   ['hangs up', (socket: WebSocket) => socket.close(), /was lost/u],
 ] as const)
   test.serial(`a host that ${what} causes one clear error`, async (t) => {
-    const host = new WebSocketServer({ ...anywhere });
+    const host = await rawServer(t, 0);
     t.teardown(() => host.close());
     host.on('connection', (socket) => socket.on('message', () => answer(socket)));
-    await once(host, 'listening');
     const { port } = host.address() as AddressInfo;
     const started = Cluster.start({ nodes: 1, hosts: [`127.0.0.1:${port}`] });
     await t.throwsAsync(started, { code: 'startFailed', message: why });
@@ -281,18 +252,16 @@ test.serial('an upgrade request for a protocol other than WebSocket is closed an
 
 test('a host times out an idle cluster after seconds, but not after a stall of its own', async (t) => {
   await using host = await openHost(anywhere, null, () => {});
-  const headers = await secretOf(host);
   const startMs = performance.now();
-  await once(new WebSocket(`ws://${host.address}`, hostProtocol, { headers }), 'close');
+  await once(new WebSocket(`ws://${host.address}`, hostProtocol, withSecret), 'close');
   t.true(performance.now() - startMs > 4000);
 });
 
 test('a cluster pings an unresponsive host dozens of times before it times out', async (t) => {
-  const host = new WebSocketServer({ ...anywhere });
+  const host = await rawServer(t, 0);
   t.teardown(() => host.close());
   let questions = 0;
   host.on('connection', (socket) => socket.on('message', () => (questions += 1)));
-  await once(host, 'listening');
   const hosts = [`127.0.0.1:${(host.address() as AddressInfo).port}`];
   await t.throwsAsync(Cluster.start({ nodes: 1, hosts }), { code: 'startFailed', message: /was lost/u });
   await new Promise((resolve) => host.close(resolve));

@@ -3,12 +3,12 @@ import { createHook } from 'node:async_hooks';
 import { once } from 'node:events';
 import { readdir, writeFile } from 'node:fs/promises';
 import { createServer, type AddressInfo } from 'node:net';
-import { basename, join } from 'node:path';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { openHost } from '../../../src/cluster/hosts/host.js';
 import { adviseTimeouts, runExperiment } from '../../../src/lab.js';
-import { findProcessFolders } from '../../../src/runtime/data-dir/process-folder.js';
 import { makeAuthority, makeCredentials } from '../../../src/runtime/network/tls/certificates.js';
 import { readCertificate } from '../../../src/runtime/network/tls/credentials.js';
 import { eventually, temporaryFolder, valuesAt } from '../support.js';
@@ -30,9 +30,9 @@ async function writeCertificates(path: string, group: string, ...ids: string[]):
 /** Lists the directories of the clusters that this process's hosts run nodes for. */
 async function storesHere(): Promise<string[]> {
   // Other test files run hosts at the same time. The name of a host's folder contains its process id.
-  const hosts = (await findProcessFolders('host')).filter((path) =>
-    basename(path).includes(`-${process.pid}-`),
-  );
+  const hosts = (await readdir(tmpdir()))
+    .filter((name) => name.startsWith('electorate-host-') && name.includes(`-${process.pid}-`))
+    .map((name) => join(tmpdir(), name));
   const names = (await Promise.all(hosts.map((folder) => readdir(folder)))).flat();
   return names.filter((name) => name.startsWith('cluster-'));
 }

@@ -138,7 +138,7 @@ withProcesses('a host that is killed while its node hangs leaves nothing', async
     stream?.on('data', (data: Buffer) => (output += data.toString()));
   const address = (): string => /127\.0\.0\.1:\d+/u.exec(output)?.[0] ?? '';
   await eventually(async () => address() !== '');
-  // The cluster finds the host's secret in the temporary folder.
+  // Without a home folder, the secret is in the temporary folder.
   t.teardown(replace(process.env, { TMPDIR: folder.path }));
   {
     await using cluster = await Cluster.start({ nodes: 2, hosts: [address()] });

@@ -3,6 +3,7 @@ import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
 import { supervisorStopMs } from '../../../src/base/limits.js';
+import { fetchPeerInfo } from '../../../src/runtime/network/peer-info.js';
 import { Network } from '../../../src/runtime/network/network.js';
 import { asLogIndex, asNodeId } from '../../../src/raft/brands.js';
 import { eventually } from '../../cluster/support.js';
@@ -23,7 +24,9 @@ test.serial('a detected old copy stays excluded at a later start, even if no pee
   await grown.stop();
   const copy = await group.start('a', { dataDir, electionTimeoutMs: 60_000 });
   await eventually(async () => /old copy/u.test((await copy.status()).waitsFor ?? ''));
-  const introduction = (await (await fetch(`http://${a}/`)).json()) as { oldCopy?: string };
+  const introduction = (await fetchPeerInfo({ id: 'a', group: 'g', address: a ?? '' }, null, {
+    timeoutMs: 60_000,
+  })) as { oldCopy?: string };
   t.regex(introduction.oldCopy ?? '', /old copy/u, 'peers refuse to add it without waiting for its restart');
   await Promise.all([copy.stop(), other.stop()]);
   t.regex((await (await group.start('a', { dataDir })).status()).waitsFor ?? '', /old copy/u);

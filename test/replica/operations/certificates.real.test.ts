@@ -6,6 +6,7 @@ import { runInNewContext } from 'node:vm';
 import test from 'ava';
 import { makeAuthority, makeCredentials } from '../../../src/runtime/network/tls/certificates.js';
 import type { Credentials } from '../../../src/runtime/network/tls/credentials.js';
+import { Keyring } from '../../../src/runtime/network/tls/keyring.js';
 import type { Replica } from '../../../src/replica/replica.js';
 import { eventually } from '../../cluster/support.js';
 import { issue } from '../../runtime/network/issuer.js';
@@ -78,10 +79,10 @@ test.serial(
 
     // The replica announces the host in its certificate, while d is listed under another host.
     await a.stop();
-    await group.start('a', { members: first, tls: await own('a') });
+    await group.start('a', { members: first, tls: await issue(authority, { host }) });
     const known = membersOf({ a: Number(first.a.split(':')[1]), d: other });
     await using caller = await new End('d', other, known, {
-      credentials: await issue(authority, { host }),
+      credentials: new Keyring(await issue(authority, { host }), () => [first.a]),
     }).open();
     await caller.until(() => caller.refusals.length > 0 || caller.isConnectedTo('a'));
     t.like(caller.refusals[0], { by: 'a', refusal: { reason: 'otherName' } });

@@ -1,7 +1,6 @@
-/** Small processes that own temporary directories or list them. */
-import { execFile, spawn } from 'node:child_process';
+/** Small processes that own temporary directories. */
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { promisify } from 'node:util';
 import { tmpdirVariable } from '../../../src/base/files/files.js';
 
 export const library: string = new URL('../../../src/runtime/data-dir/process-folder.js', import.meta.url)
@@ -27,15 +26,4 @@ export async function owner(
       await once(child, 'exit');
     },
   };
-}
-
-/** Lists the directories of hosts, as a process with this temporary folder finds them. */
-export async function hostFoldersIn(parent: string): Promise<unknown> {
-  const script = `import { findProcessFolders } from '${library}';
-    process.stdout.write(JSON.stringify(await findProcessFolders('host')));`;
-  const env = { ...process.env, [tmpdirVariable]: parent };
-  const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', script], {
-    env,
-  });
-  return JSON.parse(stdout);
 }

@@ -1,7 +1,7 @@
 /** Data directories as several processes see them: who claims one, what is durable, and who removes it. */
 import { execFile, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, readdir, symlink, writeFile, readFile, realpath } from 'node:fs/promises';
+import { mkdir, readdir, writeFile, readFile, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
@@ -9,7 +9,7 @@ import test from 'ava';
 import { temporaryFolder } from '../../cluster/support.js';
 import { testRequiring } from '../../support/requirements.js';
 import { freshFolder } from '../storage/folders.js';
-import { hostFoldersIn, library, owner } from './owners.js';
+import { library, owner } from './owners.js';
 
 const source = new URL('../../../src/runtime/data-dir/data-dir.js', import.meta.url);
 
@@ -39,20 +39,6 @@ test('the directory of a stress case is kept while its process runs', async (t) 
   t.is((await readdir(parent.path)).length, 2);
   await Promise.all([next.kill(), last.kill()]);
 });
-
-testRequiring('posix')(
-  'only directories of running processes are listed, and no symlinks to them',
-  async (t) => {
-    await using parent = await temporaryFolder();
-    const killed = await owner('host', parent.path);
-    const living = await owner('host', parent.path);
-    const other = await owner('data', parent.path);
-    await symlink(living.folder, `${living.folder}again`);
-    await killed.kill();
-    t.deepEqual(await hostFoldersIn(parent.path), [living.folder]);
-    await Promise.all([living.kill(), other.kill()]);
-  },
-);
 
 testRequiring('/proc')('a process that reuses the PID is not mistaken for the owner', async (t) => {
   await using parent = await temporaryFolder();

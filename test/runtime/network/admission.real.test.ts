@@ -6,7 +6,7 @@
 import { once } from 'node:events';
 import { get } from 'node:http';
 import test from 'ava';
-import { WebSocketServer, type WebSocket } from 'ws';
+import type { WebSocket } from 'ws';
 import { readFrame } from '../../../src/runtime/network/frames.js';
 import { helloHeader, readHello, type Hello } from '../../../src/runtime/network/hello.js';
 import { readRefusal } from '../../../src/runtime/network/peer-connection.js';
@@ -15,7 +15,7 @@ import { asTerm, asNodeId } from '../../../src/raft/brands.js';
 import type { ConfigurationInForce } from '../../../src/raft/log.js';
 import { eventually } from '../../cluster/support.js';
 import { at } from '../../raft/setup.js';
-import { Caller, deliveryOf, End, freePorts, helloOf, membersOf } from './support.js';
+import { Caller, deliveryOf, End, freePorts, helloOf, membersOf, rawServer } from './support.js';
 
 /** The members a and b at this log index, where b has this store. */
 function withStore(
@@ -156,12 +156,7 @@ test.serial(
   'a member that sends a malformed reply is disconnected, reported once, and redialled',
   async (t) => {
     const [one, two] = await freePorts(2);
-    const b = new WebSocketServer({
-      host: '127.0.0.1',
-      port: two,
-      handleProtocols: ([first]) => first ?? false,
-    });
-    t.teardown(() => b.close());
+    const b = await rawServer(t, two, { handleProtocols: ([first]) => first ?? false });
     b.on('headers', (headers) => {
       for (const [name, value] of Object.entries(helloOf('b', two))) headers.push(`${name}: ${value}`);
     });

@@ -78,6 +78,7 @@ class Pair implements AsyncDisposable {
       },
     );
     this.#server = new PeerServer(ofWatcher, {
+      group: 'g',
       hello: () => null,
       validate: () => null,
       onConnection: () => {},

@@ -14,8 +14,8 @@ import { explainFailure } from '../../../src/runtime/network/failure.js';
 import { Keyring } from '../../../src/runtime/network/tls/keyring.js';
 import { fetchPeerInfo } from '../../../src/runtime/network/peer-info.js';
 import type { Refusal } from '../../../src/runtime/network/refusal.js';
-import { listen, makeServer } from '../../../src/runtime/network/server.js';
-import { clientOptions, certifiedName } from '../../../src/runtime/network/tls/tls.js';
+import { authenticate, listen, makeServer } from '../../../src/runtime/network/server.js';
+import { clientOptions } from '../../../src/runtime/network/tls/tls.js';
 
 const own = await makeCredentials(await makeAuthority('g', 1), { group: 'g', id: 'a', days: 1 });
 
@@ -25,7 +25,7 @@ const own = await makeCredentials(await makeAuthority('g', 1), { group: 'g', id:
  */
 async function started(credentials: Credentials | null, timeoutMs = 600_000) {
   const refusals: Refusal[] = [];
-  const server = makeServer(credentials, (refusal) => refusals.push(refusal), null, timeoutMs);
+  const server = makeServer(credentials ?? 'secret', (refusal) => refusals.push(refusal), null, timeoutMs);
   server.on('request', (_, response) => response.end('here'));
   const port = await listen(server, { host: '127.0.0.1', port: 0 }, 'listen');
   const end = async () => {
@@ -167,7 +167,7 @@ test('after the CA changes, an open connection stays up and new connections need
   const after = await fresh();
   const keyring = new Keyring(before, () => []);
   const server = makeServer(keyring, () => {}, null, 600_000).on('request', (request, response) =>
-    response.end(JSON.stringify(certifiedName(request))),
+    response.end(JSON.stringify(authenticate(request))),
   );
   t.teardown(() => server.close().closeAllConnections());
   const host = '127.0.0.1';

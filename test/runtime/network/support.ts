@@ -1,13 +1,16 @@
 /** Helpers for tests with several networked processes. */
 import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
+import { once, setMaxListeners } from 'node:events';
 import { createServer } from 'node:net';
-import { WebSocket } from 'ws';
+import type { ExecutionContext } from 'ava';
+import { WebSocket, WebSocketServer, type ServerOptions } from 'ws';
 import type { Delivery } from '../../../src/runtime/actor/node-ports.js';
 import { helloHeader, protocol, writeHello, type Hello } from '../../../src/runtime/network/hello.js';
 import { readRefusal } from '../../../src/runtime/network/peer-connection.js';
 import { Network, type NetworkInit, type RemoteIncarnation } from '../../../src/runtime/network/network.js';
+import { secretOptions } from '../../../src/runtime/network/secret/challenge.js';
+import { listen, makeServer } from '../../../src/runtime/network/server.js';
 import type { Refusal } from '../../../src/runtime/network/refusal.js';
 import { asLogIndex, asNodeId, asTerm, type NodeId } from '../../../src/raft/brands.js';
 import type { ConfigurationInForce } from '../../../src/raft/log.js';
@@ -111,6 +114,25 @@ export function deliveryOf(from: string, to: string, more: object = {}): Deliver
   return { message: message as Delivery['message'], sentMs: 1 };
 }
 
+const forever = new AbortController().signal;
+setMaxListeners(Infinity, forever);
+
+/** The options of a raw client that answers the challenge. */
+export const withSecret: ReturnType<typeof secretOptions> = secretOptions(forever);
+
+/** Starts a raw server that answers the challenge and validates nothing. It listens until the test ends. */
+export async function rawServer(
+  t: ExecutionContext,
+  port: number,
+  options: ServerOptions = {},
+): Promise<WebSocketServer> {
+  const server = makeServer('secret', () => {});
+  t.teardown(() => void server.close());
+  const webSockets = new WebSocketServer({ ...options, server });
+  await listen(server, { host: '127.0.0.1', port }, 'listen');
+  return webSockets;
+}
+
 /** A raw client that connects to a replica and validates nothing. */
 export class Caller implements Disposable {
   readonly socket: WebSocket;
@@ -124,7 +146,7 @@ export class Caller implements Disposable {
     headers: Readonly<Record<string, string>>,
     protocols: readonly string[] = [protocol],
   ) {
-    this.socket = new WebSocket(`ws://127.0.0.1:${port}${path}`, [...protocols], { headers });
+    this.socket = new WebSocket(`ws://127.0.0.1:${port}${path}`, [...protocols], { headers, ...withSecret });
     this.socket.on('error', () => {});
     this.ended = new Promise((resolve) => this.socket.once('close', resolve));
     this.answer = new Promise((resolve) => {

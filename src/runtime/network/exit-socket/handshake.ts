@@ -8,6 +8,7 @@ import { readFileSync, readlinkSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { hostname } from 'node:os';
 import { isRecord } from '../../../base/guards.js';
+import { endpointsOf } from '../addresses/endpoints.js';
 
 /** `local` is a Unix socket or a named pipe. `tcp` is a TLS connection to the watcher's peer port. */
 export type ExitSocketKind = 'local' | 'tcp';
@@ -69,10 +70,7 @@ export function localAddress(name: string): { readonly path: string; readonly fo
  * only if no proxy or address translation lies between them.
  */
 export function tcpGreeting(secret: string, socket: Socket, end: 'holder' | 'watcher'): string {
-  const ends = [`${socket.localAddress} ${socket.localPort}`, `${socket.remoteAddress} ${socket.remotePort}`];
-  // A server on `::` sees IPv4 addresses with a prefix, and each machine has its own name for an IPv6 zone.
-  const plain = ends.map((text) => text.replace(/^::ffff:(?=\d+\.)/u, '').replace(/%\S+/u, ''));
-  return [secret, ...(end === 'holder' ? plain : plain.toReversed())].join(' ');
+  return [secret, ...endpointsOf(socket, end === 'holder' ? 'client' : 'server')].join(' ');
 }
 
 export function isExitSocketSupport(value: unknown): value is ExitSocketSupport {

@@ -2,7 +2,7 @@
  * Holds a process's renewable credentials, and the host names under which it accepts the certificates of its
  * peers.
  */
-import type { X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import { certifiesHost, type Credentials } from './credentials.js';
 
 /**
@@ -11,6 +11,8 @@ import { certifiesHost, type Credentials } from './credentials.js';
  */
 export class Keyring implements Credentials {
   current: Credentials;
+  /** A replica's own address in `members`. Null in a client that only checks the server that it was told to ask. */
+  readonly ownAddress: string | null;
   readonly #listedAt: (id: string) => readonly (string | undefined)[];
 
   /**
@@ -18,8 +20,13 @@ export class Keyring implements Credentials {
    * the address in a peer's own hello, or any machine with a certificate from the CA could impersonate any
    * member.
    */
-  constructor(credentials: Credentials, listedAt: (id: string) => readonly (string | undefined)[]) {
+  constructor(
+    credentials: Credentials,
+    listedAt: (id: string) => readonly (string | undefined)[],
+    ownAddress: string | null = null,
+  ) {
     this.current = credentials;
+    this.ownAddress = ownAddress;
     this.#listedAt = listedAt;
   }
 
@@ -35,9 +42,22 @@ export class Keyring implements Credentials {
     return this.current.key;
   }
 
+  /**
+   * Whether a host can identify a peer. Where certificates name the group instead, one that the same CA issued to
+   * another service on a member's host must not be a member.
+   */
+  get acceptsHosts(): boolean {
+    return this.ownAddress === null || certifiesHost(new X509Certificate(this.cert), this.ownAddress);
+  }
+
+  /** Returns the addresses whose hosts identify the member. */
+  addressesOf(id: string): readonly (string | undefined)[] {
+    return this.acceptsHosts ? this.#listedAt(id) : [];
+  }
+
   /** Whether the certificate is valid for a host in one of the member's configured addresses. */
   knowsByHost(id: string, certificate: X509Certificate): boolean {
-    return this.#listedAt(id).some((address) => certifiesHost(certificate, address));
+    return this.addressesOf(id).some((address) => certifiesHost(certificate, address));
   }
 }
 
@@ -47,9 +67,11 @@ export function currentOf(credentials: Credentials): Credentials {
 }
 
 /**
- * Returns credentials that also accept a certificate for the host of `address`. Use it only for an address
- * given by an operator.
+ * Returns credentials that also accept a certificate for the host of `address`, if they accept hosts at all. Use it
+ * only for an address given by an operator.
  */
 export function trustingHost(credentials: Credentials | null, address: string): Keyring | null {
-  return credentials === null ? null : new Keyring(currentOf(credentials), () => [address]);
+  if (credentials === null) return null;
+  const ownAddress = credentials instanceof Keyring ? credentials.ownAddress : null;
+  return new Keyring(currentOf(credentials), () => [address], ownAddress);
 }

@@ -13,7 +13,13 @@ import {
 } from 'node:tls';
 import { nameIn, type Credentials } from './credentials.js';
 import { currentOf, Keyring } from './keyring.js';
-import { describeCertificate, wildcardHint, type CertifiedName, type Refusal } from '../refusal.js';
+import {
+  byHostRule,
+  describeCertificate,
+  wildcardHint,
+  type CertifiedName,
+  type Refusal,
+} from '../refusal.js';
 
 /**
  * Caches one context per certificate. Creating one blocks the thread for 4 ms, and reconnects to a dead peer
@@ -53,15 +59,18 @@ export function clientOptions(credentials: Credentials, group: string, id: strin
         credentials.knowsByHost(id ?? '', new X509Certificate(certificate.raw))
       )
         return undefined;
-      const hosts =
-        certificate.subjectaltname === undefined
-          ? ''
-          : `, and its address in \`members\` does not match ${certificate.subjectaltname}`;
       const wanted = `${id ?? 'a member'}${group === '' ? '' : ` of group ${group}`}`;
-      const why = `the peer presented ${describeCertificate(named)} instead of ${wanted}${hosts}${wildcardHint(certificate.subjectaltname)}`;
+      const why = `the peer presented ${describeCertificate(named)} instead of ${wanted}${hostProblem(credentials, certificate.subjectaltname)}`;
       return Object.assign(new Error(why), { code: otherName });
     },
   };
+}
+
+/** Says why the alternative names of a peer's certificate do not identify it, as the end of a sentence. */
+function hostProblem(credentials: Credentials, altNames: string | undefined): string {
+  if (altNames === undefined) return '';
+  if (credentials instanceof Keyring && !credentials.acceptsHosts) return `. ${byHostRule}`;
+  return `, and its address in \`members\` does not match ${altNames}${wildcardHint(altNames)}`;
 }
 
 /** Whether a connection has failed because one end did not accept the certificate of the other. */
@@ -69,9 +78,8 @@ export function isUntrusted(error: Error): boolean {
   return 'code' in error && /CERT|SIGNATURE|ISSUER|PURPOSE|UNKNOWN_CA/u.test(String(error.code));
 }
 
-/** Returns the names in the client's certificate, a refusal if it is untrusted, or null without TLS. */
-export function certifiedName({ socket }: IncomingMessage): CertifiedName | Refusal | null {
-  if (!(socket instanceof TLSSocket)) return null;
+/** Returns the names in the client's certificate, or a refusal if it is untrusted. */
+export function certifiedName(socket: TLSSocket): CertifiedName | Refusal {
   if (socket.authorized) return nameIn(socket.getPeerCertificate());
   const why = String(socket.authorizationError ?? 'no certificate was sent');
   return {
