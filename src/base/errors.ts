@@ -79,8 +79,9 @@ export type ErrorCode =
    */
   | 'commandFailed'
   /**
-   * The state machine has halted at a command that it does not know, so nothing was replicated or read.
-   * Deploy a version that knows the command.
+   * The state machine has halted, at a command that it does not know or because it has diverged, so nothing was
+   * replicated or read.
+   * The message gives the remedy.
    */
   | 'unknownCommand'
   /**

@@ -95,7 +95,7 @@ function describeFolder({ path, id, group, log }: StoppedFolder): string {
 }
 
 function describePlan(
-  { survivor: { id, path, log }, generation }: Recovery,
+  { survivor: { id, path, log, haltFile }, generation }: Recovery,
   folders: readonly StoppedFolder[],
 ): string[] {
   const { configuration } = configurationInForce(log);
@@ -106,15 +106,19 @@ function describePlan(
     configuration,
     present.map((folder) => folder.id),
   );
-  return [
+  const lines = [
     `The most up-to-date folder is ${path}.\n${id} becomes the only member, in generation ${generation.number}, with fencing tokens above ${generation.term}.`,
     `Removed members: ${listed(leftOut) || 'none'}.`,
     `May be lost: every write after entry ${index} of term ${term},\n  even if it was acknowledged.`,
     `May appear: writes that ${id} has stored, even if they were never acknowledged.`,
-    ...(isMajority
-      ? [
-          'These folders are a majority. Unless one is a backup, you can restart their\nreplicas without a recovery and lose no data.',
-        ]
-      : []),
   ];
+  if (haltFile !== null)
+    lines.push(
+      `${id} has diverged, so its state may be wrong. It stays halted until you delete\n  ${haltFile}.\n  To keep the state of another replica instead, leave this folder out.`,
+    );
+  if (isMajority)
+    lines.push(
+      'These folders are a majority. Unless one is a backup, you can restart their\nreplicas without a recovery and lose no data.',
+    );
+  return lines;
 }

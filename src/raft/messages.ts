@@ -227,7 +227,12 @@ export interface AppendEntriesReply extends Envelope {
 export interface Comparison {
   readonly asked: readonly [firstIndex: number, lastIndex: number] | null;
   readonly told: readonly [firstIndex: number, lastIndex: number, checksum: number] | null;
-  /** A second checksum of the `told` range, for results that are not strict JSON. 1.4.0 compares both. */
+  /**
+   * The checksum of all results in the `told` range. 1.4.0 knows only the one in `told`, in which a result that is
+   * not strict JSON counts as an error.
+   */
+  readonly values?: number;
+  /** Sent by 1.4.0 instead of `values`. It is 0 if all results in the range are strict JSON. */
   readonly extended?: number;
 }
 

@@ -15,6 +15,8 @@ export const actor: MutantsByFile = {
     ],
   ],
   'runtime/actor/apply/applier.ts': [
+    ['a diverged leader sends its snapshot', 'if (!this.#isDiverged) this.#snapshots', 'this.#snapshots'],
+    ['a diverged node restores a snapshot', 'if (this.#isDiverged) return;', ''],
     ['a replay does not count as lag', 'if (toReplay > 0)', 'if (false)'],
     [
       '§6.4: a node serves a read before it has caught up',

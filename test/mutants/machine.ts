@@ -40,12 +40,22 @@ export const machine: MutantsByFile = {
   'runtime/machine/call-watch.ts': [
     ['a queue of quick calls counts as stuck', 'count !== this.#count', 'false'],
   ],
+  'runtime/actor/apply/outcome-comparison.ts': [
+    ['a diverged follower keeps serving', 'this.#deps.diverged({ leader, firstIndex, lastIndex });', ''],
+    ['a leader halts for a diverged follower', 'if (!isLeaderChecksum) return;', ''],
+    ['a deposed leader halts a follower', '!this.#deps.isFromLeader(message)', 'false'],
+    ['a diverged leader halts its followers', 'this.#hasDiverged = true;', ''],
+  ],
+  'runtime/actor/apply/divergence-halt.ts': [
+    ['a restart ends the halt of a diverged node', 'this.#deps.store.recordDivergence(divergence);', ''],
+    ['a refused record of a halt is given up', 'void this.#record(divergence)', '{}'],
+  ],
   'runtime/machine/outcomes.ts': [
-    [
-      'different outcomes are not noticed',
-      'checksum === checksumOf(this.#sums, firstIndex, lastIndex)',
-      'true',
-    ],
+    ['different outcomes are not noticed', 'return values !== own;', 'return false;'],
+    ['a peer of 1.4.0 is not compared', '!hasExtended && strict !== own', 'false'],
+    ['extended results are compared with 1.4.0', '!hasExtended && strict', 'strict'],
+    ['a value differs from its restored copy', 'text.slice(isExtended(text) ? 1 : 0)', 'text'],
+    ['a former leader ignores a known difference', 'term > peer.differedInTerm', 'false'],
     ['outcomes are compared across a snapshot', 'index === this.#lastIndex + 1', 'true'],
   ],
   'runtime/machine/state-machine-host.ts': [

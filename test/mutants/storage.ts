@@ -2,7 +2,15 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const storage: MutantsByFile = {
+  'runtime/storage/halt-file.ts': [
+    [
+      'a damaged halt file frees a diverged node',
+      "  } catch {\n    return 'unreadable';",
+      '  } catch {\n    return undefined;',
+    ],
+  ],
   'runtime/storage/memory-store.ts': [
+    ['a compaction frees a diverged node', 'records.push(JSON.stringify({ divergence }))', 'records.push()'],
     ['a vote is journalled like a command', 'isDefault = hardState === null && ', 'isDefault = '],
     ['a truncation is journalled like a command', ' && truncateFrom === null && base', ' && base'],
     ['a session is journalled like a command', ' && objects.length === 0', ''],

@@ -1,5 +1,17 @@
 import { oldCopyRemedy } from './folder-advice.js';
 
+/** What a node knows of its halt for results that differ. */
+interface DivergedNode {
+  /** Null if the record of the halt is unreadable. */
+  readonly divergence: { readonly leader: string; readonly firstIndex: number } | null;
+  /** The file that records the halt, or null in a memory store. */
+  readonly file: string | null;
+  /** Whether the node's snapshot includes a command whose result may differ. */
+  readonly isInSnapshot: boolean;
+  /** Why the halt could not be recorded, or null. */
+  readonly writeError: string | null;
+}
+
 /**
  * The messages of `waitsFor`. Each completes the sentence "it waits for …". docs/replicas/troubleshooting.md lists
  * them.
@@ -27,7 +39,22 @@ export const waits = {
   quorum: (links: readonly string[]): string => ['a majority of the voters', ...links].join('. '),
   newerClass: (before: string, index: number, why: string): string =>
     `a \`stateMachine\` that knows the ${before} at index ${index} (${why}): start it with a newer class`,
+  repair: (node: DivergedNode): string => describeRepair(node),
   stuckCall: (method: string | null, timeoutMs: number): string =>
     `its state machine, which has been stuck ${method === null ? 'outside its methods' : `in \`${method}\``} ` +
     `for longer than \`stateMachineTimeoutMs\` (${timeoutMs})`,
 } as const;
+
+function describeRepair({ divergence, file, isInSnapshot, writeError }: DivergedNode): string {
+  const whose = divergence === null ? 'its leader' : `the leader ${divergence.leader}`;
+  const where = divergence === null ? '' : ` at or after index ${divergence.firstIndex}`;
+  const sentences = [`a repair: its results differed from those of ${whose}${where}`];
+  if (file === null) sentences.push('Fix the class, and replace the node');
+  else sentences.push(`Fix the class. Then replace the disk, or delete ${file} and restart`);
+  if (file !== null && isInSnapshot)
+    sentences.push('Its snapshot includes those commands, so delete the file only if the leader was wrong');
+  if (file !== null && writeError !== null)
+    sentences.push(`Do not restart it before that file exists: the first write failed (${writeError})`);
+  sentences.push('If all followers halt, suspect the leader');
+  return sentences.join('. ');
+}

@@ -109,7 +109,10 @@ export async function startMeasured(
     snapshots.add(kind);
     recordSnapshot?.(kind);
   };
+  // A diverged node applies nothing more, so the final writes would wait for it in vain.
+  const diverged = new AbortController();
   const see = (event: ClusterEvent): void => {
+    if (event.type === 'machineHalted' && event.isDiverged === true) diverged.abort();
     watch.see(event);
     check.see(event);
     if (event.type === 'snapshotTaken') seeSnapshot('taken');
@@ -131,7 +134,7 @@ export async function startMeasured(
     checkNodes: async (interrupted, commands, ownBlockMs) => {
       // A node that is behind may have yet to restore a snapshot.
       if (snapshots.size > 0 && commands !== undefined)
-        untested = await sendFinalWrites(cluster, commands, interrupted);
+        untested = await sendFinalWrites(cluster, commands, AbortSignal.any([interrupted, diverged.signal]));
       for (const trouble of await check.run(cluster, interrupted, ownBlockMs)) recordTrouble(trouble);
     },
     awaitProgress: (id, limit) => check.awaitProgress(cluster, id, limit),

@@ -25,7 +25,7 @@ export function whyClusterStoppedServing(measured: CellResult): string | null {
   const clients = stopped?.clients;
   if (cell.system !== undefined || stopped === undefined || clients?.method === undefined) return null;
   const hint = cell.clientCommands === undefined ? '' : '. If `apply` is slow, raise `clientIntervalMs`';
-  const cause = trouble.some((each) => each.class === 'halt')
+  const cause = trouble.some((each) => each.type === 'machineHalted')
     ? ', after a state machine had halted'
     : (blameElections(measured, [stopped]) ?? hint);
   return `a run acknowledged ${clients.acknowledged.toLocaleString('en')} of ${counted(clients.sent, 'write')}, and none in the ${clients.method.deadlineMs / 1000} s after its end${cause}`;

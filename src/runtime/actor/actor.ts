@@ -27,6 +27,7 @@ import { createState, type RaftState } from '../../raft/state.js';
 import { waits } from '../../base/text/waits.js';
 import { Applier } from './apply/applier.js';
 import { Control } from './control.js';
+import { DivergenceHalt } from './apply/divergence-halt.js';
 import { OutcomeComparison } from './apply/outcome-comparison.js';
 import type { ActorEvent } from './node-events.js';
 import type { Reply } from './node-requests.js';
@@ -112,6 +113,7 @@ class Actor {
   readonly #applier: Applier;
   /** Null if the node has no state machine. */
   readonly #comparison: OutcomeComparison | null;
+  readonly #divergence: DivergenceHalt;
   readonly #injector: LoadInjector;
   #lastTurn: LastTurn;
   readonly #gaps = new HeartbeatGaps();
@@ -164,6 +166,12 @@ class Actor {
     this.#lastTurn = lastTurnOf(this.#state);
     this.#comparison = init.stateMachine === null ? null : this.#createComparison(runtime);
     this.#applier = this.#createApplier(init, runtime, resources);
+    this.#divergence = new DivergenceHalt({
+      loop,
+      store: resources.store,
+      applier: this.#applier,
+      report: (event) => this.#reportMachine(event),
+    });
     this.#watchMachine(init.stateMachineTimeoutMs);
     this.#interpreter = this.#createInterpreter(runtime, resources);
     this.#mailboxLoop = this.#createMailboxLoop(init, runtime, resources);
@@ -190,6 +198,11 @@ class Actor {
       appliedIndex: () => this.#applier.appliedIndex,
       followers: () => this.#successors(),
       isStopping: () => this.#mailboxLoop.isStopping,
+      isFromLeader: ({ from, fromStore, term }) => {
+        const { leaderId, leaderStore, currentTerm } = this.#state;
+        return from === leaderId && fromStore === leaderStore && term === currentTerm;
+      },
+      diverged: (divergence) => this.#divergence.halt(divergence),
       report: (event) => this.#report(event),
     });
   }
@@ -231,7 +244,7 @@ class Actor {
   }
 
   #createInterpreter({ loop }: Runtime, resources: Resources): Interpreter {
-    const outcomes = this.#comparison?.outcomes ?? null;
+    const comparison = this.#comparison;
     return new Interpreter({
       ...resources,
       loop,
@@ -239,7 +252,7 @@ class Actor {
         send: (all, sentMs) => {
           const messages = this.#routable(all);
           resources.transport.send(
-            outcomes === null ? messages : messages.map((each) => outcomes.addTo(each)),
+            comparison === null ? messages : messages.map((each) => comparison.addTo(each)),
             sentMs,
           );
         },
@@ -332,6 +345,7 @@ class Actor {
     } finally {
       this.#mailboxLoop.close();
       this.#applier.close();
+      this.#divergence.close();
       this.#timers.close();
       this.#injector.close();
       this.#stallReporter.close();
@@ -359,6 +373,7 @@ class Actor {
         if (this.#resources.store.initial.droppedTail !== undefined)
           this.#report({ type: 'tailDropped', ...this.#resources.store.initial.droppedTail });
         this.#resources.store.watch?.((error) => this.#storeLost(error));
+        this.#divergence.begin();
         if (this.#resources.halt !== null)
           this.#applier.halt(this.#resources.halt, 'snapshot', this.#applier.appliedIndex);
         break;

@@ -60,15 +60,17 @@ export type ActorEvent =
       readonly dropped: number;
     }
   /**
-   * The state machine has halted at a command or snapshot that it does not know. Restart the node with a
-   * newer version of the class.
+   * The state machine has halted at a command or snapshot that it does not know, or because its results differ from
+   * the leader's. `waitsFor` gives the remedy.
    */
   | {
       readonly type: 'machineHalted';
-      /** The log index of the unknown command or snapshot. */
+      /** The log index of the unknown command or snapshot, or the first index whose result may differ. */
       readonly index: LogIndex;
-      /** A description of the class version that the node needs. */
+      /** A description of what the node needs. */
       readonly waitsFor: string;
+      /** Set if the results differ. Such a halt outlasts a restart. */
+      readonly isDiverged?: true;
     }
   /**
    * One call of the state machine has run for longer than `stateMachineTimeoutMs`. Until the call returns, the
@@ -121,8 +123,8 @@ export type ActorEvent =
       readonly bytes: number;
     }
   /**
-   * A command had a different result on `peer` than on this node, so their states may have diverged. Replace
-   * the member whose state is wrong.
+   * A command had a different result on `peer` than on this node, so their states may have diverged. If `peer`
+   * is the leader, this node halts.
    */
   | ({ readonly type: 'outcomesDiffer' } & Difference)
   /** The node discarded a message that was malformed or did not come from a member of the cluster. */

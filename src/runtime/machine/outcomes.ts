@@ -27,11 +27,13 @@ interface Peer {
   readonly incarnation: number;
   /** The peer's store ID, needed because a replaced disk restarts its incarnations from 1. */
   readonly store: string | undefined;
-  /**
-   * The last index compared. Set to Infinity after a difference, because later differences follow from the
-   * first.
-   */
+  /** The last index up to which the results were the same. */
   comparedIndex: number;
+  /**
+   * The term in which a difference was found, or null. Later differences follow from the first, so the comparison
+   * pauses. It resumes in the next term, because this node may then be the follower, which must halt.
+   */
+  differedInTerm: number | null;
   /** The range that the peer last requested, until this node has replied. */
   asked: Comparison['asked'];
 }
@@ -54,11 +56,8 @@ const extendedOffset = 2 ** 32;
 export class Outcomes {
   /** A ring buffer, by log index, of the cumulative sum of result hashes. */
   #sums: Int32Array = new Int32Array(initialEntries);
-  /**
-   * The same for extended results only. In `#sums` they count as errors, as they do at a replica of 1.4.0,
-   * which compares both checksums.
-   */
-  #extendedSums: Int32Array = new Int32Array(initialEntries);
+  /** The same for a replica of 1.4.0, in whose checksum an extended result counts as an error. */
+  #strictSums: Int32Array = new Int32Array(initialEntries);
   /** Results are known for the entries from `#firstIndex` to `#lastIndex`. */
   #firstIndex = 1;
   #lastIndex = 0;
@@ -73,11 +72,11 @@ export class Outcomes {
       index === this.#lastIndex + 1 ? Math.max(this.#firstIndex, index - keptEntries + 2) : index;
     this.#lastIndex = index;
     if (index >= initialEntries && this.#sums.length < keptEntries)
-      [this.#sums, this.#extendedSums] = [grown(this.#sums), grown(this.#extendedSums)];
+      [this.#sums, this.#strictSums] = [grown(this.#sums), grown(this.#strictSums)];
     const digest = typeof result === 'number' ? result : digestOf(index, result);
     const extended = digest >= extendedOffset / 2;
-    add(this.#sums, index, extended ? hashOf(index, { error: '' }) : digest);
-    add(this.#extendedSums, index, extended ? digest - extendedOffset : 0);
+    add(this.#sums, index, extended ? digest - extendedOffset : digest);
+    add(this.#strictSums, index, extended ? hashOf(index, { error: '' }) : digest);
   }
 
   /**
@@ -87,37 +86,48 @@ export class Outcomes {
   addTo(message: Message): Message {
     const peer = isHeartbeatOrReply(message) ? this.#peers.get(message.to) : undefined;
     if (peer === undefined) return message;
-    const asked = this.#known(Math.max(peer.comparedIndex, this.#lastIndex - keptEntries / 2) + 1, Infinity);
+    const fromIndex = Math.max(peer.comparedIndex, this.#lastIndex - keptEntries / 2) + 1;
+    const asked = peer.differedInTerm === null ? this.#known(fromIndex, Infinity) : null;
     const shared = peer.asked === null ? null : this.#known(...peer.asked);
     peer.asked = null;
     if (asked === null && shared === null) return message;
     if (shared === null) return { outcomes: { asked, told: null }, ...message };
-    const told = [...shared, checksumOf(this.#sums, ...shared)] as const;
-    return { outcomes: { asked, told, extended: checksumOf(this.#extendedSums, ...shared) }, ...message };
+    const told = [...shared, checksumOf(this.#strictSums, ...shared)] as const;
+    return { outcomes: { asked, told, values: checksumOf(this.#sums, ...shared) }, ...message };
   }
 
   /**
-   * Checks an incoming message for a checksum mismatch. Reports at most one difference per incarnation of the
-   * sender.
+   * Checks an incoming message for a checksum mismatch. Reports at most one difference per term and incarnation
+   * of the sender.
    */
-  compare({ from, fromStore, incarnation, outcomes }: Message): Difference | null {
+  compare({ from, fromStore, incarnation, term, outcomes }: Message): Difference | null {
     let peer = this.#peers.get(from);
     if (peer?.incarnation !== incarnation || peer.store !== fromStore) {
-      peer = { incarnation, store: fromStore, comparedIndex: 0, asked: null };
+      peer = { incarnation, store: fromStore, comparedIndex: 0, differedInTerm: null, asked: null };
       this.#peers.set(from, peer);
     }
+    if (peer.differedInTerm !== null && term > peer.differedInTerm) peer.differedInTerm = null;
     if (outcomes === undefined) return null;
     peer.asked = outcomes.asked;
-    if (outcomes.told === null) return null;
-    const [firstIndex, lastIndex, checksum] = outcomes.told;
+    if (outcomes.told === null || peer.differedInTerm !== null) return null;
+    const [firstIndex, lastIndex] = outcomes.told;
     if (lastIndex <= peer.comparedIndex) return null;
     if (firstIndex < this.#firstIndex || lastIndex > this.#lastIndex) return null;
-    const extended = checksumOf(this.#extendedSums, firstIndex, lastIndex);
-    const isSame =
-      checksum === checksumOf(this.#sums, firstIndex, lastIndex) &&
-      (outcomes.extended ?? extended) === extended;
-    peer.comparedIndex = isSame ? lastIndex : Infinity;
-    return isSame ? null : { peer: from, firstIndex, lastIndex };
+    if (this.#differs(outcomes, outcomes.told)) {
+      peer.differedInTerm = term;
+      return { peer: from, firstIndex, lastIndex };
+    }
+    peer.comparedIndex = lastIndex;
+    return null;
+  }
+
+  #differs({ values, extended = 0 }: Comparison, told: NonNullable<Comparison['told']>): boolean {
+    const [firstIndex, lastIndex, strict] = told;
+    const own = checksumOf(this.#sums, firstIndex, lastIndex);
+    if (values !== undefined) return values !== own;
+    // A replica of 1.4.0 hashes equal values differently if only one is extended, so such a range proves nothing.
+    const hasExtended = extended !== 0 || own !== checksumOf(this.#strictSums, firstIndex, lastIndex);
+    return !hasExtended && strict !== own;
   }
 
   /** Returns the part of an index range whose results are known here, or null if there is none. */
@@ -162,9 +172,12 @@ function isHeartbeatOrReply(message: Message): boolean {
  */
 function hashOf(index: number, result: MachineResult | LargeResult): number {
   if (result === null) return 0;
-  if (isLarge(result)) return hashText(index, result.length, result.sample, 1);
+  if (isLarge(result)) {
+    const { length, sample } = result;
+    return hashText(index, isExtended(sample) ? length - 1 : length, withoutMark(sample), 1);
+  }
   // Ignore the text of an error, which can change between versions of the state machine or of Node.js.
-  const text = typeof result === 'string' ? result : 'error' in result ? 'error' : 'expired';
+  const text = typeof result === 'string' ? withoutMark(result) : 'error' in result ? 'error' : 'expired';
   return hashText(index, text.length, text, strideOf(text));
 }
 
@@ -174,9 +187,18 @@ function hashText(index: number, length: number, text: string, stride: number): 
   return mix(hash, 0);
 }
 
-/** Returns the characters of a result that its hash covers. */
-export function sampleOf(text: string): string {
-  let sample = '';
+/**
+ * The mark of an extended result is not hashed. A field that is `undefined`, or an instance of a class, makes a result
+ * extended only on the nodes that have not restored it from a snapshot, and the caller gets the same value from all.
+ */
+function withoutMark(text: string): string {
+  return text.slice(isExtended(text) ? 1 : 0);
+}
+
+/** Returns the mark of a result, if it has one, and the characters that its hash covers. */
+export function sampleOf(result: string): string {
+  const text = withoutMark(result);
+  let sample = result.slice(0, result.length - text.length);
   for (let at = 0; at < text.length; at += strideOf(text)) sample += text.charAt(at);
   return sample;
 }

@@ -1,6 +1,7 @@
 /**
- * A node's in-memory store, on a {@link Journal}. The first record names the owner. A batch takes three records and a
- * snapshot two. On log compaction, the journal is rewritten beside the old one, so that it does not grow forever.
+ * A node's in-memory store, on a {@link Journal}. The first record names the owner. A batch takes three records, a
+ * snapshot two and a divergence one. On log compaction, the journal is rewritten beside the old one, so that it does
+ * not grow forever.
  */
 import { Buffer } from 'node:buffer';
 import { setImmediate } from 'node:timers/promises';
@@ -11,8 +12,15 @@ import type { HardState } from '../../raft/effects.js';
 import { applyLogWrite, startOfLog, type LogBase, type Snapshot, type WrittenLog } from '../../raft/log.js';
 import { isRecord } from '../../base/guards.js';
 import { corrupt, Journal, numberBytes, type JournalRecord } from './journal.js';
-import { continues, isBatch, isSnapshot } from './parse-stored.js';
-import { initialHardState, isOwner, type Store, type StoreBatch, type StoreOwner } from './store.js';
+import { continues, isBatch, isDivergence, isSnapshot } from './parse-stored.js';
+import {
+  initialHardState,
+  isOwner,
+  type Divergence,
+  type Store,
+  type StoreBatch,
+  type StoreOwner,
+} from './store.js';
 
 const initialBytes = 16 * 1024;
 /** A larger snapshot is copied in pieces of this size, so that heartbeats can come between. */
@@ -46,13 +54,14 @@ export function openMemoryStore(
     throw new ElectorateError('storeForeign', why, { details: { node: owner.node } });
   }
   const content = replay(records);
-  const { hardState, base, log, saved } = content;
+  const { hardState, base, log, saved, divergence } = content;
   if (hardState.lost === true) {
     const why = `The memory store of \`${owner.node}\` has lost entries that its node acknowledged`;
     throw new ElectorateError('storeLost', why, { details: { node: owner.node } });
   }
+  const stored = { hardState, base, entries: [...log.entries], snapshot: saved?.snapshot ?? null };
   return {
-    initial: { hardState, base, entries: [...log.entries], snapshot: saved?.snapshot ?? null },
+    initial: divergence === null ? stored : { ...stored, divergence },
     // This method is not `async`, because a write to shared memory completes synchronously.
     write(batch): Promise<void> {
       try {
@@ -78,6 +87,10 @@ export function openMemoryStore(
       if (content.saved?.snapshot.position.index !== position.index) return Promise.resolve(null);
       // Return a copy, because posting a view would send its entire underlying buffer.
       return Promise.resolve(new Uint8Array(content.saved.data.subarray(offset, offset + length)));
+    },
+    recordDivergence(found): void {
+      content.divergence = found;
+      journal.append([JSON.stringify({ divergence: found })]);
     },
     close: () => Promise.resolve(),
   };
@@ -111,6 +124,7 @@ interface Content {
   base: LogBase | null;
   readonly log: WrittenLog;
   saved: Saved | null;
+  divergence: Divergence | null;
 }
 
 interface Saved {
@@ -124,15 +138,17 @@ function applyBatch(content: Content, batch: StoreBatch): void {
   content.base = batch.base ?? content.base;
 }
 
-function recordsOf(owner: StoreOwner, { hardState, base, log, saved }: Content): JournalRecord[] {
+function recordsOf(owner: StoreOwner, { hardState, base, log, saved, divergence }: Content): JournalRecord[] {
   // Write the base first, because the entries continue from it.
   const beginning: StoreBatch = { hardState, truncateFrom: null, entries: [], base };
-  return [
+  const records = [
     JSON.stringify(owner),
     ...(saved === null ? [] : recordsOfSnapshot(saved)),
     ...recordsOfBatch(beginning),
     ...recordsOfBatch({ ...beginning, entries: log.entries, base: null }),
   ];
+  if (divergence !== null) records.push(JSON.stringify({ divergence }));
+  return records;
 }
 
 function recordsOfSnapshot({ snapshot, data }: Saved): JournalRecord[] {
@@ -145,6 +161,7 @@ function replay(records: readonly Buffer[]): Content {
     base: null,
     log: { base: startOfLog, entries: [] },
     saved: null,
+    divergence: null,
   };
   for (let at = 0; at < records.length; at += 1) {
     const head = records[at] ?? new Uint8Array();
@@ -156,6 +173,8 @@ function replay(records: readonly Buffer[]): Content {
     } else if (isRecord(record) && isSnapshot(record['snapshot'])) {
       at += 1;
       content.saved = { snapshot: record['snapshot'], data: new Uint8Array(records[at] ?? []) };
+    } else if (isRecord(record) && isDivergence(record['divergence'])) {
+      content.divergence = record['divergence'];
     } else throw corrupt('a record is neither a batch nor a snapshot');
   }
   if (!continues(content.log.entries, content.log.base)) throw corrupt('its log entries are not consecutive');

@@ -5,7 +5,7 @@ import type { Configuration, Generation } from '../../raft/configuration.js';
 import { maxDurationMs } from '../../base/limits.js';
 import type { HardState } from '../../raft/effects.js';
 import type { Entry, LogBase, LogPosition, Snapshot } from '../../raft/log.js';
-import type { StoreBatch } from './store.js';
+import type { Divergence, StoreBatch } from './store.js';
 
 export function isHardState(value: unknown): value is HardState {
   return (
@@ -61,6 +61,11 @@ export function isSnapshot(value: unknown): value is Snapshot {
  * Whether a value is a valid log position. Term and index are either both 0, before the first entry, or both
  * positive.
  */
+export function isDivergence(value: unknown): value is Divergence {
+  if (!isRecord(value)) return false;
+  return typeof value['leader'] === 'string' && isCount(value['firstIndex']) && isCount(value['lastIndex']);
+}
+
 export function isPosition(value: unknown): value is LogPosition {
   return (
     isRecord(value) &&

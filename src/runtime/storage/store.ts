@@ -13,6 +13,15 @@ export interface StoredState {
   readonly snapshot: Snapshot | null;
   /** The remains of an unfinished write that this open has dropped from the end of the log, if any. */
   readonly droppedTail?: { readonly file: string; readonly offset: number; readonly bytes: number };
+  /** Set if the node has halted because its results differed from its leader's. */
+  readonly divergence?: Divergence | 'unreadable';
+}
+
+/** The range of the log in which a command had another result on this node than on its leader. */
+export interface Divergence {
+  readonly leader: string;
+  readonly firstIndex: number;
+  readonly lastIndex: number;
 }
 
 /**
@@ -33,7 +42,8 @@ export function isOwner(value: unknown, owner: StoreOwner): boolean {
 }
 
 /** Everything in a disk store except its snapshot, independent of the store's format. */
-export interface StoreContent extends StoreOwner, Omit<StoredState, 'snapshot' | 'droppedTail'> {
+export interface StoreContent
+  extends StoreOwner, Omit<StoredState, 'snapshot' | 'droppedTail' | 'divergence'> {
   /** The store's start mark, or 0. See {@link StartMarks}. */
   readonly mark: number;
 }
@@ -90,6 +100,13 @@ export interface Store {
    * replaced.
    */
   readSnapshot(snapshot: Snapshot, offset: number, length: number): Promise<Uint8Array | null>;
+  /**
+   * Records a divergence for every later open. It blocks until the record is durable, which a node does at most once.
+   * @throws if nothing was recorded
+   */
+  recordDivergence(divergence: Divergence): void;
+  /** The file that holds that record. A memory store has none. */
+  readonly haltFile?: string;
   /** Calls the listener, at most once, if the store's files are deleted or replaced. Every later write fails. */
   watch?(onLoss: (reason: string) => void): void;
   /** Closes the store. It is safe to call this twice. */

@@ -99,7 +99,7 @@ export const eventClasses: {
   machineHalted: {
     class: 'halt',
     describe: ({ node, waitsFor }) =>
-      `The state machine of node ${node} has halted, and waits for ${briefText(waitsFor)}`,
+      `The state machine of node ${node} has halted, and waits for ${briefText(waitsFor, 1_000)}`,
     repeatKey: ({ type, waitsFor }) => [type, waitsFor],
   },
   machineStuck: { class: 'trouble', describe: ({ node, waitsFor }) => `Node ${node} waits for ${waitsFor}` },
@@ -219,6 +219,7 @@ export function classify(event: AnyEvent, context: EventContext): TroubleRule | 
   const rule = eventClasses[event.type] as 'routine' | TroubleRule | undefined;
   // A peer of a later release may send a type that has no row.
   if (typeof rule !== 'object' || rule.class === undefined) return null;
+  if (event.type === 'machineHalted' && event.isDiverged === true) return { ...rule, class: 'divergence' };
   return rule.isExpected?.(event, context) === true ? null : rule;
 }
 

@@ -28,14 +28,23 @@ async function start(t: ExecutionContext, flaw = 'none', snapshotAfter = 1) {
 
 for (const flaw of ['none', 'snapshot-loses-state'])
   test(`regression: the final writes judge each of twenty restores of a counter with the flaw ${flaw}`, async (t) => {
-    const { cluster, follower } = await start(t, flaw);
-    for (let restores = 0; restores < 20; restores += 1) {
-      await cluster.sleep(100);
-      await cluster.restart(follower);
-      t.deepEqual(await sendFinalWrites(cluster, new Commands([1]), never), []);
-      await cluster.sleep(100);
-      const { differences = [] } = await cluster.node(follower).status();
-      t.is(differences.length > 0, flaw !== 'none');
+    collectWarnings(t);
+    fakeRealLimits(t);
+    for (let seed = 1; seed <= 20; seed += 1) {
+      const classes = new Set<string>();
+      {
+        await using started = await startMeasured(
+          { ...optionsOf(flaw), seed },
+          { recordTrouble: (each) => void classes.add(each.class) },
+        );
+        const { cluster } = started;
+        await cluster.propose(1);
+        const [follower] = await followersOf(cluster, (await cluster.settle()).id);
+        await cluster.sleep(100);
+        await cluster.restart(follower);
+        await started.checkNodes(never, new Commands([1]));
+      }
+      t.deepEqual([...classes], flaw === 'none' ? [] : ['divergence']);
     }
   });
 

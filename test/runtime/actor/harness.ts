@@ -281,6 +281,8 @@ export class HeldStore implements Store {
     return Promise.resolve(null);
   }
 
+  recordDivergence(): void {}
+
   succeed(): void {
     this.#settle?.(null);
   }

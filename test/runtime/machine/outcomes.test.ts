@@ -1,9 +1,11 @@
 /** Two nodes compare the outcomes of their commands. */
 import test from 'ava';
 import { parseMessage } from '../../../src/runtime/actor/transport/parse-message.js';
+import { ResultPacker } from '../../../src/runtime/machine/large-result.js';
 import { Outcomes, type Difference } from '../../../src/runtime/machine/outcomes.js';
-import { writeResult } from '../../../src/runtime/machine/results.js';
-import type { MachineResult } from '../../../src/runtime/machine/state-machine.js';
+import { isExtended, writeResult } from '../../../src/runtime/machine/results.js';
+import type { LargeResult, MachineResult } from '../../../src/runtime/machine/state-machine.js';
+import { asTerm } from '../../../src/raft/brands.js';
 import type { Message } from '../../../src/raft/messages.js';
 import { createRandom, drawUint32 } from '../../../src/raft/random.js';
 import { follower } from '../../raft/harness.js';
@@ -13,13 +15,17 @@ const heartbeat = follower({ id: 'n2', term: 1 }).peer('n1').appendEntries();
 const answer = follower().peer('n2').appendReply(heartbeat);
 
 /** The divergences that a leader and a follower report within a few heartbeats. */
-function talk(leader: Outcomes, other: Outcomes): Difference[] {
+function talk(leader: Outcomes, other: Outcomes, laterTerms = 0): Difference[] {
+  const term = asTerm(heartbeat.term + laterTerms);
   return [1, 2, 3]
-    .flatMap(() => [other.compare(leader.addTo(heartbeat)), leader.compare(other.addTo(answer))])
+    .flatMap(() => [
+      other.compare(leader.addTo({ ...heartbeat, term })),
+      leader.compare(other.addTo({ ...answer, term })),
+    ])
     .filter((each) => each !== null);
 }
 
-function having(results: readonly MachineResult[]): Outcomes {
+function having(results: readonly (MachineResult | LargeResult)[]): Outcomes {
   const outcomes = new Outcomes();
   for (const [at, result] of results.entries()) outcomes.note(at + 1, result);
   return outcomes;
@@ -45,22 +51,51 @@ test('an early difference is still found after the buffers have grown', (t) => {
   t.is(talk(having(['1', ...later]), having(['2', ...later])).length, 2);
 });
 
-const withoutExtended = ({ outcomes, ...message }: Message): Message =>
-  outcomes === undefined ? message : { ...message, outcomes: { asked: outcomes.asked, told: outcomes.told } };
-
-test('results that are not strict JSON are compared, but count as errors in the first checksum', (t) => {
+test('results that are not strict JSON are compared', (t) => {
   const ours = writeResult({ n: 1n });
-  const theirs = writeResult({ n: 2n });
-  t.is(talk(having([ours]), having([theirs])).length, 2);
+  t.is(talk(having([ours]), having([writeResult({ n: 2n })])).length, 2);
+  t.is(talk(having([ours]), having([{ error: 'no' }])).length, 2);
   t.deepEqual(talk(having([ours]), having([ours])), []);
+});
 
-  const current = having([ours]);
-  const earlier = having([{ error: 'Expected `value.n` to be JSON, got 1n' }]);
-  for (let round = 0; round < 3; round += 1) {
-    t.is(earlier.compare(withoutExtended(current.addTo(heartbeat))), null);
-    t.is(current.compare(withoutExtended(earlier.addTo(answer))), null);
-  }
-  t.is(current.addTo(heartbeat), heartbeat, 'the comparison has finished');
+class User {
+  name = 'Ann';
+}
+
+for (const [what, value] of [
+  ['a field that is undefined', { name: 'Ann', email: undefined }],
+  ['an instance of a class', new User()],
+  ['a long value', { text: 'abcdefg'.repeat(100_000), email: undefined }],
+] as const)
+  test(`regression: ${what} equals its copy from a snapshot`, (t) => {
+    const original = writeResult(value);
+    const restored = writeResult(JSON.parse(JSON.stringify(value)));
+    t.not(original, restored);
+    t.deepEqual(talk(having([original]), having([restored])), []);
+    t.deepEqual(talk(having([new ResultPacker().pack(original)]), having([restored])), []);
+  });
+
+test('a peer of 1.4.0 is compared only where all results are strict JSON', (t) => {
+  const differs = (ours: MachineResult, theirs: MachineResult): boolean => {
+    const peer = having([theirs]);
+    peer.compare({ ...answer, outcomes: { asked: [1, 1], told: null } });
+    const told = peer.addTo(heartbeat).outcomes?.told ?? null;
+    const outcomes = { asked: null, told, extended: isExtended(theirs) ? 1 : 0 };
+    return having([ours]).compare({ ...heartbeat, outcomes }) !== null;
+  };
+  t.true(differs('1', '2'));
+  t.true(differs('1', { error: 'no' }));
+  t.false(differs('1', '1'));
+  t.false(differs('{}', ' {}'));
+  t.false(differs(' {}', '{}'));
+});
+
+test('a difference is found again in a later term, in which the other node may lead', (t) => {
+  const a = having(['1']);
+  const b = having(['2']);
+  t.is(talk(a, b).length, 2);
+  t.deepEqual(talk(a, b), []);
+  t.is(talk(a, b, 1).length, 2);
 });
 
 test('after more entries than are retained, both nodes report the diverging entry once; until then idle heartbeats carry nothing', (t) => {

@@ -104,6 +104,7 @@ export class Applier {
   /** While the delay is timed: the queries that are with the state machine, and the index after which each runs. */
   readonly #queries = new Map<number, LogIndex>();
   #waitsFor: string | null = null;
+  #isDiverged = false;
   #stuck: string | null = null;
 
   constructor(deps: ApplierDeps) {
@@ -134,7 +135,12 @@ export class Applier {
     return this.#appliedIndex;
   }
 
-  /** A description of the class version that the halted state machine needs, or null if it has not halted. */
+  /** The last index in the latest snapshot that the node has started with or has taken itself, or 0. */
+  get snapshotIndex(): number {
+    return this.#snapshots.lastIndex;
+  }
+
+  /** A description of what the halted state machine needs, or null if it has not halted. */
   get waitsFor(): string | null {
     return this.#waitsFor;
   }
@@ -222,6 +228,17 @@ export class Applier {
     if (this.#waitsFor !== null) return;
     this.#waitsFor = waits.newerClass(before, index, unknown);
     this.#deps.halted(index, this.#waitsFor);
+    this.#releaseClients();
+  }
+
+  /** Like {@link halt}, for a state that may be wrong. The node then also keeps its snapshot from its peers. */
+  haltDiverged(waitsFor: string): void {
+    this.#waitsFor = waitsFor;
+    this.#isDiverged = true;
+    this.#releaseClients();
+  }
+
+  #releaseClients(): void {
     for (const { requestId, outcome } of this.#proposals.values()) this.reply(requestId, outcome);
     this.#proposals.clear();
     this.#wakeReaders();
@@ -247,14 +264,14 @@ export class Applier {
       this.#queries.delete(requestId);
       if (result === deferred) this.#deps.reply(requestId, { type: 'leaderUnconfirmed', isDeferred: true });
       // The halt or the stuck call is already recorded, so the repeated call refuses the query.
-      else if (isHalt(result)) this.query(requestId, json, index, isForThisNode);
+      else if (isHalt(result) || this.#isDiverged) this.query(requestId, json, index, isForThisNode);
       else this.#deps.reply(requestId, { type: 'answered', index: readIndex, result });
     };
     this.#deps.machine.query(json).then(reply).catch(this.#deps.failed);
   }
 
   sendPart(effect: SendPartEffect): void {
-    this.#snapshots.sendPart(effect);
+    if (!this.#isDiverged) this.#snapshots.sendPart(effect);
   }
 
   keepPart(effect: KeepPartEffect): void {
@@ -336,6 +353,7 @@ export class Applier {
       if (at > this.#submittedIndex && at <= index && this.#proposals.delete(at))
         this.#deps.reply(requestId, { type: 'outcomeUnknown' });
     this.#submittedIndex = index;
+    if (this.#isDiverged) return;
     const halt = await this.#deps.machine.restore(parts);
     if (isHalt(halt)) this.halt(halt, 'snapshot', index);
     else this.#appliedIndex = index;

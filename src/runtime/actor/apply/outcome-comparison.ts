@@ -1,11 +1,13 @@
 /**
  * Detects state machines that have diverged. Heartbeats and their replies carry checksums of the commands' results,
- * and each node compares those of its peers with its own.
+ * and each node compares those of its peers with its own. Two nodes cannot tell which of them is wrong, so the leader
+ * counts as right, and the follower halts.
  */
 import type { EventLoop } from '../../../base/time/event-loop.js';
 import type { NodeId } from '../../../raft/brands.js';
 import type { Message } from '../../../raft/messages.js';
 import { Outcomes, type Difference } from '../../machine/outcomes.js';
+import type { Divergence } from '../../storage/store.js';
 import type { ActorEvent } from '../node-events.js';
 
 /** The pause between two rounds of heartbeats, in which the followers apply what is committed. */
@@ -17,6 +19,10 @@ interface ComparisonDeps {
   followers(): readonly NodeId[];
   isStopping(): boolean;
   appliedIndex(): number;
+  /** Whether the core has accepted the sender as its leader, in the term of this message. */
+  isFromLeader(message: Message): boolean;
+  /** Called when this node's results differ from its leader's. */
+  diverged(divergence: Divergence): void;
   report(event: ActorEvent): void;
 }
 
@@ -28,6 +34,7 @@ export class OutcomeComparison {
   /** The last index for which each peer has sent a checksum. */
   readonly #comparedIndex = new Map<NodeId, number>();
   readonly #differences = new Map<NodeId, Difference>();
+  #hasDiverged = false;
 
   constructor(deps: ComparisonDeps) {
     this.#deps = deps;
@@ -38,13 +45,27 @@ export class OutcomeComparison {
     return [...this.#differences.values()];
   }
 
+  /** Adds this node's checksums to an outgoing message. */
+  addTo(message: Message): Message {
+    // A diverged node can still win an election, and its checksums would then halt the sound nodes.
+    if (this.#hasDiverged && message.type === 'appendEntries') return message;
+    return this.outcomes.addTo(message);
+  }
+
   /** Compares the checksum in a peer's message, if it has one. */
   observe(message: Message): void {
+    const isLeaderChecksum = message.type === 'appendEntries' && Boolean(message.outcomes?.told);
+    // The sender may be a deposed leader. If it is a new one, this node asks for the checksum again.
+    if (isLeaderChecksum && !this.#deps.isFromLeader(message)) return;
     if (message.outcomes?.told) this.#comparedIndex.set(message.from, message.outcomes.told[1]);
     const difference = this.outcomes.compare(message);
     if (difference === null) return;
     this.#differences.set(difference.peer, difference);
     this.#deps.report({ type: 'outcomesDiffer', ...difference });
+    if (!isLeaderChecksum) return;
+    this.#hasDiverged = true;
+    const { peer: leader, firstIndex, lastIndex } = difference;
+    this.#deps.diverged({ leader, firstIndex, lastIndex });
   }
 
   /**

@@ -56,6 +56,7 @@ export class Snapshotter {
   #saving: Promise<void> | null = null;
   /** The last snapshot that was saved, and whether reading it has failed. */
   #stored: { readonly snapshot: Snapshot | null; isDamaged: boolean };
+  #lastIndex: number;
   #needsRepair = false;
   #isClosed = false;
   #received = { parts: [] as Uint8Array[], sum: 0 };
@@ -67,6 +68,12 @@ export class Snapshotter {
     this.#deps = deps;
     this.#applied = applied;
     this.#stored = { snapshot: deps.store.initial.snapshot, isDamaged: false };
+    this.#lastIndex = deps.store.initial.snapshot?.position.index ?? 0;
+  }
+
+  /** The last index in the latest snapshot that the node has started with or has taken itself, or 0. */
+  get lastIndex(): number {
+    return this.#lastIndex;
   }
 
   /** Counts entries that were submitted to the state machine. */
@@ -167,6 +174,7 @@ export class Snapshotter {
         reason: parts.failed,
         source: 'stateMachine',
       });
+    this.#lastIndex = base.position.index;
     const bytes = parts.reduce((total, { length }) => total + length, 0);
     const snapshot = { ...base, bytes, sum: await this.#sumOf(parts) };
     if (await this.#store(snapshot, parts)) saved('snapshotTaken', snapshot);

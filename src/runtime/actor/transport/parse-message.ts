@@ -185,8 +185,8 @@ function isBatch(field: unknown, term: number): boolean {
 
 function isOutcomes(field: unknown): boolean {
   if (!isRecord(field)) return false;
-  const { asked, told, extended = 0 } = field;
-  return isRange(asked, 2) && isRange(told, 3) && Number.isInteger(extended);
+  const { asked, told, values = 0, extended = 0 } = field;
+  return isRange(asked, 2) && isRange(told, 3) && Number.isInteger(values) && Number.isInteger(extended);
 }
 
 /**

@@ -28,7 +28,7 @@ const common = {
   fromStore: 'a',
   toStore: 'b',
   writeMs: 1,
-  outcomes: { asked: [1, 2], told: [1, 2, 3], extended: 4 },
+  outcomes: { asked: [1, 2], told: [1, 2, 3], values: 5, extended: 4 },
 } as const;
 const position = { term: 1, index: 1 };
 const round = { incarnation: 1, counter: 1 };

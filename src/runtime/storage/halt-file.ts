@@ -1,0 +1,45 @@
+/**
+ * The file `wal/halted`, which keeps a diverged node halted through restarts. Its existence alone counts, so an empty
+ * or damaged file halts the node too. It is in `wal`, because 1.4.0 refuses a store with an unknown file beside that
+ * folder.
+ */
+import { closeSync, fsyncSync, lstatSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { flushFolder } from '../../base/files/files.js';
+import { isDivergence } from './parse-stored.js';
+import type { Divergence, StoredState } from './store.js';
+import { logFolderName } from './wal/segment.js';
+
+/** Returns the path of the halt file of the store at `path`. */
+export function haltFileOf(path: string): string {
+  return join(path, logFolderName, 'halted');
+}
+
+/** Reads a halt file. Returns undefined if there is none, and throws if the file system cannot tell. */
+export function readHaltFile(file: string): StoredState['divergence'] {
+  if (lstatSync(file, { throwIfNoEntry: false }) === undefined) return undefined;
+  try {
+    const content: unknown = JSON.parse(readFileSync(file, 'utf8'));
+    return isDivergence(content) ? content : 'unreadable';
+  } catch {
+    return 'unreadable';
+  }
+}
+
+/**
+ * Creates a halt file, which is durable on return.
+ *
+ * @throws the file system's error if not even an empty file can be created
+ */
+export function writeHaltFile(file: string, divergence: Divergence): void {
+  const descriptor = openSync(file, 'w');
+  try {
+    writeFileSync(descriptor, `${JSON.stringify(divergence)}\n`);
+    fsyncSync(descriptor);
+  } catch {
+    // A full disk usually has room for an empty file, which is enough.
+  } finally {
+    closeSync(descriptor);
+  }
+  flushFolder(dirname(file));
+}

@@ -1,0 +1,45 @@
+/** The record of a divergence in a disk store. */
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { openDiskStore } from '../../../src/runtime/storage/disk-store.js';
+import { haltFileOf } from '../../../src/runtime/storage/halt-file.js';
+import { ownerOf, type StoredState } from '../../../src/runtime/storage/store.js';
+import { temporaryFolder } from '../../cluster/support.js';
+
+const owner = ownerOf('g', 'n1');
+
+async function reopen(path: string): Promise<StoredState['divergence']> {
+  const store = await openDiskStore(path, owner);
+  await store.close();
+  return store.initial.divergence;
+}
+
+test('a divergence lasts until its file is deleted, and adds no file that 1.4.0 would refuse', async (t) => {
+  await using folder = await temporaryFolder();
+  const path = join(folder.path, 'n1');
+  const divergence = { leader: 'n2', firstIndex: 3, lastIndex: 4 };
+  const store = await openDiskStore(path, owner);
+  const names = readdirSync(path);
+  store.recordDivergence(divergence);
+  t.deepEqual(readdirSync(path), names);
+  await store.close();
+  t.deepEqual(await reopen(path), divergence);
+  t.true(existsSync(store.haltFile ?? ''));
+  rmSync(haltFileOf(path));
+  t.is(await reopen(path), undefined);
+});
+
+for (const [what, damage] of Object.entries<(file: string) => void>({
+  empty: (file) => writeFileSync(file, ''),
+  'cut off': (file) => writeFileSync(file, '{"leader":"n2","fir'),
+  'other JSON': (file) => writeFileSync(file, 'null'),
+  'a folder': (file) => mkdirSync(file),
+}))
+  test(`a halt file that is ${what} still halts the node`, async (t) => {
+    await using folder = await temporaryFolder();
+    const path = join(folder.path, 'n1');
+    await reopen(path);
+    damage(haltFileOf(path));
+    t.is(await reopen(path), 'unreadable');
+  });
