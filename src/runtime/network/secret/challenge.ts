@@ -6,6 +6,7 @@
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { ClientRequestArgs } from 'node:http';
 import { connect, type Socket, type TcpNetConnectOpts } from 'node:net';
+import { callbackify } from 'node:util';
 import { messageOf } from '../../../base/errors.js';
 import { endpointsOf } from '../addresses/endpoints.js';
 import { parseRefusal, RefusedError, writeRefusal, type Refusal } from '../refusal.js';
@@ -28,11 +29,9 @@ const proven = new WeakSet<Socket>();
  * @param signal Destroys the socket. The client cannot do that during the handshake, because it has no socket yet.
  */
 export function secretOptions(signal: AbortSignal): { readonly createConnection: CreateConnection } {
-  const createConnection = (
-    { host, port, lookup }: TcpNetConnectOpts,
-    done: (error: unknown, socket?: Socket) => void,
-  ): void =>
-    void connectWithSecret({ host, port, lookup, signal }).then((socket) => done(null, socket), done);
+  const createConnection = callbackify(({ host, port, lookup }: TcpNetConnectOpts) =>
+    connectWithSecret({ host, port, lookup, signal }),
+  );
   return { createConnection: createConnection as unknown as CreateConnection };
 }
 

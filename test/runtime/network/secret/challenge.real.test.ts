@@ -80,10 +80,11 @@ test.serial('a server that answers without a proof, as 1.4.0 does, learns nothin
 test.serial('a server without a proof cannot declare a replica an old copy', async (t) => {
   await ownFolders(t);
   const { a, peerPort } = await openEnd(t);
-  const refuse = (socket: Socket): void => writeRefusal(socket, { reason: 'oldCopy', detail: 'Stop' });
   await serve(
     t,
-    createServer((socket) => socket.once('data', () => refuse(socket))),
+    createServer((socket) =>
+      socket.once('data', () => writeRefusal(socket, { reason: 'oldCopy', detail: 'Stop' })),
+    ),
     peerPort,
   );
   await a.until(() => a.refusals.length > 0);
