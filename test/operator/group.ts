@@ -151,9 +151,12 @@ export class Group {
       this.check(this.history.checkWrite(report.write));
     } else if (report.type === 'digest') host.digests.set(report.value, report.digest);
     // The operator kills processes in mid-write, and may grow a group without updating the founder's `members`.
+    // The events and the convergence show whether a halt or a divergence was intended.
     else if (report.type === 'warning' && isCurrent && !host.isOldCopy)
       this.check(
-        /has dropped|lists only/u.test(report.message) ? null : `${host.name} warns: ${report.message}`,
+        /has dropped|lists only|has halted|have diverged/u.test(report.message)
+          ? null
+          : `${host.name} warns: ${report.message}`,
       );
     else if (report.type === 'event') this.#observe(host, report.event, isCurrent && !host.isOldCopy);
   }

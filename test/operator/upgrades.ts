@@ -2,7 +2,10 @@
  * The procedures that restart one replica after the other: docs/replicas/upgrades.md, deploying.md and
  * security.md.
  */
+import { rm } from 'node:fs/promises';
+import { storePathOf } from '../../src/runtime/data-dir/data-dir.js';
 import { makeAuthority } from '../../src/runtime/network/tls/certificates.js';
+import { haltFileOf } from '../../src/runtime/storage/halt-file.js';
 import { groupName } from './group.js';
 import type { Host } from './host.js';
 import { growTo, join, pickMember, removeAndStop, transferLeadership } from './members.js';
@@ -34,8 +37,8 @@ export async function upgradeStateMachine(operator: Operator): Promise<void> {
 }
 
 /**
- * One replica runs a state machine with other outcomes. The operator removes it, empties it, and adds it
- * again.
+ * One replica runs a state machine with other outcomes, so that it halts or, as leader, halts the others. The operator
+ * fixes the class, deletes the halt files, and replaces that replica.
  */
 export async function replaceDivergent(operator: Operator): Promise<void> {
   const { group } = operator;
@@ -44,9 +47,15 @@ export async function replaceDivergent(operator: Operator): Promise<void> {
   group.mayOutcomesDiffer = true;
   await operator.stop(host);
   await group.start(host, { isDefective: true });
-  await group.until(`${host.name} reports different outcomes`, async () =>
-    (await host.status())?.node?.differences === undefined ? 'its status has no `differences`' : null,
-  );
+  await group.until('a replica has halted', async () => {
+    const statuses = await Promise.all(group.members.map((member) => member.status()));
+    return statuses.some((status) => /^a repair/u.test(status?.waitsFor ?? '')) ? null : 'none says so';
+  });
+  await operator.faults.heal();
+  await group.stop(group.members, 'SIGTERM');
+  for (const { folder, id } of group.members) await rm(haltFileOf(storePathOf(folder, id)), { force: true });
+  await operator.start(...group.members);
+  await operator.converge();
   await removeAndStop(operator, host);
   await join(operator, [await group.newHost(host.id, host.address)]);
 }
