@@ -49,7 +49,7 @@ export async function replaceDivergent(operator: Operator): Promise<void> {
   await group.start(host, { isDefective: true });
   await group.until('a replica has halted', async () => {
     const statuses = await Promise.all(group.members.map((member) => member.status()));
-    return statuses.some((status) => /^a repair/u.test(status?.waitsFor ?? '')) ? null : 'none says so';
+    return statuses.some((status) => status?.waitsFor?.startsWith('a repair')) ? null : 'none says so';
   });
   await operator.faults.heal();
   await group.stop(group.members, 'SIGTERM');

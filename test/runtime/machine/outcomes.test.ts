@@ -75,14 +75,16 @@ for (const [what, value] of [
     t.deepEqual(talk(having([new ResultPacker().pack(original)]), having([restored])), []);
   });
 
+/** Whether a node reports a difference from a leader of 1.4.0. */
+function differs(ours: MachineResult, theirs: MachineResult): boolean {
+  const peer = having([theirs]);
+  peer.compare({ ...answer, outcomes: { asked: [1, 1], told: null } });
+  const told = peer.addTo(heartbeat).outcomes?.told ?? null;
+  const outcomes = { asked: null, told, extended: isExtended(theirs) ? 1 : 0 };
+  return having([ours]).compare({ ...heartbeat, outcomes }) !== null;
+}
+
 test('a peer of 1.4.0 is compared only where all results are strict JSON', (t) => {
-  const differs = (ours: MachineResult, theirs: MachineResult): boolean => {
-    const peer = having([theirs]);
-    peer.compare({ ...answer, outcomes: { asked: [1, 1], told: null } });
-    const told = peer.addTo(heartbeat).outcomes?.told ?? null;
-    const outcomes = { asked: null, told, extended: isExtended(theirs) ? 1 : 0 };
-    return having([ours]).compare({ ...heartbeat, outcomes }) !== null;
-  };
   t.true(differs('1', '2'));
   t.true(differs('1', { error: 'no' }));
   t.false(differs('1', '1'));
