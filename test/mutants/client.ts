@@ -18,6 +18,7 @@ export const client: MutantsByFile = {
       'nowMs - this.#retriedMs > this.#heartbeatMs',
       'this.#delayMs === 0',
     ],
+    ['a refused call retries at the same times after each stall', '(this.#stalls - 1) * goldenRatio', '0'],
   ],
   'runtime/client/requests.ts': [
     ["a reply does not shorten the wait of a caller's held batch", 'this.#pace?.settled(id);', ''],

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import test from 'ava';
 import { WebSocket } from 'ws';
+import { peerPings } from '../../src/base/limits.js';
 import { helloHeader, protocol, writeHello } from '../../src/runtime/network/hello.js';
 import { clientOptions } from '../../src/runtime/network/tls/tls.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
@@ -14,7 +15,27 @@ import type { ReplicaStatus } from '../../src/replica/status.js';
 import { temporaryFolder } from '../cluster/support.js';
 import type { Counts } from '../state-machines/in-order.js';
 import { Clients } from '../runtime/storage/durability/lives.js';
+import { testRequiring } from '../support/requirements.js';
 import { Processes } from './processes.js';
+
+testRequiring('posix').serial(
+  'regression: the connections of a suspended leader outlast the election timeout',
+  async (t) => {
+    await using processes = await Processes.start({
+      electionTimeoutMs: 60_000,
+      heartbeatMs: 100,
+      electionJitterMs: 300,
+    });
+    await processes.untilAllWatch('local');
+    const { leader, followers } = processes;
+    processes.signal(leader, 'SIGSTOP');
+    await setTimeout(3 * peerPings.timeoutMs);
+    for (const id of followers)
+      t.like((await processes.status(id)).links, [{ connected: true }, { connected: true }]);
+    processes.signal(leader, 'SIGCONT');
+    t.like((await processes.status(leader)).links, [{ connected: true }, { connected: true }]);
+  },
+);
 
 test.serial('blocking the main thread for 5 s causes no election, and the mandate stays valid', async (t) => {
   await using processes = await Processes.start({ electionTimeoutMs: 1_000, counts: true });

@@ -310,14 +310,27 @@ export function handlePropose(turn: Turn, requests: readonly ProposalRequest[]):
  * An unconfirmed leader refuses proposals, but only until a quorum has replied to a later message. With frequent stalls
  * or slow replies, it may be unconfirmed whenever a client retries.
  */
-function acceptsProposals({ state, time }: Turn, leadership: Leadership): boolean {
+function acceptsProposals(turn: Turn, leadership: Leadership): boolean {
+  const { state, time } = turn;
   const isConfirmed = isLeaderConfirmed(state, time);
   // An old refusal belongs to another stall, and this leader may have been replaced since.
-  if (isConfirmed || time.nowMs - leadership.refusedMs > 10 * state.timeoutMs)
+  if (
+    (isConfirmed && hasAwaitedRetries(turn, leadership)) ||
+    time.nowMs - leadership.refusedMs > 10 * state.timeoutMs
+  )
     leadership.refusedMs = Infinity;
   if (isConfirmed) return true;
   leadership.refusedMs = Math.min(leadership.refusedMs, time.nowMs);
   return quorumContactMs(state, time, 'nowMs') >= leadership.refusedMs && isLeaderActive(state, time);
+}
+
+/**
+ * Whether the refused clients have had time to retry at the confirmed leader. They wait for up to a heartbeat interval.
+ * If a newer proposal ended the refusal sooner, their retries could meet a new refusal after every stall.
+ */
+function hasAwaitedRetries({ state, time }: Turn, { refusedMs }: Leadership): boolean {
+  if (refusedMs === Infinity) return true;
+  return quorumContactMs(state, time, 'nowMs') >= refusedMs + 2 * state.options.heartbeatMs;
 }
 
 /** Releases held proposals once leadership is settled. A node that is not the leader rejects them. */

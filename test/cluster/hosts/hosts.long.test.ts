@@ -2,10 +2,12 @@
 import { createHook } from 'node:async_hooks';
 import { once } from 'node:events';
 import { readdir, writeFile } from 'node:fs/promises';
-import { createServer, type AddressInfo } from 'node:net';
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
+import { hostPings } from '../../../src/base/limits.js';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { openHost } from '../../../src/cluster/hosts/host.js';
 import { adviseTimeouts, runExperiment } from '../../../src/lab.js';
@@ -128,6 +130,31 @@ test.serial(
     });
     await eventually(async () => stillOpen().length === 0).finally(() => t.deepEqual(stillOpen(), []));
     t.deepEqual(await files(), filesBefore);
+  },
+);
+
+test.serial(
+  'regression: a host keeps its nodes through a silence that is shorter than the election timeout',
+  async (t) => {
+    await using folder = await temporaryFolder();
+    await writeCertificates(folder.path, 'lab', 'one');
+    const certificate = join(folder.path, 'one.pem');
+    await using host = await openHost(anywhere, readCertificate(certificate), () => {});
+    const sockets: Socket[] = [];
+    await using proxy = createServer((caller) => {
+      const callee = connect(Number(host.address.split(':').at(-1)), anywhere.host);
+      sockets.push(caller, callee);
+      for (const socket of [caller, callee]) socket.on('error', () => {});
+      caller.pipe(callee).pipe(caller);
+    }).listen(anywhere);
+    await once(proxy, 'listening');
+    const hosts = [`127.0.0.1:${(proxy.address() as AddressInfo).port}`];
+    await using cluster = await Cluster.start({ nodes: 1, hosts, certificate, electionTimeoutMs: 60_000 });
+    const { term } = await cluster.waitForLeader();
+    for (const socket of sockets) socket.cork();
+    await setTimeout(hostPings.timeoutMs + 2_000);
+    for (const socket of sockets) socket.uncork();
+    t.like(await cluster.propose('after the silence'), { term });
   },
 );
 

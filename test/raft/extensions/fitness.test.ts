@@ -145,6 +145,16 @@ test('an unconfirmed leader accepts proposals once a later message has a reply, 
   t.false(isAccepted(), 'a new stall needs a new reply');
 });
 
+test('regression: a newer proposal does not make the leader refuse a retry that meets the next stall', (t) => {
+  const node = leader();
+  node.advance(2 * T, 0);
+  t.deepEqual(node.propose(0).replies, [{ type: 'leaderUnconfirmed' }]);
+  node.peer('n2').repliesToAppend(node.fire('heartbeat').message('appendEntries', 'n2'));
+  t.deepEqual(node.propose(1).replies, []);
+  node.advance(2 * T, 0);
+  t.deepEqual(node.propose(0).replies, []);
+});
+
 test('regression: a refusal long ago does not let a leader accept proposals after a new stall', (t) => {
   const node = leader();
   node.advance(2 * T, 0);
