@@ -146,6 +146,8 @@ test.serial(
       sockets.push(caller, callee);
       for (const socket of [caller, callee]) socket.on('error', () => {});
       caller.pipe(callee).pipe(caller);
+      // Otherwise the proxy could not close, because a socket that is no longer piped does not see its end.
+      callee.once('close', () => caller.destroy());
     }).listen(anywhere);
     await once(proxy, 'listening');
     const hosts = [`127.0.0.1:${(proxy.address() as AddressInfo).port}`];
