@@ -201,7 +201,7 @@ export const raftPartialFailures: MutantsByFile = {
       'Math.min(leadership.refusedMs, time.nowMs)',
       'time.nowMs',
     ],
-    ['one reply excuses all later stalls', '(isConfirmed && hasAwaitedRetries(turn, leadership)) || ', ''],
+    ['one reply excuses all later stalls', '(isConfirmed && hasAwaitedRetries(turn, leadership))', 'false'],
     ['a newer proposal ends a refusal before its retry', ' && hasAwaitedRetries(turn, leadership)', ''],
     ['an old refusal excuses a new stall', '> 10 * state.timeoutMs', '> Infinity'],
     ['a stalled leader accepts proposals without a reply', '>= leadership.refusedMs', '>= -Infinity'],
