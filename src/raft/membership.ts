@@ -59,7 +59,7 @@ export function handleChangeMembers(turn: Turn, request: Extract<Input, { type: 
   const { configuration } = configurationInForce(state.log);
   // A removed leader that has not transferred leadership yet could assign its own name to a new store, and
   // then count itself as that store.
-  if (!isVoter(configuration, state.id)) return reply(turn, requestId, { type: 'notLeader', leaderId: null });
+  if (!isVoter(configuration, state.id)) return reply(turn, requestId, refusalOfRemoved(leadership));
   // A delayed request may list a store that has since been discarded. A store becomes a voter only through a
   // joint configuration.
   const isReplaced = (id: NodeId): boolean => !matchesStore(target, id, storeOf(configuration, id));
@@ -100,6 +100,11 @@ export function handleChangeMembers(turn: Turn, request: Extract<Input, { type: 
   leadership.change = { requestId, outcome, catchUp: beginRound(turn, { target, added, round: 1 }) };
 }
 
+/** A removed replica still commits while it waits for its job, and `notLeader` would stop the client's proposals. */
+function refusalOfRemoved({ plannedTransfer }: Leadership): MembershipOutcome {
+  return plannedTransfer === null ? { type: 'notLeader', leaderId: null } : { type: 'leaderUnconfirmed' };
+}
+
 /** Advances a membership change as far as possible. Called after every turn while the leader `isChanging`. */
 export function advanceChange(turn: Turn): void {
   const { state } = turn;
@@ -125,7 +130,7 @@ export function advanceChange(turn: Turn): void {
     reply(turn, change.requestId, change.outcome);
   }
   // A removed leader has managed the group until now without counting itself in quorums (§4.2.2).
-  if (!isVoter(configuration, state.id)) stopLeading(turn);
+  if (!isVoter(configuration, state.id)) stopLeading(turn, leadership);
   else leadership.isChanging = leadership.peers.some((peer) => peer.removedUntilMs !== null);
 }
 

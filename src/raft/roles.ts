@@ -29,6 +29,7 @@ import {
 import { judgeLeadership } from './extensions/fitness.js';
 import { reportFitness, reportLateStepDown } from './extensions/unfit-events.js';
 import { armPlainQuorumCheck } from './extensions/plain-quorum-check.js';
+import { restoreTimedOutTransfers } from './extensions/transfer-backoff.js';
 import { hasFullQuorumCheck } from './options.js';
 
 /**
@@ -146,11 +147,14 @@ export function becomeLeader(turn: Turn): void {
     pending: [],
     commitMs: 0,
     refusedMs: Infinity,
+    plannedTransfer: null,
     change: null,
     isChanging: true,
     reads: [],
     readRoundMs: Number.NEGATIVE_INFINITY,
   };
+
+  if (state.keptBackoffs.length > 0) restoreTimedOutTransfers(state, state.leadership);
 
   // The first entry repeats the current configuration, even a joint one. Committing it also commits all
   // earlier entries (§5.4.2; dissertation §6.4). Proposals that were held during the election go into the

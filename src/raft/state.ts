@@ -20,7 +20,7 @@ import {
 import type { Round, TimeoutNow, TransferToken } from './messages.js';
 import type { CoreOptions } from './options.js';
 import { noPeak, type Peak } from './extensions/peak.js';
-import type { Progress, Receipt } from './replication/progress.js';
+import type { Progress, Receipt, TimedOutTransfers } from './replication/progress.js';
 import { createRandom, type RandomState } from './random.js';
 import type { Time } from './time.js';
 
@@ -164,6 +164,8 @@ export interface Leadership {
   commitMs: number;
   /** When this leader began to refuse proposals as unconfirmed, on the `now` clock, or infinity. */
   refusedMs: number;
+  /** The transfer that this replica has decided on. It stays set until the leadership ends. */
+  plannedTransfer: PlannedTransfer | null;
   /** The membership change that a client is waiting for. */
   change: MembershipChange | null;
   /** False once the configuration is committed and final, with this node as a voter and no removed peer left. */
@@ -178,6 +180,15 @@ export interface Leadership {
     readonly index: LogIndex;
   }[];
   readRoundMs: number;
+}
+
+/** A transfer that waits for the job of a replica (`planned-transfer.ts`). */
+export interface PlannedTransfer {
+  readonly to: NodeId;
+  readonly reason: TransferReason;
+  /** Whether the target was willing to lead when it was chosen. */
+  readonly wasWilling: boolean;
+  readonly hasBegun: boolean;
 }
 
 /** A leadership transfer in progress. */
@@ -409,6 +420,8 @@ export interface RaftState {
    * transfer that was not provisional chose it.
    */
   yieldsLeadership: boolean;
+  /** The backoffs that a replica's next leadership starts with (`transfer-backoff.ts`). The array is replaced, never mutated. */
+  keptBackoffs: readonly { readonly id: NodeId; readonly record: TimedOutTransfers | null }[];
   /**
    * The backoff of this node's transfers to a preferred voter (`transfer-backoff.ts`): their number, and the time of
    * the last on the `now` clock. `to` is its target if it was chosen for its priority or speed.
@@ -514,6 +527,7 @@ export function createState(init: StateInit): RaftState {
     unapplied: 0,
     missedIndex: 0,
     yieldsLeadership: true,
+    keptBackoffs: [],
     preferredTransfers: null,
     noticedLeader: null,
     round: null,

@@ -1,8 +1,7 @@
 /**
- * Runs the service's `lead` callbacks in the terms in which it holds the leader lease, and waits for them in
- * a graceful shutdown.
+ * Runs the service's `lead` callbacks in the terms in which it holds the leader lease, and waits for them and
+ * for the bodies of its loops before a leadership transfer.
  */
-import { AsyncLocalStorage } from 'node:async_hooks';
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { isError } from '../base/errors.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
@@ -14,22 +13,13 @@ import type { WorkStatus } from '../runtime/supervision/events.js';
 import { briefText } from '../base/text/plain-text.js';
 import { describeCancellation, isCancellation, wrapsReason } from './cancellation.js';
 import { noWork, unwillingReasons } from './health/work-status.js';
+import { RunningJobs } from './running-jobs.js';
 
 /**
  * The callback of `Replica.lead`. It is called once per term of leadership, and should end when
  * `mandate.signal` aborts.
  */
 export type Work = (mandate: Mandate) => unknown;
-
-/** A callback that is running. */
-interface Running {
-  readonly signal: AbortSignal;
-  /**
-   * False while the callback itself is waiting for a shutdown or transfer. Waiting for the callback then
-   * would deadlock.
-   */
-  isAwaited: boolean;
-}
 
 /** One call of `lead` or `leadership`, until it is disposed of. */
 interface Loop extends Disposable {
@@ -40,10 +30,8 @@ interface Loop extends Disposable {
 }
 
 export class LeaderWork {
+  readonly jobs: RunningJobs = new RunningJobs(() => this.notify());
   readonly #lease: ServiceLease;
-  readonly #running = new Set<Running>();
-  /** Tracks which callback the current async context belongs to. */
-  readonly #within = new AsyncLocalStorage<Running>();
   readonly #waiting = new Set<() => void>();
   /** The number of graceful shutdowns and transfers in progress. */
   #ends = 0;
@@ -125,10 +113,9 @@ export class LeaderWork {
 
   /** Runs a callback. Resolves when it returns, or throws because its signal aborted. */
   async work(mandate: Mandate, work: Work): Promise<void> {
-    const running = { signal: mandate.signal, isAwaited: true };
-    this.#running.add(running);
+    using job = this.jobs.begin(mandate.signal);
     try {
-      await this.#within.run(running, async () => await work(mandate));
+      await this.jobs.run(job, async () => await work(mandate));
     } catch (error) {
       if (mandate.signal.aborted && isCancellation(error, mandate.signal.reason))
         return this.#ignore(error, mandate);
@@ -141,41 +128,19 @@ export class LeaderWork {
         isError(error) ? String(error.message || error.name) : inspect(error, { depth: 0 }),
       );
       throw error;
-    } finally {
-      this.#running.delete(running);
-      // Before Node.js 24, an enabled storage slows every promise of the process. `run` enables it again.
-      if (this.#running.size === 0) this.#within.disable();
-      this.notify();
     }
   }
 
   /**
-   * Runs `end`. If the caller is inside a `lead` callback, the shutdown does not wait for that callback,
-   * which would deadlock.
-   */
-  async exemptCaller<T>(end: () => Promise<T>): Promise<T> {
-    const caller = this.#within.getStore();
-    if (caller === undefined) return await end();
-    caller.isAwaited = false;
-    this.notify();
-    try {
-      return await end();
-    } finally {
-      caller.isAwaited = true;
-    }
-  }
-
-  /**
-   * Calls `next` when the running `lead` callbacks have returned, or after `timeoutMs`. It does not wait for
-   * a callback that is inside `exemptCaller`. No new callback starts until `next` has settled.
+   * Calls `next` when the running jobs have ended, or after `timeoutMs`. It does not wait for a job that has asked for
+   * the transfer itself. No new job starts until `next` has settled.
    */
   async end<T>(timeoutMs: number, next: () => Promise<T>): Promise<T> {
     this.#ends += 1;
     this.#updateWill();
     this.notify();
     try {
-      const areDone = (): true | undefined =>
-        [...this.#running].some(({ isAwaited }) => isAwaited) ? undefined : true;
+      const areDone = (): true | undefined => (this.jobs.isAnyAwaited ? undefined : true);
       await this.#until(areDone, timeLimit(timeoutMs)).catch(() => {});
       return await next();
     } finally {
@@ -225,9 +190,8 @@ export class LeaderWork {
 
   #currentWill(): Service['will'] {
     if (this.#ends > 0) return 'shuttingDown';
-    const isLate = [...this.#running].some(({ signal }) => signal.aborted);
     const isWanted = [...this.#loops].some(({ mandate }) => !mandate?.signal.aborted);
-    return isWanted && this.#failed === 0 && !isLate ? 'willing' : 'unwilling';
+    return isWanted && this.#failed === 0 && !this.jobs.isAnyLate ? 'willing' : 'unwilling';
   }
 
   /** Sends one status at a time, so that a job that fails in a tight loop cannot flood the supervisor. */

@@ -158,11 +158,10 @@ export class ReplicaClient {
     return this.nodes.race(() => this.thread.call(invoke), limit);
   }
 
-  stop(): Promise<void> {
-    return this.work.exemptCaller(() => {
-      this.#stopped ??= this.thread.keepAlive.during(this.#stop());
-      return this.#stopped;
-    });
+  async stop(): Promise<void> {
+    using _ = { [Symbol.dispose]: this.work.jobs.exemptCaller() };
+    this.#stopped ??= this.thread.keepAlive.during(this.#stop());
+    await this.#stopped;
   }
 
   async #stop(): Promise<void> {
@@ -186,23 +185,39 @@ export class ReplicaClient {
   }
 
   /**
-   * Ends leadership gracefully, always in this order: abort the signal, wait for the work, and transfer
-   * leadership if this replica still has it.
+   * Ends leadership gracefully, and transfers it if this replica still has it afterwards.
    *
    * @param limitMs How long to wait for the next leader. There is no limit by default.
    */
   async endTerm(to: NodeId | null, limitMs?: number): Promise<void> {
-    const ended = this.work.end(this.options.windUpMs, async () => {
-      // Resign again, because this replica may have been re-elected while the work was ending.
-      const term = this.#resign();
-      if (term === null) return;
-      const signal = limitMs === undefined ? undefined : timeLimit(limitMs);
-      // The group may need this replica's vote and log until the next leader is elected.
-      await transferFrom(this.nodes, { id: this.id, term }, to, { signal });
-    });
-    // Resign only after `end` has told the node about the graceful shutdown. Otherwise the node would step
-    // down at once.
-    this.#resign();
+    await this.#windUp(
+      () => this.#resign(),
+      async () => {
+        // Resign again, because this replica may have been re-elected while the work was ending.
+        const term = this.#resign();
+        if (term === null) return;
+        const signal = limitMs === undefined ? undefined : timeLimit(limitMs);
+        // The group may need this replica's vote and log until the next leader is elected.
+        await transferFrom(this.nodes, { id: this.id, term }, to, { signal });
+      },
+    );
+  }
+
+  /** Ends a term for a transfer that the node has planned. The node begins it when the shutdown is over. */
+  async #endTermForNode(term: Term): Promise<void> {
+    if ((this.lease.current?.term ?? 0) > term) return;
+    // The node's events have their own port, so this replica may not know yet that it leads the term.
+    await this.#windUp(
+      () => this.lease.end(term, 'handedOver'),
+      async () => {},
+    );
+  }
+
+  /** The steps of every voluntary transfer, in order: `abort` the signal, wait up to `windUpMs` for the jobs, `transfer`. */
+  async #windUp(abort: () => void, transfer: () => Promise<void>): Promise<void> {
+    const ended = this.work.end(this.options.windUpMs, transfer);
+    // Abort only after `end` has told the node about the graceful shutdown. Otherwise the node would not wait.
+    abort();
     await ended;
   }
 
@@ -267,6 +282,8 @@ export class ReplicaClient {
       case 'leaseBegan':
         this.lease.begin(message.term, message.offsets);
         return this.work.notify();
+      case 'transferPlanned':
+        return void this.#endTermForNode(message.term);
       case 'leaseEnded':
         return this.lease.end(message.term, message.reason);
       default:

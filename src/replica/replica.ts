@@ -13,15 +13,24 @@ import { limitedCall, type LimitedWork } from '../runtime/client/limited-call.js
 import { checkListener } from '../runtime/client/nodes.js';
 import { recognizeCopies } from '../base/errors.js';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../runtime/machine/state-machine.js';
-import type { Applicant } from '../runtime/network/admission.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
 import type { Mandate } from '../runtime/lease/service-lease.js';
 import { changeMembers } from './change-members.js';
+import type { Identified } from './joining/applicant.js';
 import type { Work } from './leader-work.js';
 import { warnOfLoopback } from './loopback.js';
 import { checkMembers, type ReplicaOptions, type ResolvedReplicaOptions } from './options.js';
 import { ReplicaClient } from './replica-client.js';
+import type { Job } from './running-jobs.js';
 import { describe, diagnose, statusOf, type ReplicaStatus } from './status.js';
+
+/** The code that takes the mandates of one generator. */
+interface Caller {
+  /** `lead`, a `for await` loop, or direct calls of `next()`, which never say when their work has ended. */
+  kind: 'lead' | 'loop' | 'next';
+  /** The latest run of the loop's body. */
+  body: Job | null;
+}
 
 /**
  * One replica of a service that runs in several processes and elects a leader among them. The Raft node runs
@@ -107,12 +116,12 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * signal that aborts when leadership ends. Use the term as a fencing token for anything that must not
    * happen twice, because a stalled process learns late that it has lost leadership.
    *
-   * If `work` returns, the replica remains leader and does not call it again in that term. `stop()` and
-   * `transferLeadership()` wait up to `windUpMs` for `work` to end.
+   * If `work` returns, the replica remains leader and does not call it again in that term. Every voluntary
+   * transfer, such as for `stop()`, a removal or a higher priority, waits up to `windUpMs` for `work` to end.
    *
    * Resolves when the replica is stopped. Rejects with the error that `work` throws, unless the signal has
-   * aborted and the error's name, class, code or cause says abort or cancel. Such an error causes the event
-   * `workErrorIgnored`, unless it is or wraps the signal's reason. After a rejection, the replica leaves
+   * aborted and the error's name, class, code or cause says abort or cancel. Such an error causes a process warning
+   * and the event `workErrorIgnored`, unless it is or wraps the signal's reason. After a rejection, the replica leaves
    * leadership to its peers until `lead` is called again, even if another callback still runs.
    *
    * @throws {ElectorateError} `stateMachineFailed`, `nodeDown` or the code of another cause, if this replica's node
@@ -120,41 +129,57 @@ export class Replica<M = undefined> implements AsyncDisposable {
    */
   async lead(work: Work): Promise<void> {
     checkListener('work', work);
-    for await (const mandate of this.leadership()) await this.#client.work.work(mandate, work);
+    for await (const mandate of this.#terms({}, { kind: 'lead', body: null }))
+      await this.#client.work.work(mandate, work);
+    await retryPause(this);
     this.#client.checkNotFailed();
   }
 
   /**
    * Yields one {@link Mandate} for each term in which this replica is the leader, and ends when the replica
-   * is stopped. Unlike with {@link Replica.lead}, a graceful shutdown does not wait for the body of the loop.
+   * is stopped. A voluntary transfer waits up to `windUpMs` for the body of a `for await` loop, which has ended when
+   * the loop asks for the next mandate or exits. Nothing waits for a caller of `next()`.
    * `timeoutMs` limits the wait for each term. Once its last loop has ended, by `break`, an error, a timeout or
    * `signal`, the replica leaves leadership to its peers.
    *
    * @example
    * ```js
-   * for await (const { term, signal } of replica.leadership()) startJobs(term, signal);
+   * for await (const { term, signal } of replica.leadership()) await runJobs(term, signal);
    * ```
    */
   leadership(options: CallOptions = {}): AsyncGenerator<Mandate, void, undefined> {
     // Only a `for await` loop keeps the process alive during a term. A script that waits for one term with
     // `next()` can exit.
-    let isLoop = false;
-    const terms = this.#terms(options, () => isLoop);
+    const caller: Caller = { kind: 'next', body: null };
+    const terms = this.#terms(options, caller);
     terms[Symbol.asyncIterator] = () => {
-      isLoop = true;
+      caller.kind = 'loop';
       return terms;
     };
+    const { jobs } = this.#client.work;
     const next = terms.next.bind(terms);
     terms.next = async () => {
       const result = await next();
-      return result.done === true ? await this.#paced(result) : result;
+      if (result.done === true) return await this.#paced(result);
+      const { body } = caller;
+      if (body === null) return result;
+      return {
+        done: false,
+        // A loop reads this just before its body, and in the body's async context. In `next`, the context would
+        // also include the code that started the loop, whose `stop()` must wait for the body.
+        get value() {
+          jobs.enter(body);
+          return result.value;
+        },
+      };
     };
     return terms;
   }
 
-  async *#terms(options: CallOptions, isLoop: () => boolean): AsyncGenerator<Mandate, void, undefined> {
+  async *#terms(options: CallOptions, caller: Caller): AsyncGenerator<Mandate, void, undefined> {
     const { nodes, thread, work } = this.#client;
-    using loop = work.openLoop(isLoop());
+    using loop = work.openLoop(caller.kind !== 'next');
+    using _ = caller.kind === 'loop' ? work.jobs.track() : null;
     // A leader gets its mandate at once. The pause comes first, so that the mandate is current when it is yielded.
     await retryPause(this);
     for (let term = 0; ;) {
@@ -167,11 +192,13 @@ export class Replica<M = undefined> implements AsyncDisposable {
       if (mandate === null) return;
       ({ term } = mandate);
       // A loop body that only waits for the signal would not keep the process alive.
-      const release = isLoop() ? thread.keepAlive.acquire() : () => {};
+      const release = caller.kind === 'next' ? () => {} : thread.keepAlive.acquire();
       const forget = onAbort(mandate.signal, () => {
         release();
         work.notify();
       });
+      using body = caller.kind === 'loop' ? work.jobs.begin(mandate.signal) : null;
+      caller.body = body;
       loop.mandate = mandate;
       work.notify();
       try {
@@ -187,7 +214,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
 
   /**
    * Transfers leadership to the member `to`, or to the best successor, and resolves with the new leader. The
-   * local service stops first: its signal aborts, and the `lead` callback has `windUpMs` to end.
+   * local service stops first: its signal aborts, and the `lead` callback or loop body has `windUpMs` to end.
    *
    * @throws {ElectorateError} `notLeader` if this replica is not the leader. `transferFailed` if no suitable
    * voter is connected, or if a different replica is elected.
@@ -214,7 +241,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
         `no other voter${to === undefined ? '' : ` named '${to}'`} is connected and able to take over`,
       );
     options.signal?.throwIfAborted();
-    await work.exemptCaller(() => nodes.race(() => this.#client.endTerm(wanted), options));
+    using _ = { [Symbol.dispose]: work.jobs.exemptCaller() };
+    await nodes.race(() => this.#client.endTerm(wanted), options);
     const next = await this.waitForLeader(options);
     if (next.id === (wanted ?? next.id) && next.id !== this.id) return next;
     throw transferFailed(next.id, 'it won the election instead of the intended successor');
@@ -279,21 +307,29 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * Changes the membership to exactly `members`, which maps each id to its `host:port`. This adds, removes
    * and moves members. Start a new replica first: the call tries to reach it until `timeoutMs` or
    * `signal` ends it, or for 10 s without either. An aborted call may still complete, and can be repeated.
+   * It does not wait for a leader that it removes, which transfers leadership once its job has ended.
    *
    * @throws {ElectorateError} `nodeDown`, `changeInProgress`, `catchUpFailed`, `newQuorumMissing` or
    * `configurationChanged` if the change did not happen. `storeForeign` or `storeLost` if the data folder of
-   * a new replica has another history. `invalidOption` if `members` is invalid, or would assign this
-   * replica's own id to another data folder.
+   * a new replica has another history. `invalidOption` if `members` is invalid, would assign this
+   * replica's own id to another data folder, or adds a member while a replica's `members` option lists only itself.
    */
   async changeMembers(members: Readonly<Record<string, string>>, options: CallOptions = {}): Promise<void> {
     warnOfLoopback(checkMembers(members, this.options.credentials !== null));
     const change: LimitedWork<void> = (limit) => {
-      const identify = (id: NodeId, address: string): Promise<Applicant> =>
+      const identify = (id: NodeId, address: string): Promise<Identified> =>
         this.#client.call((supervisor) => supervisor.identify(id, address), limit);
       const caller = { id: this.id, store: this.#client.store, members: this.options.members, identify };
       return changeMembers(members, this.#client.nodes, caller, limit);
     };
-    await this.#diagnosed(change, options, 'The membership change had not finished.');
+    // A job that removes its own replica asks for the transfer, which follows only after this call has resolved.
+    const undoExemption = Object.hasOwn(members, this.id) ? null : this.#client.work.jobs.exemptCaller();
+    try {
+      await this.#diagnosed(change, options, 'The membership change had not finished.');
+    } catch (error) {
+      undoExemption?.();
+      throw error;
+    }
   }
 
   /**
@@ -318,8 +354,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
 
   /**
    * Stops the replica gracefully. It aborts the leadership signal, waits up to `windUpMs` for the `lead`
-   * callback, transfers leadership, and closes the connections and the store. It is safe to call twice, and
-   * from within the callback. Under a CPU limit below half a core, it also waits up to a second for pending
+   * callback or loop body, transfers leadership, and closes the connections and the store. It is safe to call twice, and
+   * from within the job. Under a CPU limit below half a core, it also waits up to a second for pending
    * writes and reads.
    */
   stop(): Promise<void> {

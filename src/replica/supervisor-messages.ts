@@ -36,6 +36,8 @@ export type FromReplica =
   | { readonly type: 'openExitSocket'; readonly order: ExitSocketOrder }
   /** The service may act as leader of this term. */
   | { readonly type: 'leaseBegan'; readonly term: Term; readonly offsets: ClockOffsets }
+  /** The service must end this term gracefully. The node then transfers leadership. */
+  | { readonly type: 'transferPlanned'; readonly term: Term }
   /** The service must stop acting as leader, and confirm that it has. */
   | { readonly type: 'leaseEnded'; readonly term: Term; readonly reason: EndReason };
 

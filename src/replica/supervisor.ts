@@ -19,7 +19,6 @@ import { Router } from '../runtime/supervision/routing/router.js';
 import { deriveSeed } from '../runtime/supervision/seeds.js';
 import { ElectorateError } from '../base/errors.js';
 import type { FlatMessage } from '../base/flat-entries.js';
-import type { Applicant } from '../runtime/network/admission.js';
 import type { ExitSocketSupport } from '../runtime/network/exit-socket/handshake.js';
 import type { Hello } from '../runtime/network/hello.js';
 import { Keyring } from '../runtime/network/tls/keyring.js';
@@ -34,7 +33,7 @@ import type { ConfigurationInForce } from '../raft/log.js';
 import { LeaseManager } from '../runtime/lease/lease-manager.js';
 import { machineClocks } from '../runtime/lease/suspension.js';
 import { beforeAllEntries, Bootstrap } from './joining/bootstrap.js';
-import { identifyApplicant } from './joining/applicant.js';
+import { identifyApplicant, type Identified } from './joining/applicant.js';
 import { EventPort } from './event-port.js';
 import { ExitNotices, exitSocketSupport } from './exit-notices.js';
 import { Generations } from './joining/generations.js';
@@ -258,7 +257,7 @@ export class ReplicaSupervisor {
   }
 
   /** Identifies a process that is about to be added, and rejects if it cannot become a member. */
-  identify(id: NodeId, address: string): Promise<Applicant> {
+  identify(id: NodeId, address: string): Promise<Identified> {
     return identifyApplicant(id, address, this.#init.options, this.#generations);
   }
 
@@ -336,6 +335,7 @@ export class ReplicaSupervisor {
       notify: (service) => this.#thread?.setService(service),
       begin: (term, offsets) => this.#events.post({ type: 'leaseBegan', term, offsets }),
       end: (term, reason) => this.#events.post({ type: 'leaseEnded', term, reason }),
+      windUp: (term) => this.#events.post({ type: 'transferPlanned', term }),
       send: (messages, sentMs) => this.#router.route(id, this.#node.status.incarnation, messages, sentMs),
     });
   }
@@ -542,7 +542,8 @@ export class ReplicaSupervisor {
       if (event.type === 'machineHalted') this.#halted = event;
       if (event.type === 'machineStuck') this.#stuck = event;
       if (event.type === 'machineResumed') this.#stuck = null;
-      if (event.type === 'ready' || event.type === 'steppedDown') this.#leaseManager.observe(event);
+      if (event.type === 'ready' || event.type === 'transferPlanned' || event.type === 'steppedDown')
+        this.#leaseManager.observe(event);
     }
   }
 }

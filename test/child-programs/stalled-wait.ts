@@ -15,7 +15,7 @@ const silent = await addressOf(createServer((socket) => socket.on('error', () =>
 const placeholder = createServer();
 const alone = { id: 'a', group: 'test', members: { a: await addressOf(placeholder) }, dataDir };
 await once(placeholder.close(), 'close');
-const replica = wait.needsReplica ? await Replica.start(alone) : null;
+const replica = wait.needsReplica ? await startFounder() : null;
 await replica?.waitForLeader();
 
 const outcome = wait.run({ alone, silent, replica }).then(inspect, inspect);
@@ -25,6 +25,14 @@ await new Promise((resolve) => process.send?.('stopping', resolve));
 process.kill(process.pid, 'SIGSTOP');
 const resumedMs = performance.now();
 process.send?.({ outcome: await outcome, ranMs: performance.now() - resumedMs });
+
+/** Forms a group of one, and restarts its replica with a second member listed, so that the group may grow. */
+async function startFounder(): Promise<Replica> {
+  const lone = await Replica.start(alone);
+  await lone.waitForLeader();
+  await lone.stop();
+  return await Replica.start({ ...alone, members: { ...alone.members, b: silent } });
+}
 
 async function addressOf(server: Server): Promise<string> {
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -6,6 +6,11 @@ export const lease: MutantsByFile = {
     ['hostPatienceMs counts from the last sign of life', 'loop.nowMs() + intervalMs', 'loop.nowMs()'],
   ],
   'runtime/lease/lease-manager.ts': [
+    [
+      'planned transfer: it waits for a blocked service for ever',
+      'this.#led?.isTransferPlanned === true',
+      'false',
+    ],
     ['every lapse of an unused lease causes an election', 'led.lapsedMs = nowMs', 'led.lapsedMs = -Infinity'],
     [
       'replicas: every follower lease lasts the timeout of the leader',

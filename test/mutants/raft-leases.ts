@@ -28,6 +28,16 @@ export const raftLeases: MutantsByFile = {
     ['replicas: a term is given up while the work shuts down', "service.will === 'shuttingDown' || ", ''],
     ['replicas: a service that hangs is elected again', 'if (!othersGoFirst)', 'if (true)'],
   ],
+  'raft/extensions/planned-transfer.ts': [
+    ['planned transfer: it does not wait for the job', 'if (!state.isReplica)', 'if (true)'],
+    ['planned transfer: it is planned again and again', 'leadership.plannedTransfer !== null', 'false'],
+    ['planned transfer: it is repeated after a timeout', 'if (!plan.hasBegun)', 'if (true)'],
+    ['planned transfer: its backoff ends with the term', '  keepTimedOutTransfers(state, leadership);\n', ''],
+    ['planned transfer: a lost target causes no backoff', 'lost !== undefined', 'false'],
+    ['planned transfer: a halted leader keeps to its target', "reason === 'halted' || ", ''],
+    ['planned transfer: an unwilling target gets the lead', 'peer.isWilling || !wasWilling', 'true'],
+    ['planned transfer: a silent target gets the lead', 'mayTakeOver(state, time, peer)', 'true'],
+  ],
   'raft/extensions/follower-lease.ts': [
     ['a lease that binds against its own leader', '!isItsLeader && ', ''],
     [

@@ -37,6 +37,8 @@ export class Group {
   readonly events: EventEmitter = new EventEmitter().setMaxListeners(0);
   /** The members that the operator wants. */
   members: readonly Host[] = [];
+  /** The hosts that were last started with no other host in the option `members`. */
+  readonly listingOnlyItself: Set<Host> = new Set<Host>();
   /**
    * Hosts that the option `members` lists as well: the operator has not taken them out, or is about to add
    * them.
@@ -118,6 +120,8 @@ export class Group {
       ca: tls.trusted.map(({ cert }) => cert).join('\n'),
     };
     const members = addressesOf(listed);
+    if (listed.length === 1) this.listingOnlyItself.add(host);
+    else this.listingOnlyItself.delete(host);
     const options = { id, group: groupName, members, dataDir, monitorAt, electionTimeoutMs, snapshotAfter };
     this.signal.throwIfAborted();
     this.log(`start ${describe([host])} (members ${describe(listed)}, timeout ${electionTimeoutMs} ms)`);
@@ -150,11 +154,11 @@ export class Group {
       this.tally.acknowledged += 1;
       this.check(this.history.checkWrite(report.write));
     } else if (report.type === 'digest') host.digests.set(report.value, report.digest);
-    // The operator kills processes in mid-write, and may grow a group without updating the founder's `members`.
+    // The operator kills processes in mid-write.
     // The events and the convergence show whether a halt or a divergence was intended.
     else if (report.type === 'warning' && isCurrent && !host.isOldCopy)
       this.check(
-        /has dropped|lists only|has halted|have diverged/u.test(report.message)
+        /has dropped|has halted|have diverged/u.test(report.message)
           ? null
           : `${host.name} warns: ${report.message}`,
       );

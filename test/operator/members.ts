@@ -67,6 +67,11 @@ export async function join(operator: Operator, newcomers: readonly Host[]): Prom
   const callers = group.members;
   const stopped = newcomers.filter((host) => !host.isStarted);
   group.members = [...callers, ...newcomers];
+  const lone = group.members.filter((host) => host.isStarted && group.listingOnlyItself.has(host));
+  if (lone.length > 0) {
+    await operator.stop(...lone);
+    await operator.start(...lone);
+  }
   if (stopped.length > 0 && operator.errs('adds a member before starting it', 0.25))
     await operator.callOnce(dice.pick(callers), addressesOf(group.members), 300);
   await operator.start(...stopped);

@@ -264,19 +264,10 @@ test('rule 5: an outgoing voter keeps its store in the joint configuration, even
 test('rule 5: a removed leader that has yet to transfer leadership takes no change', (t) => {
   const stores = Stores.found(...abc);
   stores.change('a1', ['b1', 'c1']);
-  // A write that no follower receives keeps the transfer from completing.
-  stores.exchange(
-    abc,
-    () => stores.configuration('a1').oldVoters !== null || stores.configuration('a1').voters.length === 3,
-  );
-  stores.step('a1', { type: 'propose', requests: [write] });
-  stores.exchange(
-    abc,
-    (message) => message.type !== 'appendEntries' || message.entries[0]?.payload.type !== 'command',
-  );
-  t.like(stores.state('a1'), { role: 'leader', transfer: { reason: 'removed' } });
+  stores.exchange(abc);
+  t.like(stores.state('a1'), { role: 'leader', leadership: { plannedTransfer: { reason: 'removed' } } });
   stores.change('a1', ['a2', 'b1', 'c1']);
-  t.deepEqual(stores.outcomes, ['membersChanged', 'notLeader']);
+  t.deepEqual(stores.outcomes, ['membersChanged', 'leaderUnconfirmed']);
 });
 
 for (const [role, voters, learners] of [

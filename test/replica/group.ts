@@ -61,6 +61,18 @@ export class Group implements AsyncDisposable {
     return replica;
   }
 
+  /** Forms a group of one replica, and restarts that replica with `members`, so that the group may grow. */
+  async found(
+    id: string,
+    members: Readonly<Record<string, string>>,
+    more: Partial<ReplicaOptions> = {},
+  ): Promise<Replica> {
+    const lone = await this.start(id, { ...more, members: { [id]: members[id] ?? '' } });
+    await lone.waitForLeader();
+    await lone.stop();
+    return await this.start(id, { ...more, members });
+  }
+
   async startAll(more: Partial<ReplicaOptions> = {}): Promise<Replica[]> {
     return await Promise.all(Object.keys(this.members).map((id) => this.start(id, more)));
   }

@@ -153,9 +153,11 @@ test('a new group leads in a term above its first term, which survives a members
   await using group = await Group.create(steady);
   const { a = '', b = '' } = group.members;
   const before = firstTermAt(Date.now());
-  const founder = await group.start('a', { members: { a } });
-  const { term } = await founder.waitForLeader();
+  const lone = await group.start('a', { members: { a } });
+  const { term } = await lone.waitForLeader();
   t.true(term > before && term <= firstTermAt(Date.now()) + 1);
+  await lone.stop();
+  const founder = await group.start('a', { members: { a, b } });
   const added = await group.start('b', { members: { a, b } });
   t.is<unknown, number>((await added.status()).node?.term ?? 0, 0);
   await founder.changeMembers({ a, b });

@@ -18,6 +18,8 @@ export function describeEvent(event: CoreEvent): string {
       return `times out on ${event.leaderId ?? 'the leader'} after ${describeSilence(event)}`;
     case 'exitNoticed':
       return `is notified that ${event.leaderId} exited`;
+    case 'transferPlanned':
+      return `waits for its job before a leadership transfer to ${event.to}`;
     case 'transferBegun':
       return `starts a leadership transfer to ${event.to}${event.reason === 'priority' ? ', which has a higher priority' : event.reason === 'slow' ? ', which is much faster' : ''}`;
     case 'handedOver':

@@ -6,9 +6,9 @@ import type { TransferReason } from '../events.js';
 import { priorityOf } from '../options.js';
 import type { Progress } from '../replication/progress.js';
 import type { Leadership, RaftState } from '../state.js';
-import { beginTransfer } from '../transfer.js';
 import type { Turn } from '../turn.js';
 import { delayMsOf } from './delay.js';
+import { planTransfer } from './planned-transfer.js';
 import { isMuchFaster, isMuchSlower, timeLeader } from './slow-leader.js';
 import { canKeepLead, isUpToDate, mayTakeOver, successorsOf } from './succession.js';
 import {
@@ -45,7 +45,7 @@ export function reviewLeadership(turn: Turn, leadership: Leadership): void {
     // If this node is elected again at once, its slowness must last for another wait.
     state.delay.slowMs = 0;
     state.delay.hungMs = 0;
-    return beginTransfer(turn, peer, null, reason);
+    return planTransfer(turn, leadership, peer, reason);
   }
 }
 

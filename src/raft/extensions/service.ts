@@ -4,12 +4,13 @@
  */
 import { recordGapOnDeposal, recordQuorumLoss } from './gaps.js';
 import { armRetryWait, becomeFollower } from '../roles.js';
+import { beginPlannedTransfer } from './planned-transfer.js';
 import { mayTakeOver } from './succession.js';
 import { armTimer, drawElectionTimeout, isVotingMember, type Turn } from '../turn.js';
 
 /**
  * Steps down and campaigns again once the service's leader lease (`Mandate`) for this term has ended, because only a
- * new term brings a new one.
+ * new term brings a new one. A leader that has planned a transfer begins that instead.
  */
 export function stepDownAfterLeaderLease(turn: Turn): void {
   const { state, time } = turn;
@@ -18,6 +19,8 @@ export function stepDownAfterLeaderLease(turn: Turn): void {
   // Keep leading during a graceful shutdown or transfer: the heartbeats stop other replicas from starting
   // work before this one has finished.
   if (service.will === 'shuttingDown' || transfer !== null) return;
+  const { plannedTransfer } = leadership;
+  if (plannedTransfer !== null && beginPlannedTransfer(turn, leadership, plannedTransfer)) return;
   const othersGoFirst =
     service.will === 'unwilling' &&
     leadership.peers.some((peer) => peer.isWilling && mayTakeOver(state, time, peer));

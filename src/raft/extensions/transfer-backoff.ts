@@ -3,6 +3,7 @@
  * A transfer can fail in two ways, and each has its own record:
  *
  * - It times out, because the target does not catch up. This node stays the leader, and notes that in its `Progress`.
+ *   A replica has ended its leader lease by then and must be elected again, so it keeps the note for its next term.
  * - It completes in vain, because the target commits nothing, or a replica's job fails there too. The record
  *   `preferredTransfers` outlasts this node's leadership.
  */
@@ -57,6 +58,18 @@ export function fadeCompletedTransfers(
 export function recordTimedOutTransfer(peer: Progress, time: Time): void {
   const times = (peer.timedOutTransfers?.times ?? 0) + 1;
   peer.timedOutTransfers = { times, lastMs: time.nowMs, laggedMs: time.nowMs };
+}
+
+/** Saves the records of a replica that steps down after a failed transfer. Each new try would interrupt its job. */
+export function keepTimedOutTransfers(state: RaftState, { peers }: Leadership): void {
+  state.keptBackoffs = peers.map(({ id, timedOutTransfers }) => ({ id, record: timedOutTransfers }));
+}
+
+/** Gives the saved records to the next leadership. */
+export function restoreTimedOutTransfers(state: RaftState, { peers }: Leadership): void {
+  for (const peer of peers)
+    peer.timedOutTransfers = state.keptBackoffs.find(({ id }) => id === peer.id)?.record ?? null;
+  state.keptBackoffs = [];
 }
 
 /** Forgets the transfers that timed out once their target has kept up for a stretch. */

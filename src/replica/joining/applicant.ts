@@ -7,6 +7,12 @@ import type { ResolvedReplicaOptions } from '../options.js';
 import { introductionOf } from './discovery.js';
 import type { Generations } from './generations.js';
 
+/** What a process says about itself. */
+export interface Identified extends Applicant {
+  /** The ids in its `members` option. */
+  readonly members: readonly NodeId[];
+}
+
 /**
  * Queries a process that is about to be added for its store and configuration.
  *
@@ -18,9 +24,9 @@ export async function identifyApplicant(
   address: string,
   options: ResolvedReplicaOptions,
   generations: Generations,
-): Promise<Applicant> {
+): Promise<Identified> {
   try {
-    const { store, configuration, founding, oldCopy } = await introductionOf(id, address, {
+    const { store, configuration, founding, members, oldCopy } = await introductionOf(id, address, {
       ...options,
       credentials: trustingHost(options.credentials, address),
     });
@@ -34,7 +40,7 @@ export async function identifyApplicant(
       const why = `Replica ${id} at ${address} has not found this group. Start it with this group's members in \`members\``;
       throw new ElectorateError('nodeDown', why, { details: { node: id } });
     }
-    return { id, store, configuration: configuration ?? founding };
+    return { id, store, members, configuration: configuration ?? founding };
   } catch (error) {
     if (error instanceof ElectorateError) throw error;
     const why = `Replica ${id} is unreachable at ${address}: ${messageOf(error)}. Start it first`;

@@ -50,6 +50,8 @@ interface LeaseManagerDeps<M extends AnyMessage> {
   begin(term: Term, offsets: ClockOffsets): void;
   /** Tells the service to stop acting as leader. The service replies with `confirm` unless it is blocked. */
   end(term: Term, reason: EndReason): void;
+  /** Tells the service to end this term gracefully, because the node has planned a transfer. */
+  windUp(term: Term): void;
   /** Tells the Raft node that the state of the service has changed. */
   notify(service: Service): void;
   /** Sends messages that were held back. */
@@ -72,6 +74,8 @@ interface LedTerm {
   readonly followerLeases: Map<NodeId, FollowerLease>;
   /** Whether the first entry of the term is committed. */
   isReady: boolean;
+  /** Whether the node waits for the service to end the term, and will then transfer leadership. */
+  isTransferPlanned: boolean;
   /** When the quorum's follower leases expire, as of the last evaluation. 0 until a quorum has granted them. */
   quorumUntilMs: number;
   /** The last time at which the quorum's follower leases were found expired. */
@@ -146,10 +150,15 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
    * Handles the events that show whether the node is the leader. They arrive on a separate port, so they are
    * unordered relative to the node's messages and configuration updates.
    */
-  observe(event: Extract<CoreEvent, { type: 'ready' | 'steppedDown' }>): void {
+  observe(event: Extract<CoreEvent, { type: 'ready' | 'transferPlanned' | 'steppedDown' }>): void {
     if (event.type === 'ready') {
       this.#lead(event.term);
       if (this.#led?.term === event.term) this.#led.isReady = true;
+    } else if (event.type === 'transferPlanned') {
+      this.#lead(event.term);
+      if (this.#led?.term !== event.term) return;
+      this.#led.isTransferPlanned = true;
+      this.#deps.windUp(event.term);
     } else if (event.from === 'leader')
       this.#end(event.term, event.reason === 'handedOver' ? 'handedOver' : 'deposed');
     this.#evaluate();
@@ -214,6 +223,7 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
       offsets: readOffsets(clocks, () => loop.nowMs()),
       followerLeases: new Map(),
       isReady: false,
+      isTransferPlanned: false,
       quorumUntilMs: 0,
       lapsedMs: Number.NEGATIVE_INFINITY,
     };
@@ -231,6 +241,8 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     // Never extend the leader lease of a service whose event loop is blocked, whatever the peers reply.
     if (!isHostSilent) this.#grant(nowMs);
     else if (this.#acting !== null) this.#end(this.#acting, 'hostSilent');
+    // A blocked service cannot end a term that it never began, and the transfer would wait for ever.
+    else if (this.#led?.isTransferPlanned === true) this.#end(this.#led.term, 'hostSilent');
     if (this.#ending !== null && this.#ending.untilMs <= nowMs) this.#release();
     if (this.#ending !== null) this.#scheduleCheck(this.#ending.untilMs);
     if (this.#configuration === null) return;

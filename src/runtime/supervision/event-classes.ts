@@ -138,12 +138,20 @@ export const eventClasses: {
   },
   certificateEnding: {
     class: 'trouble',
-    describe: ({ endsAt }) => `The certificate expires at ${endsAt}`,
-    isSilent: true,
+    describe: ({ node, endsAt, daysLeft }) =>
+      `The certificate of replica ${node} ${daysLeft > 0 ? 'expires' : 'has expired'} at ${endsAt}. ` +
+      'See "Renew certificates" in docs/replicas/security.md',
+    repeatKey: ({ node, type, daysLeft }) => [node, `${type} ${daysLeft > 0}`],
   },
   renewalFailed: { class: 'trouble', describe: ({ reason }) => brief(reason), isSilent: true },
   refused: { class: 'trouble', describe: ({ detail }) => brief(detail), isSilent: true },
-  workErrorIgnored: { class: 'trouble', describe: ({ reason }) => brief(reason), isSilent: true },
+  workErrorIgnored: {
+    class: 'trouble',
+    describe: ({ node, term, reason }) =>
+      `The job of replica ${node} threw after the signal of term ${term} had aborted. ` +
+      `\`lead\` took the error for a cancellation, but it may be a failure: ${brief(reason)}`,
+    repeatKey: byNodeAndReason,
+  },
 
   answered: 'routine',
   becameFit: 'routine',
@@ -197,6 +205,7 @@ export const eventClasses: {
   timerFired: 'routine',
   transferBegun: 'routine',
   transferFailed: 'routine',
+  transferPlanned: 'routine',
   unfitWait: 'routine',
   voteGranted: 'routine',
   voteRefused: 'routine',

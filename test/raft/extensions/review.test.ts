@@ -1,6 +1,7 @@
 /** When the leader's review starts a transfer, to whom, and why. */
 import test from 'ava';
 import { asNodeId } from '../../../src/raft/brands.js';
+import type { Service } from '../../../src/raft/inputs.js';
 import type { AppendEntriesReply } from '../../../src/raft/messages.js';
 import type { RaftState } from '../../../src/raft/state.js';
 import { stepWhileWriting } from '../../../src/raft/step.js';
@@ -57,13 +58,19 @@ function run(situation: Situation, node = start(situation), timeouts = 22): stri
     node.state.delay.workMs = situation.delayMs ?? 0;
     if (!situation.isIdle) node.state.delay.applyMs = node.state.delay.workMs;
     const outcome = situation.isWriting ? beatWhileWriting(node) : node.fire('heartbeat');
-    if (outcome.has('transferBegun')) {
-      const { reason, to } = outcome.event('transferBegun');
+    const type = node.state.isReplica ? 'transferPlanned' : 'transferBegun';
+    if (outcome.has(type)) {
+      const { reason, to } = outcome.event(type);
       return `${reason} to ${to} after ${Math.round((node.nowMs - startMs) / T)} T`;
     }
     answer(node, outcome, situation);
   }
   return 'none';
+}
+
+/** Reports that the service has ended its leader lease, and by default that its job has ended too. */
+function endJob(node: TestNode, will: Service['will'] = 'willing'): Outcome {
+  return node.step({ type: 'service', id: 0, service: { will, endedTerm: node.state.currentTerm } });
 }
 
 const both = (report: Report): Situation => ({ n2: report, n3: report });
@@ -74,6 +81,7 @@ const halted = { isHalted: true };
 const behind = { state: { unapplied: 500, yieldsLeadership: true } };
 const priority = { setup: { options: { priorities: { n3: 1 } } } };
 const slow = { setup: { isReplica: true, rules: { slowLeaderHandover: true } }, delayMs: 50 };
+const slowCluster = { ...slow, setup: { rules: slow.setup.rules } };
 const unwilling = {
   setup: { isReplica: true },
   state: { service: { will: 'unwilling', endedTerm: 0 } },
@@ -199,7 +207,7 @@ for (const [reason, situation, timeouts] of [
   });
 }
 
-for (const [reason, base] of Object.entries({ priority, unwilling, behind, slow })) {
+for (const [reason, base] of Object.entries({ priority, behind, slow: slowCluster })) {
   test(`regression: a transfer for the reason ${reason} that times out backs off until its target keeps up`, (t) => {
     const healed = { ...base, n2: { isHalted: true } };
     const situation = { ...healed, n3: { storesNothing: true } };
@@ -213,6 +221,44 @@ for (const [reason, base] of Object.entries({ priority, unwilling, behind, slow 
   });
 }
 
+const asReplica = (situation: Situation): Situation => ({
+  ...situation,
+  setup: { ...situation.setup, isReplica: true },
+});
+
+for (const [reason, base] of Object.entries({ priority, unwilling, behind, slow, halted })) {
+  const situation = asReplica(base);
+
+  test(`regression: a replica's transfer for the reason ${reason} waits for its job, and outlasts that reason`, (t) => {
+    const node = start(situation);
+    run(situation, node);
+    t.is(run(situation, node, 12), 'none', 'it is planned once');
+    endJob(node, 'shuttingDown');
+    Object.assign(node.state, { unapplied: 0, haltedMs: null });
+    run({}, node, 12);
+    t.like(node.state, { role: 'leader', transfer: null });
+    const outcome = endJob(node);
+    t.like(outcome.event('transferBegun'), { reason });
+    t.true(outcome.has('handedOver'));
+  });
+}
+
+for (const [change, n3] of Object.entries({ silent: { isMute: true }, unwilling: { isWilling: false } }))
+  test(`a replica whose target becomes ${change} during the wait campaigns again, and backs off`, (t) => {
+    const node = start(asReplica(priority));
+    run(priority, node);
+    run({ n3 }, node, 2);
+    t.like(endJob(node).event('steppedDown'), { reason: 'mandateEnded' });
+    t.like(node.state.keptBackoffs.at(-1), { id: 'n3', record: { times: 1 } });
+  });
+
+test('a halted replica whose target goes silent during the wait takes another', (t) => {
+  const node = start(asReplica(halted));
+  run(halted, node);
+  run({ n2: { isMute: true } }, node, 2);
+  t.like(endJob(node).event('handedOver'), { to: 'n3' });
+});
+
 test('the review does not replace a transfer in progress', (t) => {
   const situation = { ...halted, ...both({ storesNothing: true }) };
   const node = start(situation);
@@ -223,6 +269,7 @@ test('the review does not replace a transfer in progress', (t) => {
 test('a leader that hands over for its speed is unfit for 200 T', (t) => {
   const node = start(slow);
   run(slow, node);
+  endJob(node);
   t.like(node.state.unfit, { forMs: 200 * T, cause: 'slowLeader' });
 });
 
@@ -232,11 +279,12 @@ test('regression: a load that follows the leader does not settle at one round of
     state: { unfit: unfitRecord({ cause: 'slowLeader', forMs: 3_600_000, untilMs: 0 }) },
   });
   run(slow, node);
+  endJob(node);
   t.like(node.state.unfit, { forMs: 7_200_000 });
 });
 
 test('an idle leader that keeps stalling hands over', (t) => {
-  const node = start(slow);
+  const node = start(slowCluster);
   for (let beat = 0; beat < 100 && node.state.role === 'leader'; beat += 1) {
     node.advance(T / 2, 0);
     answer(node, node.fire('heartbeat'), slow);

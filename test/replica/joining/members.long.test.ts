@@ -129,7 +129,7 @@ test('changeMembers polls a new replica until the signal aborts, or for 10 s wit
   const { a: own = '', b = '' } = group.members;
   // A new member has ten election timeouts to reply, and this one is added while it is still starting.
   const timing = { electionTimeoutMs: 1000 };
-  const a = await group.start('a', { ...timing, members: { a: own } });
+  const a = await group.found('a', { a: own, b }, timing);
   const leader = await a.waitForLeader();
   const members = { a: own, b };
   const patient = a.changeMembers(members, { signal: new AbortController().signal });

@@ -1,5 +1,4 @@
 /** Sole voters whose names pass to other folders. These tests depend on how long a starting replica asks its peers. */
-import { once } from 'node:events';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
@@ -13,11 +12,9 @@ test.serial(
   async (t) => {
     await using group = await Group.create();
     const alone = { a: group.members['a'] ?? '' };
-    const founder = await group.start('a', { members: alone });
+    const founder = await group.found('a', group.members);
     const [b] = await Promise.all([group.start('b'), group.start('c')]);
-    const warned = once(process, 'warning');
     await founder.changeMembers(group.members, timeout());
-    t.regex(String((await warned)[0]), /`members` of a lists only a/u);
     await founder.stop();
     await follows(b, b);
     const emptied = await group.start('a', { members: alone, dataDir: join(group.path, 'emptied') });
@@ -29,8 +26,13 @@ test.serial(
     t.deepEqual((await emptied.status()).node?.configuration.voters, []);
     const { a: _, ...others } = group.members;
     await b.changeMembers(others, timeout());
+    await t.throwsAsync(b.changeMembers(group.members, timeout()), {
+      message: /`members` of a lists only a/u,
+    });
+    await emptied.stop();
+    const listing = await group.start('a', { dataDir: join(group.path, 'emptied') });
     await b.changeMembers(group.members, timeout());
-    await follows(emptied, b);
+    await follows(listing, b);
   },
 );
 

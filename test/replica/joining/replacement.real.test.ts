@@ -48,7 +48,7 @@ test.serial(
 test.serial('rule 7: the folder of an earlier group is refused, and added once it is emptied', async (t) => {
   await using group = await Group.create(steady);
   const { a: atA = '', c: atC = '' } = group.members;
-  const a = await group.start('a', { members: { a: atA } });
+  const a = await group.found('a', { a: atA, c: atC });
   const foreign = await group.start('c', { members: { c: atC } });
   await foreign.waitForLeader(timeout());
   const members = { a: atA, c: atC };
@@ -69,7 +69,7 @@ test.serial(
     await using group = await Group.create(steady);
     const { a: atA = '', c: atC = '' } = group.members;
     const members = { a: atA, c: atC };
-    const a = await group.start('a', { members: { a: atA } });
+    const a = await group.found('a', members);
     const added = await group.start('c', { members });
     await a.changeMembers(members, timeout());
     await follows(added, a);
@@ -95,7 +95,7 @@ test.serial(
     await using group = await Group.create(steady);
     const { a: atA = '', c: atC = '' } = group.members;
     const members = { a: atA, c: atC };
-    const a = await group.start('a', { members: { a: atA } });
+    const a = await group.found('a', members);
     const added = await group.start('c', { members });
     await a.changeMembers(members, timeout());
     await a.changeMembers({ c: atC }, timeout());
@@ -138,7 +138,7 @@ test.serial('rule 4: the handshake decides which store has sent a message or a g
 test.serial('rule 7: an empty replica is not added while it may still form a group of its own', async (t) => {
   await using group = await Group.create(steady);
   const { a: atA = '', b = '', c = '' } = group.members;
-  const a = await group.start('a', { members: { a: atA } });
+  const a = await group.found('a', { a: atA, b });
   await group.start('b', { members: { b, c } });
   await a.waitForLeader(timeout());
   const signal = AbortSignal.timeout(1_000);
@@ -160,7 +160,7 @@ test('rule 7: a caller does not give its own name to a process that starts durin
   const identify = async () => {
     asked += 1;
     if (asked === 1) throw new ElectorateError('nodeDown', 'It has yet to start');
-    return { id, store: 'c2', configuration: configurationOf([]) };
+    return { id, store: 'c2', members: [id, asNodeId('a')], configuration: configurationOf([]) };
   };
   const caller = { id, store: 'c1', members: { a: 'h:1', b: 'h:2', c: 'h:3' }, identify };
   const change = changeMembers({ ...caller.members, c: 'h:4' }, nodes as never, caller, {});
@@ -184,7 +184,8 @@ test.serial('no replica rejects a message while members are added, removed and r
     t.deepEqual(rejected.splice(0), [], what);
   };
 
-  const first = await start('a', { a });
+  await (await group.found('a', { a, b, c })).stop();
+  const first = await start('a', { a, b, c });
   await first.waitForLeader(timeout());
   const [second, third] = await Promise.all([start('b', { a, b, c }), start('c', { a, b, c })]);
   await change('a sole voter adds two members', first, { a, b, c });

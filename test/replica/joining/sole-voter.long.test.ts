@@ -18,7 +18,7 @@ test.serial('a detected old copy stays excluded at a later start, even if no pee
   await first.waitForLeader();
   await first.stop();
   await cp(join(group.path, 'a'), dataDir, { recursive: true });
-  const grown = await group.start('a', { members: { a } });
+  const grown = await group.start('a', { members: { a, b } });
   const other = await group.start('b', { members: { a, b } });
   await grown.changeMembers({ a, b });
   await grown.stop();
@@ -99,6 +99,8 @@ test.serial(
     let sole = 'a';
     await processes.start(sole, { members: processes.addressesOf([sole]) });
     await processes.writes(sole);
+    await processes.end(sole);
+    await processes.start(sole);
     for (let round = 0; round < resizes; round += 1) {
       const added = processes.ids.filter((id) => !processes.isUp(id));
       await Promise.all(added.map((id) => processes.start(id)));

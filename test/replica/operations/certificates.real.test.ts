@@ -71,7 +71,9 @@ test.serial(
     const [port, other] = await freePorts(2);
     const first = { a: group.members['a'] ?? '' };
     const members = { ...first, d: `localhost:${port}` };
-    const a = await group.start('a', { members: first, tls: await issue(authority, { host }) });
+    // The option lists another replica, so that only the call can make a trust the host of d.
+    const listed = { ...first, b: group.members['b'] ?? '' };
+    const a = await group.found('a', listed, { tls: await issue(authority, { host }) });
     const d = await group.start('d', { members, tls: await issue(authority, { host: 'localhost' }) });
     await a.changeMembers(members);
     await d.propose({ set: 'x', to: 1 });

@@ -65,7 +65,7 @@ test.serial('a member added after the recovered backup was made is stopped when 
   await group.stopAll();
   const dataDir = join(group.path, 'backup');
   await cp(join(group.path, 'a'), dataDir, { recursive: true });
-  const [first, added] = await Promise.all([group.start('a', { members: { a } }), group.start('b')]);
+  const [first, added] = await Promise.all([group.start('a'), group.start('b')]);
   await first.changeMembers({ a, b });
   await first.stop();
   t.regex((await electorate(['recover', dataDir])).stdout, /Removed members: none/u);
@@ -106,7 +106,10 @@ test.serial(
 
     await a.stop();
     const emptied = await group.start('a', { tls, dataDir: join(group.path, 'empty') });
-    await survivor.changeMembers({ a: group.members['a'] ?? '', c: group.members['c'] ?? '' });
+    const members = { a: group.members['a'] ?? '', c: group.members['c'] ?? '' };
+    await t.throwsAsync(survivor.changeMembers(members), { message: /`members` of c lists only c/u });
+    await survivor.stop();
+    await (await group.start('c', { tls })).changeMembers(members);
     t.deepEqual<unknown, object>(await emptied.read({ get: 'x' } as never), { x: 1 });
   },
 );

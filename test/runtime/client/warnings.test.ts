@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
 import type { NodeEvent } from '../../../src/runtime/actor/node-events.js';
 import { Warnings } from '../../../src/runtime/client/warnings.js';
+import type { SupervisorEvent } from '../../../src/runtime/supervision/events.js';
 import { collectWarnings } from '../../cluster/warnings.js';
 
 for (const [event, text] of [
@@ -26,3 +27,24 @@ for (const [event, text] of [
     },
   );
 }
+
+for (const [event, text] of [
+  [{ type: 'certificateEnding', endsAt: 'noon', daysLeft: 1 }, /certificate of replica a expires at noon/u],
+  [
+    { type: 'certificateEnding', endsAt: 'noon', daysLeft: -1 },
+    /certificate of replica a has expired at noon/u,
+  ],
+  [
+    { type: 'workErrorIgnored', term: 7, reason: 'TransactionCanceledException' },
+    /replica a .* term 7 .*: TransactionCanceled/u,
+  ],
+] as const)
+  test.serial(`regression: ${JSON.stringify(event)} causes one warning per minute`, async (t) => {
+    const messages = collectWarnings(t);
+    const warnings = new Warnings();
+    for (const atMs of [0, 59_999, 60_000])
+      warnings.observe({ ...event, id: 0, cause: null, node: 'a', incarnation: 0, atMs } as SupervisorEvent);
+    await setImmediate();
+    t.is(messages.length, 2);
+    t.regex(messages[0] ?? '', text);
+  });

@@ -24,6 +24,7 @@ class Scene {
   told: Service | null = null;
   readonly begun: Term[] = [];
   readonly ended: [Term, EndReason][] = [];
+  readonly woundUp: Term[] = [];
   readonly sent: string[] = [];
   readonly lease = new SharedLease(SharedLease.allocate());
   readonly manager: LeaseManager;
@@ -42,6 +43,7 @@ class Scene {
       lease: this.lease,
       begin: (term) => this.begun.push(term),
       end: (term, reason) => this.ended.push([term, reason]),
+      windUp: (term) => this.woundUp.push(term),
       send: (messages) => this.sent.push(...messages.map(({ type }) => type)),
     });
     this.manager.setConfiguration({ voters, oldVoters: null, learners: [] });
@@ -87,6 +89,19 @@ class Scene {
     this.manager.close();
   }
 }
+
+test('a planned transfer leaves the end of the term to the service, unless that is blocked', (t) => {
+  using scene = new Scene();
+  const plan = (term: number): void =>
+    scene.manager.observe({ type: 'transferPlanned', term: asTerm(term), to: b, reason: 'unwilling' });
+  plan(3);
+  plan(2);
+  t.deepEqual(scene.woundUp, [asTerm(3)]);
+  t.is(scene.told?.endedTerm, 0);
+  scene.nowMs += 20_000;
+  scene.fireTimers();
+  t.deepEqual(scene.told, { will: 'unwilling', endedTerm: 3 });
+});
 
 test('a leader acts from its first quorum reply until the latest quorum’s lease expires', (t) => {
   using scene = new Scene([a, b, c, asNodeId('d'), asNodeId('e')]);

@@ -1,0 +1,142 @@
+/** Every way in which a replica gives up leadership without a fault, and a group that goes through one of them. */
+import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { ReplicaOptions } from '../../../src/replica/options.js';
+import type { Replica } from '../../../src/replica/replica.js';
+import type { Mandate } from '../../../src/runtime/lease/service-lease.js';
+import { eventually } from '../../cluster/support.js';
+import type { Group } from '../group.js';
+
+/** A group whose replica a runs the job. Only a and b are willing. */
+interface Scene {
+  readonly a: Replica;
+  readonly b: Replica;
+  readonly c: Replica;
+  /** The members without a. */
+  readonly others: Readonly<Record<string, string>>;
+  /** Aborts with the signal of the job. */
+  readonly signal: AbortSignal;
+  startJob(replica: Replica): void;
+}
+
+interface Way {
+  readonly options?: Partial<ReplicaOptions>;
+  /** What the state machine of a does with the command `'trouble'`. */
+  readonly trouble?: string;
+  begin(scene: Scene): unknown;
+}
+
+export const ways: Readonly<Record<string, Way>> = {
+  'stop()': { begin: ({ a }) => a.stop() },
+  'transferLeadership()': { begin: ({ a }) => a.transferLeadership('b') },
+  'its removal by itself': { begin: ({ a, others }) => a.changeMembers(others) },
+  'its removal by a follower': { begin: ({ b, others }) => b.changeMembers(others) },
+  'its removal and a further change': {
+    async begin({ b, others }) {
+      await b.changeMembers(others);
+      await b.changeMembers(others);
+    },
+  },
+  'its removal during stop()': {
+    begin: ({ a, b, others }) => Promise.all([a.stop(), b.changeMembers(others)]),
+  },
+  'a preferred replica': { options: { priorities: { c: 1 } }, begin: ({ c, startJob }) => startJob(c) },
+  'the failure of another job': {
+    begin: ({ a }) => a.lead(() => Promise.reject(new Error('failed'))).catch(() => {}),
+  },
+  'a faster replica': {
+    options: { rules: { slowLeaderHandover: true } },
+    trouble: 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)',
+    async begin({ b, signal }) {
+      while (!signal.aborted) await b.propose('trouble');
+    },
+  },
+  'a halted state machine': {
+    trouble: "throw Object.assign(new Error('unknown'), { code: 'unknownCommand' })",
+    begin: ({ b }) => b.propose('trouble'),
+  },
+};
+
+/** The two forms of a job. */
+export const forms: Readonly<
+  Record<string, (replica: Replica, job: (mandate: Mandate) => Promise<void>) => Promise<void>>
+> = {
+  lead: (replica, job) => replica.lead(job),
+  'a loop': async (replica, job) => {
+    for await (const mandate of replica.leadership()) await job(mandate);
+  },
+};
+
+/**
+ * Makes replica a run the job, and then give up leadership. Resolves when the next job has started.
+ *
+ * @param finish What the job of a does after its signal has aborted.
+ */
+export async function handOver(
+  group: Group,
+  way: Way,
+  form: (typeof forms)[string],
+  finish: (mandate: Mandate, follower: Replica) => Promise<void>,
+): Promise<{
+  /** Whether a lost its lease or its leadership in another way than by a transfer. */
+  readonly wasDisturbed: boolean;
+  readonly next: string;
+  readonly overlaps: boolean;
+}> {
+  const [a, b, c] = (await Promise.all(
+    ['a', 'b', 'c'].map(async (id) => {
+      const stateMachine = join(group.path, `${id}.mjs`);
+      const trouble = id === 'a' ? way.trouble : undefined;
+      const apply = `apply(command) { if (command === 'trouble') { ${trouble ?? ''} } return 0; }`;
+      await writeFile(
+        stateMachine,
+        `export default class { ${apply} snapshot() { return 0; } restore() {} }`,
+      );
+      return await group.start(id, { ...way.options, stateMachine });
+    }),
+  )) as [Replica, Replica, Replica];
+
+  let first: Mandate | null = null;
+  let isRunning = false;
+  let next: { next: string; overlaps: boolean } | null = null;
+  const job = async ({ id }: Replica, mandate: Mandate): Promise<void> => {
+    if (first !== null) next ??= { next: id, overlaps: isRunning };
+    if (first !== null || id !== 'a') return;
+    first = mandate;
+    isRunning = true;
+    if (!mandate.signal.aborted) await once(mandate.signal, 'abort');
+    await finish(mandate, b);
+    isRunning = false;
+  };
+  const startJob = (replica: Replica): void => void form(replica, (mandate) => job(replica, mandate));
+
+  await Promise.all([a, b, c].map((replica) => replica.propose('first')));
+  startJob(a);
+  await eventually(async () => {
+    const { id } = await a.waitForLeader();
+    if (id !== 'a')
+      await group.running
+        .get(id)
+        ?.transferLeadership('a')
+        .catch(() => {});
+    return first !== null;
+  });
+  startJob(b);
+  await Promise.all([a, b, c].map((replica) => replica.propose('second')));
+  const { signal } = first as unknown as Mandate;
+  const { a: _, ...others } = group.members;
+  let wasDisturbed = signal.aborted;
+  a.subscribe((event) => {
+    if (event.type === 'steppedDown' && event.node === 'a' && event.reason !== 'handedOver')
+      wasDisturbed = true;
+  });
+  try {
+    await way.begin({ a, b, c, others, signal, startJob });
+  } catch (error) {
+    if (!wasDisturbed) throw error;
+  }
+  await eventually(async () => next !== null);
+  wasDisturbed ||= signal.reason?.details.reason !== 'handedOver';
+  return { wasDisturbed, ...next! };
+}
