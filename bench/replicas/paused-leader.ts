@@ -124,9 +124,9 @@ async function startGroup(
   electionTimeoutMs: number,
 ): Promise<ReplicaGroup<Calls>> {
   const { makeAuthority, makeCredentials } = await import('../../src/runtime/network/tls/certificates.js');
-  const authority = await makeAuthority('bench', 1);
+  const authority = await makeAuthority('bench', 365);
   const credentials = await Promise.all(
-    ids.map((id) => makeCredentials(authority, { group: 'bench', id, days: 1 })),
+    ids.map((id) => makeCredentials(authority, { group: 'bench', id, days: 365 })),
   );
   return await ReplicaGroup.start<Calls>(ids, (options) => {
     const tls = hasTls ? credentials[ids.indexOf(options.id)] : null;

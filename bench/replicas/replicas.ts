@@ -144,9 +144,9 @@ async function withGroup(
   timing: Partial<ReplicaOptions>,
   use: (group: Group) => Promise<void>,
 ): Promise<void> {
-  const authority = await makeAuthority('bench', 1);
+  const authority = await makeAuthority('bench', 365);
   const credentials = await Promise.all(
-    ids.map((id) => makeCredentials(authority, { group: 'bench', id, days: 1 })),
+    ids.map((id) => makeCredentials(authority, { group: 'bench', id, days: 365 })),
   );
   const stateMachine = new URL('../../src/machine/map.js', import.meta.url).href;
   await using group = await ReplicaGroup.start<Calls>(ids, (options) => {

@@ -30,8 +30,9 @@ test('valid options are accepted, and node options get their defaults', (t) => {
   t.is(hostPatienceMs, 10_000);
 });
 
+const patienceWith = (more: object): number => resolveReplicaOptions({ ...good, ...more }).hostPatienceMs;
+
 test('by default, a service may be blocked for as long as the election timeout tolerates a pause', (t) => {
-  const patienceWith = (more: object): number => resolveReplicaOptions({ ...good, ...more }).hostPatienceMs;
   t.is(patienceWith({ electionTimeoutMs: 25_000 }), 25_000);
   t.is(patienceWith({ electionTimeoutMs: 25_000, hostPatienceMs: 300 }), 300);
 });
