@@ -1,7 +1,18 @@
 /** Recognizes the errors with which client libraries reject a request whose signal has aborted. */
 import { inspect } from 'node:util';
+import { isError } from '../base/errors.js';
 
 const cancelWords = /abort|cancel/iu;
+
+/** The names and classes that libraries reserve for a request that its own caller has aborted. */
+const abortErrorNames: ReadonlySet<unknown> = new Set([
+  'AbortError',
+  'APIUserAbortError',
+  'CancelError',
+  'CanceledError',
+  'CancelledError',
+  'RequestAbortedError',
+]);
 
 /** The SQLSTATE `query_canceled` of PostgreSQL. */
 const queryCanceled = '57014';
@@ -34,15 +45,24 @@ export function isCancellation(thrown: unknown, reason: unknown, wrappers: reado
 }
 
 /**
- * Whether `thrown` is the abort `reason`, has it among its causes, or aggregates only such errors. Any other
- * cancellation may be a real failure, such as a timeout with the code `ECONNABORTED`.
+ * Whether the signal has caused `thrown`: its root cause is the abort `reason` or a standard abort error, or it
+ * aggregates only such errors. Any other cancellation may be a real failure, such as a timeout with the code
+ * `ECONNABORTED`.
  */
-export function wrapsReason(thrown: unknown, reason: unknown, wrappers: readonly unknown[] = []): boolean {
+export function isCausedBySignal(
+  thrown: unknown,
+  reason: unknown,
+  wrappers: readonly unknown[] = [],
+): boolean {
   if (thrown === reason) return true;
   if (typeof thrown !== 'object' || thrown === null || wrappers.includes(thrown)) return false;
-  const { cause, errors } = thrown as Readonly<Record<string, unknown>>;
-  const isInner = (inner: unknown): boolean => wrapsReason(inner, reason, [...wrappers, thrown]);
-  return isInner(cause) || (Array.isArray(errors) && errors.length > 0 && errors.every(isInner));
+  const { name, cause, errors } = thrown as Readonly<Record<string, unknown>>;
+  const isInner = (inner: unknown): boolean => isCausedBySignal(inner, reason, [...wrappers, thrown]);
+  if (isInner(cause)) return true;
+  if (Array.isArray(errors) && errors.length > 0) return errors.every(isInner);
+  // An abort error with another cause comes from another signal, such as that of a timeout.
+  if (isError(cause)) return false;
+  return [name, ...classNamesOf(thrown)].some((word) => abortErrorNames.has(word));
 }
 
 /** Gives the name, code and message of an error and of its causes. Other fields may hold a request's credentials. */

@@ -11,7 +11,7 @@ import type { Term } from '../raft/brands.js';
 import type { Service } from '../raft/inputs.js';
 import type { WorkStatus } from '../runtime/supervision/events.js';
 import { briefText } from '../base/text/plain-text.js';
-import { describeCancellation, isCancellation, wrapsReason } from './cancellation.js';
+import { describeCancellation, isCancellation, isCausedBySignal } from './cancellation.js';
 import { noWork, unwillingReasons } from './health/work-status.js';
 import { RunningJobs } from './running-jobs.js';
 
@@ -166,9 +166,9 @@ export class LeaderWork {
     this.notify();
   }
 
-  /** Reports an error that looks like a cancellation, unless the signal has provably caused it. */
+  /** Reports an error that looks like a cancellation, unless the signal has caused it. */
   #ignore(error: unknown, { term, signal }: Mandate): void {
-    if (wrapsReason(error, signal.reason)) return;
+    if (isCausedBySignal(error, signal.reason)) return;
     const lastError = briefText(describeCancellation(error));
     this.#ignored = { count: (this.#ignored?.count ?? 0) + 1, lastError };
     this.#reportIgnored(term, lastError);

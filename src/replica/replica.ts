@@ -121,8 +121,9 @@ export class Replica<M = undefined> implements AsyncDisposable {
    *
    * Resolves when the replica is stopped. Rejects with the error that `work` throws, unless the signal has
    * aborted and the error's name, class, code or cause says abort or cancel. Such an error causes a process warning
-   * and the event `workErrorIgnored`, unless it is or wraps the signal's reason. After a rejection, the replica leaves
-   * leadership to its peers until `lead` is called again, even if another callback still runs.
+   * and the event `workErrorIgnored`, unless it is or wraps the signal's reason or a standard abort error. After a
+   * rejection, the replica leaves leadership to its peers until `lead` is called again, even if another callback
+   * still runs.
    *
    * @throws {ElectorateError} `stateMachineFailed`, `nodeDown` or the code of another cause, if this replica's node
    * or a majority of the voters has failed and will not be restarted.

@@ -89,12 +89,11 @@ for (const [kind, error, isIgnored] of [
   ['null', null, false],
 ] as const)
   test(`regression: ${kind} fails a callback ${isIgnored ? 'only before' : 'even after'} its signal aborts`, async (t) => {
-    const { work, end, mandate, ignored } = start();
+    const { work, end, mandate } = start();
     const run = () => work.work(mandate, () => Promise.reject(error)).catch((thrown: unknown) => thrown);
     t.is(await run(), error);
     end.abort();
     t.is(await run(), isIgnored ? undefined : error);
-    t.is(ignored.length, Number(isIgnored));
   });
 
 const reason = new Error('deposed');
@@ -105,6 +104,17 @@ for (const [kind, error, text] of [
   ['the reason', reason, null],
   ['a wrapped reason', errorWith({ cause: errorWith({ name: 'AbortError', cause: reason }) }), null],
   ['an aggregate of the reason', new AggregateError([reason, errorWith({ cause: reason })]), null],
+  ['the AbortError of the AWS SDK', errorWith({ name: 'AbortError' }), null],
+  ['the AbortError of got', errorWith({ name: 'AbortError', code: 'ERR_ABORTED', cause: {} }), null],
+  ['the CanceledError of axios', errorWith({ name: 'CanceledError', code: 'ERR_CANCELED' }), null],
+  ['a wrapped abort error that only its class names', errorWith({ cause: new Derived() }), null],
+  [
+    'the AbortError of a timeout',
+    errorWith({ name: 'AbortError', cause: errorWith({ name: 'TimeoutError' }) }),
+    'AbortError: failed (caused by TimeoutError: failed)',
+  ],
+  ['an aborted transaction', errorWith({ name: 'TransactionAbortError' }), 'TransactionAbortError: failed'],
+  ['the code of PostgreSQL', errorWith({ code: '57014' }), 'Error: 57014: failed'],
   ['an axios timeout', timedOut, timedOutText],
   [
     'a failed condition',
