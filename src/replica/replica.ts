@@ -160,6 +160,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
     const { jobs } = this.#client.work;
     const next = terms.next.bind(terms);
     terms.next = async () => {
+      if (caller.kind === 'loop') jobs.prepareEnter();
       const result = await next();
       if (result.done === true) return await this.#paced(result);
       const { body } = caller;
@@ -180,7 +181,6 @@ export class Replica<M = undefined> implements AsyncDisposable {
   async *#terms(options: CallOptions, caller: Caller): AsyncGenerator<Mandate, void, undefined> {
     const { nodes, thread, work } = this.#client;
     using loop = work.openLoop(caller.kind !== 'next');
-    using _ = caller.kind === 'loop' ? work.jobs.track() : null;
     // A leader gets its mandate at once. The pause comes first, so that the mandate is current when it is yielded.
     await retryPause(this);
     for (let term = 0; ;) {

@@ -1,5 +1,6 @@
 /** Tracks the `lead` callbacks and loop bodies that are running, and which of them a leadership transfer waits for. */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { realImmediate } from '../base/time/real-timers.js';
 
 /** One run of a callback or of the body of a loop, until it is disposed of. */
 export interface Job extends Disposable {
@@ -13,7 +14,7 @@ export class RunningJobs {
   readonly #jobs = new Set<Job>();
   /** The jobs that the current async context belongs to. There are several if a loop runs inside another job. */
   readonly #within = new AsyncLocalStorage<readonly Job[]>();
-  /** The number of jobs and loops that need the async context. */
+  /** The number of jobs and `await`s that need the async context. */
   #trackers = 0;
   readonly #onChange: () => void;
 
@@ -34,7 +35,7 @@ export class RunningJobs {
 
   /** Registers a job. Its code must run through {@link run} or after {@link enter}. */
   begin(signal: AbortSignal): Job {
-    const tracking = this.track();
+    const tracking = this.#track();
     const job: Job = {
       signal,
       exemptions: 0,
@@ -53,25 +54,19 @@ export class RunningJobs {
     return this.#within.run([job], work);
   }
 
-  /** Makes the rest of the current continuation the code of `job`. {@link track} must precede the caller's `await`. */
+  /**
+   * Gives the caller's next `await` an async context of its own, which it keeps while tracking is off. Before
+   * Node.js 24, all promises that were made without tracking share one context, which {@link enter} must not change.
+   */
+  prepareEnter(): void {
+    const tracking = this.#track();
+    void realImmediate().then(() => tracking[Symbol.dispose]());
+  }
+
+  /** Makes the rest of the current continuation the code of `job`. {@link prepareEnter} must precede its `await`. */
   enter(job: Job): void {
     const outer = (this.#within.getStore() ?? []).filter((each) => this.#jobs.has(each));
     this.#within.enterWith([...outer, job]);
-  }
-
-  /**
-   * Tracks async contexts until the result is disposed of. Before Node.js 24, that slows every promise of the process,
-   * and all promises that were made without it share one context.
-   */
-  track(): Disposable {
-    this.#trackers += 1;
-    this.#within.run([], () => {});
-    return {
-      [Symbol.dispose]: () => {
-        this.#trackers -= 1;
-        if (this.#trackers === 0) this.#within.disable();
-      },
-    };
   }
 
   /** Keeps transfers from waiting for the job that makes this call, if any. Returns a function that undoes this. */
@@ -81,6 +76,18 @@ export class RunningJobs {
     this.#onChange();
     return () => {
       for (const job of callers) job.exemptions -= 1;
+    };
+  }
+
+  /** Tracks async contexts until the result is disposed of. Before Node.js 24, that slows every promise of the process. */
+  #track(): Disposable {
+    this.#trackers += 1;
+    this.#within.run([], () => {});
+    return {
+      [Symbol.dispose]: () => {
+        this.#trackers -= 1;
+        if (this.#trackers === 0) this.#within.disable();
+      },
     };
   }
 }
