@@ -188,7 +188,7 @@ export class ReplicaSupervisor {
   }
 
   status(): ProcessStatus {
-    const halted = this.#halted?.incarnation === this.#node.status.incarnation ? this.#halted.waitsFor : null;
+    const halted = this.#haltReason();
     const { refused, hello, members } = this.#network;
     const links = this.#network.links.map((link) => this.#otherGroup.explain(link));
     const otherGroup = this.#otherGroup.problem;
@@ -332,6 +332,7 @@ export class ReplicaSupervisor {
       hostPatienceMs: options.hostPatienceMs,
       loop: nodeEventLoop,
       lease: new SharedLease(lease),
+      isHalted: () => (this.#haltReason() ?? this.#stuckCall()) !== null,
       notify: (service) => this.#thread?.setService(service),
       begin: (term, offsets) => this.#events.post({ type: 'leaseBegan', term, offsets }),
       end: (term, reason) => this.#events.post({ type: 'leaseEnded', term, reason }),
@@ -530,6 +531,10 @@ export class ReplicaSupervisor {
   async #sayGoodbye(incarnation: number, term: Term): Promise<void> {
     await new Promise<void>((resolve) => this.#leaseManager.ended(resolve));
     this.#exits.sayGoodbye(incarnation, term);
+  }
+
+  #haltReason(): string | null {
+    return this.#halted?.incarnation === this.#node.status.incarnation ? this.#halted.waitsFor : null;
   }
 
   #stuckCall(): string | null {

@@ -11,6 +11,8 @@ export const lease: MutantsByFile = {
       'this.#led?.isTransferPlanned === true',
       'false',
     ],
+    ['planned transfer: a halted replica starts its job first', 'this.#deps.isHalted()', 'false'],
+    ['planned transfer: a halted replica never starts its job', 'isNewLeader && ', ''],
     ['every lapse of an unused lease causes an election', 'led.lapsedMs = nowMs', 'led.lapsedMs = -Infinity'],
     [
       'replicas: every follower lease lasts the timeout of the leader',

@@ -32,6 +32,12 @@ const trustedShare = 0.8;
  */
 const steadyTimeouts = 5;
 
+/**
+ * A replica that is elected while halted gets no leader lease for this many election timeouts. Its node plans a transfer
+ * within that time, unless no peer can take over.
+ */
+const haltedTimeouts = 2;
+
 /** A Raft message with its entries in either the object or the flat encoding. */
 type AnyMessage = Message | FlatMessage;
 
@@ -46,6 +52,8 @@ interface LeaseManagerDeps<M extends AnyMessage> {
   readonly clocks: MachineClocks;
   /** The leader lease, in memory shared with the service thread. */
   readonly lease: SharedLease;
+  /** Whether the node's state machine has halted or is stuck. */
+  isHalted(): boolean;
   /** Tells the service that it may now act as leader of this term. */
   begin(term: Term, offsets: ClockOffsets): void;
   /** Tells the service to stop acting as leader. The service replies with `confirm` unless it is blocked. */
@@ -69,6 +77,8 @@ interface FollowerLease {
 /** The latest term in which this node is or was the leader. */
 interface LedTerm {
   readonly term: Term;
+  /** When the term's leadership began. */
+  readonly sinceMs: number;
   readonly offsets: ClockOffsets;
   /** The latest-expiring follower lease of each peer. */
   readonly followerLeases: Map<NodeId, FollowerLease>;
@@ -220,6 +230,7 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     const { clocks, loop } = this.#deps;
     this.#led = {
       term,
+      sinceMs: loop.nowMs(),
       offsets: readOffsets(clocks, () => loop.nowMs()),
       followerLeases: new Map(),
       isReady: false,
@@ -297,6 +308,8 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
       return;
     }
     if (this.#acting === null && this.#will === 'shuttingDown') return;
+    const isNewLeader = nowMs - this.#led.sinceMs < haltedTimeouts * timeoutMs;
+    if (this.#acting === null && isNewLeader && this.#deps.isHalted()) return;
     const counted = [...followerLeases].filter(
       ([voter, granted]) => isVoter(configuration, voter) && granted.untilMs >= untilMs,
     );

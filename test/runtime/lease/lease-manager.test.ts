@@ -22,6 +22,7 @@ const [a, b, c] = ['a', 'b', 'c'].map(asNodeId) as [
 class Scene {
   nowMs = 1_000;
   told: Service | null = null;
+  isHalted = false;
   readonly begun: Term[] = [];
   readonly ended: [Term, EndReason][] = [];
   readonly woundUp: Term[] = [];
@@ -43,6 +44,7 @@ class Scene {
       lease: this.lease,
       begin: (term) => this.begun.push(term),
       end: (term, reason) => this.ended.push([term, reason]),
+      isHalted: () => this.isHalted,
       windUp: (term) => this.woundUp.push(term),
       send: (messages) => this.sent.push(...messages.map(({ type }) => type)),
     });
@@ -101,6 +103,27 @@ test('a planned transfer leaves the end of the term to the service, unless that 
   scene.nowMs += 20_000;
   scene.fireTimers();
   t.deepEqual(scene.told, { will: 'unwilling', endedTerm: 3 });
+});
+
+test('a replica that is elected while halted acts only if it still leads after two election timeouts', (t) => {
+  using scene = new Scene();
+  scene.isHalted = true;
+  scene.leads();
+  scene.nowMs = 1_199;
+  scene.replies(b, 3, 1_199);
+  t.deepEqual(scene.begun, []);
+  scene.nowMs = 1_200;
+  scene.replies(b, 3, 1_200);
+  t.deepEqual(scene.begun, [3]);
+});
+
+test('a leader that halts early in its term keeps its leader lease', (t) => {
+  using scene = new Scene();
+  scene.leads();
+  scene.isHalted = true;
+  scene.nowMs = 1_050;
+  scene.replies(b, 3, 1_050);
+  t.is(scene.lease.untilMsOf(asTerm(3)), 1_130);
 });
 
 test('a leader acts from its first quorum reply until the latest quorum’s lease expires', (t) => {
