@@ -48,10 +48,11 @@ test.serial(
 test.serial('rule 7: the folder of an earlier group is refused, and added once it is emptied', async (t) => {
   await using group = await Group.create(steady);
   const { a: atA = '', c: atC = '' } = group.members;
-  const a = await group.found('a', { a: atA, c: atC });
+  // c must form its group before a lists it, or it would wait to be added.
   const foreign = await group.start('c', { members: { c: atC } });
   await foreign.waitForLeader(timeout());
   const members = { a: atA, c: atC };
+  const a = await group.found('a', members);
   await t.throwsAsync(a.changeMembers(members, timeout()), {
     code: 'storeForeign',
     message: /two groups have this name.*which holds the data.*folders aside/iu,

@@ -24,12 +24,15 @@ for (const [formName, form] of Object.entries(forms)) {
         for (let run = 1; run <= maxRuns; run += 1) {
           await using group = await Group.create({ ...brisk, windUpMs: foreverMs });
           const terms = new Set<number>();
-          const result = await handOver(group, way, form, async ({ term }, follower) => {
+          const result = await handOver(group, way, form, async ({ term }, follower, leader) => {
             // A transfer that does not wait has this much time to show.
             await setTimeout(1_000);
-            const last =
-              wayName === 'a halted state machine' ? follower.waitForLeader() : follower.propose('last');
-            terms.add(term).add((await last).term);
+            terms.add(term);
+            for (const replica of [follower, leader]) {
+              const last =
+                wayName === 'a halted state machine' ? replica.waitForLeader() : replica.propose('last');
+              terms.add((await last).term);
+            }
           });
           if (result.wasDisturbed && run < maxRuns) continue;
           t.like(result, { wasDisturbed: false, overlaps: false });

@@ -77,7 +77,7 @@ export async function handOver(
   group: Group,
   way: Way,
   form: (typeof forms)[string],
-  finish: (mandate: Mandate, follower: Replica) => Promise<void>,
+  finish: (mandate: Mandate, follower: Replica, leader: Replica) => Promise<void>,
 ): Promise<{
   /** Whether a lost its lease or its leadership in another way than by a transfer. */
   readonly wasDisturbed: boolean;
@@ -106,7 +106,7 @@ export async function handOver(
     first = mandate;
     isRunning = true;
     if (!mandate.signal.aborted) await once(mandate.signal, 'abort');
-    await finish(mandate, b);
+    await finish(mandate, b, a);
     isRunning = false;
   };
   const startJob = (replica: Replica): void => void form(replica, (mandate) => job(replica, mandate));
