@@ -59,7 +59,7 @@ export const raftMembership: MutantsByFile = {
     ],
     [
       '§4.2.2 a leader that is left out leads on',
-      '  if (!isVoter(configuration, state.id)) stopLeading(turn);\n',
+      '  if (!isVoter(configuration, state.id)) stopLeading(turn, leadership);\n',
       '',
     ],
     [
