@@ -10,6 +10,7 @@ for (const markup of [
   '<script>run()</script>',
   '<img src="x" onerror="run()">',
   '<p onclick="run()">',
+  '<p\u00A0class="x onclick=run() ">',
   '<svg ONLOAD="run()">',
   '<svg/onload="run()">',
   '<svg onload=run()>',
