@@ -50,11 +50,11 @@ export const machine: MutantsByFile = {
     ['a restart ends the halt of a diverged node', 'this.#deps.store.recordDivergence(divergence);', ''],
     ['a refused record of a halt is given up', 'void this.#record(divergence)', '{}'],
   ],
+  'runtime/machine/digest.ts': [['a value differs from its restored copy', 'plainJsonOf(text)', 'text']],
   'runtime/machine/outcomes.ts': [
     ['different outcomes are not noticed', 'return values !== own;', 'return false;'],
     ['a peer of 1.4.0 is not compared', '!hasExtended && strict !== own', 'false'],
     ['extended results are compared with 1.4.0', '!hasExtended && strict', 'strict'],
-    ['a value differs from its restored copy', 'text.slice(isExtended(text) ? 1 : 0)', 'text'],
     ['a former leader ignores a known difference', 'term > peer.differedInTerm', 'false'],
     ['outcomes are compared across a snapshot', 'index === this.#lastIndex + 1', 'true'],
   ],

@@ -8,7 +8,7 @@ export type Kind = (typeof kinds)[number];
 
 export default class Varied {
   readonly #instance = (instances += 1);
-  #state: { count: number; stored: object } = { count: 0, stored: { email: undefined } };
+  #state: { count: number; stored: object } = { count: 0, stored: { email: undefined, name: 'Ann' } };
 
   apply(kind: Kind): unknown {
     const count = (this.#state.count += 1);
@@ -18,7 +18,8 @@ export default class Varied {
       case 'nothing':
         return undefined;
       case 'stored':
-        return this.#state.stored;
+        // A snapshot drops the field while it is undefined, which changes the order of the keys.
+        return Object.assign(this.#state.stored, { email: count % 2 === 0 ? undefined : 'ann@example.com' });
       case 'extended':
         return new Map([[BigInt(count), new Date(count)]]);
       case 'long':

@@ -2,7 +2,7 @@
  * Results that are too large to copy on the thread that sends heartbeats. The state machine's thread turns them into
  * bytes, which reach the node without a copy. The node keeps them until the client has fetched them in slices.
  */
-import { sampleOf } from './outcomes.js';
+import { digestOf } from './digest.js';
 import type { LargeResult, Thrown } from './state-machine.js';
 
 /** One reply of the state machine's thread carries about this many characters as text, and the rest as bytes. */
@@ -16,8 +16,12 @@ export class ResultPacker {
   readonly buffers: ArrayBuffer[] = [];
   #room = maxTextLength;
 
-  /** Returns the result as bytes if it exceeds the room that is left in the reply, and otherwise unchanged. */
-  pack<T>(result: T): T | LargeResult {
+  /**
+   * Returns the result as bytes if it exceeds the room that is left in the reply, and otherwise unchanged.
+   *
+   * @param index The log index of the command. A query has none.
+   */
+  pack<T>(result: T, index?: number): T | LargeResult {
     if (typeof result !== 'string') return result;
     if (result.length <= this.#room || result.length < minLargeLength) {
       this.#room -= result.length;
@@ -25,7 +29,7 @@ export class ResultPacker {
     }
     const bytes = new TextEncoder().encode(result);
     this.buffers.push(bytes.buffer as ArrayBuffer);
-    return { bytes, length: result.length, sample: sampleOf(result) };
+    return { bytes, length: result.length, digest: index === undefined ? 0 : digestOf(index, result) };
   }
 }
 

@@ -6,8 +6,8 @@
  */
 import type { NodeId } from '../../raft/brands.js';
 import type { Comparison, Message } from '../../raft/messages.js';
-import { isExtended } from './results.js';
-import { isLarge, type Digest, type LargeResult, type MachineResult } from './state-machine.js';
+import { digestOf, isOfExtended, strictHashIn, valueHashIn } from './digest.js';
+import type { Digest, LargeResult, MachineResult } from './state-machine.js';
 
 /**
  * A detected divergence: at least one command from `firstIndex` to `lastIndex` had a different result on
@@ -45,13 +45,6 @@ interface Peer {
 const keptEntries = 2 ** 17;
 /** The buffers start this small, because a simulation starts thousands of nodes that apply only a few entries. */
 const initialEntries = 256;
-/**
- * A longer result is hashed by its length and this many evenly spaced characters, because hashing runs on the
- * thread that sends heartbeats.
- */
-const hashedCharacters = 256;
-/** A digest is a signed 32-bit hash, plus this number if the result is extended. */
-const extendedOffset = 2 ** 32;
 
 export class Outcomes {
   /** A ring buffer, by log index, of the cumulative sum of result hashes. */
@@ -61,6 +54,7 @@ export class Outcomes {
   /** Results are known for the entries from `#firstIndex` to `#lastIndex`. */
   #firstIndex = 1;
   #lastIndex = 0;
+  #lastExtendedIndex = 0;
   readonly #peers = new Map<NodeId, Peer>();
 
   /**
@@ -74,9 +68,9 @@ export class Outcomes {
     if (index >= initialEntries && this.#sums.length < keptEntries)
       [this.#sums, this.#strictSums] = [grown(this.#sums), grown(this.#strictSums)];
     const digest = typeof result === 'number' ? result : digestOf(index, result);
-    const extended = digest >= extendedOffset / 2;
-    add(this.#sums, index, extended ? digest - extendedOffset : digest);
-    add(this.#strictSums, index, extended ? hashOf(index, { error: '' }) : digest);
+    if (isOfExtended(digest)) this.#lastExtendedIndex = index;
+    add(this.#sums, index, valueHashIn(digest));
+    add(this.#strictSums, index, strictHashIn(digest));
   }
 
   /**
@@ -123,10 +117,10 @@ export class Outcomes {
 
   #differs({ values, extended = 0 }: Comparison, told: NonNullable<Comparison['told']>): boolean {
     const [firstIndex, lastIndex, strict] = told;
-    const own = checksumOf(this.#sums, firstIndex, lastIndex);
+    const own = checksumOf(values === undefined ? this.#strictSums : this.#sums, firstIndex, lastIndex);
     if (values !== undefined) return values !== own;
     // A replica of 1.4.0 hashes equal values differently if only one is extended, so such a range proves nothing.
-    const hasExtended = extended !== 0 || own !== checksumOf(this.#strictSums, firstIndex, lastIndex);
+    const hasExtended = extended !== 0 || this.#lastExtendedIndex >= firstIndex;
     return !hasExtended && strict !== own;
   }
 
@@ -136,11 +130,6 @@ export class Outcomes {
     const last = Math.min(lastIndex, this.#lastIndex);
     return first <= last ? [first, last] : null;
   }
-}
-
-/** Reduces the result of the entry at `index` to a number that `Outcomes.note` accepts in its place. */
-export function digestOf(index: number, result: MachineResult | LargeResult): Digest {
-  return hashOf(index, result) + (isExtended(isLarge(result) ? result.sample : result) ? extendedOffset : 0);
 }
 
 function grown(sums: Int32Array): Int32Array {
@@ -164,50 +153,4 @@ function sumUpTo(sums: Int32Array, index: number): number {
 function isHeartbeatOrReply(message: Message): boolean {
   if (message.type === 'appendEntries') return message.entries.length === 0;
   return message.type === 'appendEntriesReply' && message.entryCount === 0;
-}
-
-/**
- * Hashes one result. This function is part of the wire protocol: versions that hash differently would report
- * false divergence.
- */
-function hashOf(index: number, result: MachineResult | LargeResult): number {
-  if (result === null) return 0;
-  if (isLarge(result)) {
-    const { length, sample } = result;
-    return hashText(index, isExtended(sample) ? length - 1 : length, withoutMark(sample), 1);
-  }
-  // Ignore the text of an error, which can change between versions of the state machine or of Node.js.
-  const text = typeof result === 'string' ? withoutMark(result) : 'error' in result ? 'error' : 'expired';
-  return hashText(index, text.length, text, strideOf(text));
-}
-
-function hashText(index: number, length: number, text: string, stride: number): number {
-  let hash = mix(mix(1, index), length);
-  for (let at = 0; at < text.length; at += stride) hash = mix(hash, text.charCodeAt(at));
-  return mix(hash, 0);
-}
-
-/**
- * The mark of an extended result is not hashed. A field that is `undefined`, or an instance of a class, makes a result
- * extended only on the nodes that have not restored it from a snapshot, and the caller gets the same value from all.
- */
-function withoutMark(text: string): string {
-  return text.slice(isExtended(text) ? 1 : 0);
-}
-
-/** Returns the mark of a result, if it has one, and the characters that its hash covers. */
-export function sampleOf(result: string): string {
-  const text = withoutMark(result);
-  let sample = result.slice(0, result.length - text.length);
-  for (let at = 0; at < text.length; at += strideOf(text)) sample += text.charAt(at);
-  return sample;
-}
-
-function strideOf(text: string): number {
-  return Math.ceil(text.length / hashedCharacters);
-}
-
-function mix(hash: number, value: number): number {
-  const product = Math.imul(hash ^ value, 0x85eb_ca6b);
-  return product ^ (product >>> 15);
 }

@@ -33,6 +33,22 @@ export function isExtended(result: MachineResult): result is string {
   return typeof result === 'string' && result.startsWith(extendedMark);
 }
 
+/**
+ * Rewrites an extended result as a strict one would be written, except for the values that JSON lacks. A field
+ * that is `undefined`, or an instance of a class, makes a result extended only on the nodes that have not restored it
+ * from a snapshot, and the caller gets the same value from all.
+ */
+export function plainJsonOf(text: string): string {
+  // Few results have an object with a `$type` of its own, and parsing is slow.
+  if (!text.includes('"$type":"Object"')) return text.slice(extendedMark.length);
+  return JSON.stringify(JSON.parse(text, (_, part: unknown) => untagObject(part)));
+}
+
+function untagObject(part: unknown): unknown {
+  if (!isRecord(part) || part['$type'] !== 'Object') return part;
+  return Object.fromEntries(part['value'] as [string, unknown][]);
+}
+
 /** Rebuilds a return value. `lost` says why there is none, if the value could not be serialized. */
 export function readResult(text: string | null): { readonly value: unknown; readonly lost?: string } {
   if (text === null) return { value: undefined };

@@ -4,10 +4,10 @@ import { machineFailure } from '../../base/failure.js';
 import { unflattenEntries } from '../../base/flat-entries.js';
 import { userFramesOf } from '../../base/stack-text.js';
 import { CurrentCall } from './call-watch.js';
+import { digestOf } from './digest.js';
 import { lengthOf, ResultPacker } from './large-result.js';
 import type { MachineClass } from './load-class.js';
 import { memoryOf, type FromMachine, type ToMachine } from './machine-thread.js';
-import { digestOf } from './outcomes.js';
 import { describe } from './results.js';
 import { StateMachineHost } from './state-machine-host.js';
 
@@ -51,7 +51,7 @@ function handlerFor(
       case 'apply': {
         const [first, last] = message.awaited;
         const results = await host.apply(unflattenEntries(message.entries), (result, index) =>
-          index >= first && index <= last ? packer.pack(result) : digestOf(index, result),
+          index >= first && index <= last ? packer.pack(result, index) : digestOf(index, result),
         );
         return [results, packer.buffers];
       }

@@ -79,9 +79,10 @@ export type MachineResult =
 export interface LargeResult {
   /** The text in UTF-8. */
   readonly bytes: Uint8Array;
-  /** The length of the text, and the characters of it that divergence checks compare. */
+  /** The length of the text. */
   readonly length: number;
-  readonly sample: string;
+  /** What divergence checks compare, or 0 for the result of a query. */
+  readonly digest: Digest;
 }
 
 export function isLarge(result: MachineResult | LargeResult): result is LargeResult {

@@ -57,15 +57,16 @@ export function isSnapshot(value: unknown): value is Snapshot {
   return isBase(value) && isRecord(value) && isCount(value['bytes']) && value['bytes'] > 0;
 }
 
-/**
- * Whether a value is a valid log position. Term and index are either both 0, before the first entry, or both
- * positive.
- */
+/** Whether a value is a valid record of a halt. */
 export function isDivergence(value: unknown): value is Divergence {
   if (!isRecord(value)) return false;
   return typeof value['leader'] === 'string' && isCount(value['firstIndex']) && isCount(value['lastIndex']);
 }
 
+/**
+ * Whether a value is a valid log position. Term and index are either both 0, before the first entry, or both
+ * positive.
+ */
 export function isPosition(value: unknown): value is LogPosition {
   return (
     isRecord(value) &&

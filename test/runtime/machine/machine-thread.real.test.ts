@@ -2,7 +2,7 @@
 import test from 'ava';
 import { Applier } from '../../../src/runtime/actor/apply/applier.js';
 import { nodeEventLoop } from '../../../src/base/time/clock.js';
-import { digestOf } from '../../../src/runtime/machine/outcomes.js';
+import { digestOf } from '../../../src/runtime/machine/digest.js';
 import { asLogIndex, asTerm } from '../../../src/raft/brands.js';
 import type { Entry } from '../../../src/raft/log.js';
 import { follower } from '../../raft/harness.js';

@@ -1,6 +1,7 @@
 /** Two nodes compare the outcomes of their commands. */
 import test from 'ava';
 import { parseMessage } from '../../../src/runtime/actor/transport/parse-message.js';
+import { digestOf, strictHashIn, valueHashIn } from '../../../src/runtime/machine/digest.js';
 import { ResultPacker } from '../../../src/runtime/machine/large-result.js';
 import { Outcomes, type Difference } from '../../../src/runtime/machine/outcomes.js';
 import { isExtended, writeResult } from '../../../src/runtime/machine/results.js';
@@ -65,6 +66,7 @@ class User {
 for (const [what, value] of [
   ['a field that is undefined', { name: 'Ann', email: undefined }],
   ['an instance of a class', new User()],
+  ['an object with a `$type`', [{ $type: 'Object', value: { $type: 'post' }, email: undefined }]],
   ['a long value', { text: 'abcdefg'.repeat(100_000), email: undefined }],
 ] as const)
   test(`regression: ${what} equals its copy from a snapshot`, (t) => {
@@ -72,8 +74,50 @@ for (const [what, value] of [
     const restored = writeResult(JSON.parse(JSON.stringify(value)));
     t.not(original, restored);
     t.deepEqual(talk(having([original]), having([restored])), []);
-    t.deepEqual(talk(having([new ResultPacker().pack(original)]), having([restored])), []);
+    t.deepEqual(talk(having([new ResultPacker().pack(original, 1)]), having([restored])), []);
   });
+
+for (const [what, rest] of [
+  ['strict JSON', { tags: ['a,b', { c: '"}\\' }, []] }],
+  ['an extended result', { at: new Date(0) }],
+  ['an object with a `$type`', { $type: 'user', at: new Date(0) }],
+  ['a long value', { text: 'abcdefg'.repeat(100_000) }],
+] as const)
+  test(`regression: a snapshot may change the order of the keys in ${what}`, (t) => {
+    const original = writeResult([{ email: 'ann@example.com', ...rest }]);
+    // The field was undefined at the time of the snapshot.
+    const restored = writeResult([{ ...rest, email: 'ann@example.com' }]);
+    t.deepEqual(talk(having([original]), having([restored])), []);
+    t.deepEqual(talk(having([new ResultPacker().pack(original, 1)]), having([restored])), []);
+  });
+
+test('values that differ in more than the order of their keys are told apart', (t) => {
+  const digits = [0, 1, 2, 3];
+  const values = digits.flatMap((a) =>
+    digits.flatMap((b) => [
+      { a, b },
+      { a: `${a}`, b },
+      { a: [a, b] },
+      { a: [[a], b] },
+      { a: { a, b } },
+      { a: { a }, b },
+      [{ a }, { b }],
+      [{ b: a }, { a: b }],
+      `{"a":${a},"b":${b}}`,
+      `{"b":${b},"a":${a}}`,
+    ]),
+  );
+  const hashes = values.map((value) => valueHashIn(digestOf(1, writeResult(value))));
+  t.is(new Set(hashes).size, values.length);
+});
+
+test('the hash for a peer of 1.4.0 is the one that it computes', (t) => {
+  const results = ['{"a":1}', `"${'abcdefg'.repeat(100)}"`, ' {}', { error: 'no' }, null];
+  t.deepEqual(
+    results.map((result) => strictHashIn(digestOf(7, result))),
+    [-1_790_333_197, -2_117_279_163, -37_839_249, -37_839_249, 0],
+  );
+});
 
 /** Whether a node reports a difference from a leader of 1.4.0. */
 function differs(ours: MachineResult, theirs: MachineResult): boolean {

@@ -4,7 +4,8 @@ import { HeldResults } from '../../../../src/runtime/actor/apply/held-results.js
 import { sliceBytes } from '../../../../src/runtime/actor/node-requests.js';
 import { SliceFetcher } from '../../../../src/runtime/client/slice-fetcher.js';
 import { ResultPacker } from '../../../../src/runtime/machine/large-result.js';
-import { digestOf, Outcomes } from '../../../../src/runtime/machine/outcomes.js';
+import { digestOf } from '../../../../src/runtime/machine/digest.js';
+import { Outcomes } from '../../../../src/runtime/machine/outcomes.js';
 import { asNodeId } from '../../../../src/raft/brands.js';
 import type { Message } from '../../../../src/raft/messages.js';
 import { FakeLoop } from '../fake-loop.js';
@@ -100,7 +101,7 @@ test('a result has the same checksum as bytes, text and digest, so peers see no 
   const json = JSON.stringify(Array.from({ length: 200_000 }, (_, at) => `é${at}`));
   for (const text of [json, ` ${json}`]) {
     const packer = new ResultPacker();
-    t.deepEqual(checksumOf(packer.pack(text)), checksumOf(text));
+    t.deepEqual(checksumOf(packer.pack(text, 1)), checksumOf(text));
     t.is(packer.buffers.length, 1);
     t.deepEqual(checksumOf(digestOf(1, text)), checksumOf(text));
     t.notDeepEqual(checksumOf(text), checksumOf(`${text} `));
