@@ -21,9 +21,10 @@ export async function divergeFollower(
   const [diverged, sound] = await followersOf(cluster, leader);
   const { index } = await cluster.propose(1);
   await writeUntilSnapshot(cluster, diverged, index);
+  // The follower can already halt while it replays the entries after its snapshot.
+  const halted = cluster.waitFor('machineHalted', { node: diverged });
   await cluster.restart(diverged);
   await cluster.settle();
-  const halted = cluster.waitFor('machineHalted', { node: diverged });
   await cluster.propose(1);
   await halted;
   return { leader, diverged, sound };
