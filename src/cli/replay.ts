@@ -1,6 +1,5 @@
 /** `electorate replay`: opens a recording in a browser, or exports its last election as an animated SVG. */
-import { randomUUID } from 'node:crypto';
-import { tmpdir } from 'node:os';
+import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { refuseOption, resolveOptions } from '../base/options/option-table.js';
@@ -9,7 +8,7 @@ import { ClusterTimeline, type TimelineEvent } from '../report/live/browser/time
 import { livePage, serializeEvents } from '../report/live/page.js';
 import { readRecording } from '../report/live/recording.js';
 import type { CommandSpec } from './command.js';
-import { openBrowser } from '../report/live/open-browser.js';
+import { canOpenBrowser, openBrowser } from '../report/live/open-browser.js';
 import { checkOutput, outputPath, writePage } from '../report/output/files.js';
 import { outputTable } from './output/flags.js';
 
@@ -27,7 +26,7 @@ const replayTable = {
 export const replay: CommandSpec = {
   usage: 'replay <recording>',
   description:
-    'Prints the event log of a recording made with `up --record`. In a terminal, it also opens the ' +
+    'Prints the event log of a recording made with `up --record`. On a desktop, it also opens the ' +
     "recording in a browser, where it can be played at any speed. It uses this version's player, and " +
     'runs no script of the file.',
   examples: ['up --record cluster.html', 'replay cluster.html', 'replay cluster.html --picture election.svg'],
@@ -53,13 +52,16 @@ export const replay: CommandSpec = {
       (field) => events.find((event) => event[field] !== undefined)?.[field] ?? [],
     );
     process.stdout.write(`${[...heading, ...lines].join('\n')}\n`);
-    if (process.stdout.isTTY) await openInPlayer(events);
+    if (canOpenBrowser()) await openInPlayer(events);
   },
 };
 
-/** Opens a private page with our own player and the validated events. The user's file may contain any script. */
+/**
+ * Opens a private page with our own player and the validated events, because the user's file may contain any script.
+ * The page is in the home folder, where a sandboxed browser can read it, and each replay replaces it.
+ */
 async function openInPlayer(events: readonly TimelineEvent[]): Promise<void> {
-  const path = resolve(tmpdir(), `electorate-replay-${randomUUID().slice(0, 8)}.html`);
+  const path = resolve(homedir(), 'electorate-replay-copy.html');
   await writePage(path, `${await livePage()}\n${serializeEvents(events)}</script>`, { isPrivate: true });
   const address = pathToFileURL(path).href;
   process.stdout.write(`\nOpen the recording: ${address}\n`);

@@ -81,7 +81,9 @@ testRequiring('posix').serial(
     await writeFile(file, `<script>foreignCode()</script>${await readFile(recording, 'utf8')}`);
     t.teardown(replace(process.stdout, { isTTY: true }));
     // The PATH has no opener, so no window opens.
-    const { stdout } = await inProcess(['replay', file], { env: { TMPDIR: folder, PATH: folder } });
+    const { stdout } = await inProcess(['replay', file], {
+      env: { HOME: folder, DISPLAY: ':0', PATH: folder },
+    });
     const opened = fileURLToPath(/^Open the recording: (.*)/mu.exec(stdout)?.[1] ?? '');
     t.false((await readFile(opened, 'utf8')).includes('foreignCode'));
     t.is((await stat(opened)).mode & 0o777, 0o600);

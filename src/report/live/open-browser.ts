@@ -14,11 +14,16 @@ const openers: Partial<Record<NodeJS.Platform, readonly [command: string, ...arg
 /** The path of the HTML file that redirects the browser to the live page, or null if there is none. */
 let redirectFile: string | null = null;
 
-/** Opens a page that this program has made, unless stdout is not a terminal or there is no display. Callers print the URL as well. */
+/** Whether a person can see a browser: stdout is a terminal, and there is a display. */
+export function canOpenBrowser(): boolean {
+  const hasScreen = process.platform !== 'linux' || process.env['DISPLAY'] || process.env['WAYLAND_DISPLAY'];
+  return Boolean(process.stdout.isTTY && hasScreen);
+}
+
+/** Opens a page that this program has made, if {@link canOpenBrowser}. Callers print the URL as well. */
 export function openBrowser(address: string): void {
   const [command, ...args] = openers[process.platform] ?? [];
-  const hasScreen = process.platform !== 'linux' || process.env['DISPLAY'] || process.env['WAYLAND_DISPLAY'];
-  if (command === undefined || !process.stdout.isTTY || !hasScreen) return;
+  if (command === undefined || !canOpenBrowser()) return;
   const shown = address.startsWith('file:') ? address : writeRedirectFile(address);
   if (shown === null) return;
   // On Windows, `cmd` would run the text after an `&` as another command.
