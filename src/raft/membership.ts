@@ -27,8 +27,9 @@ import { createProgress, findPeer, type Progress } from './replication/progress.
 import { replicateAndPersist } from './replication/replicator.js';
 import { isInstalling } from './replication/snapshots.js';
 import type { CatchUp, Leadership, MembershipChange, RaftState } from './state.js';
-import { rankSuccessors } from './extensions/succession.js';
-import { stopLeading } from './transfer.js';
+import { rankSuccessors, successorsOf } from './extensions/succession.js';
+import { planTransfer } from './extensions/planned-transfer.js';
+import { becomeFollower } from './roles.js';
 import { observe, reply, type Turn } from './turn.js';
 
 /**
@@ -132,6 +133,17 @@ export function advanceChange(turn: Turn): void {
   // A removed leader has managed the group until now without counting itself in quorums (§4.2.2).
   if (!isVoter(configuration, state.id)) stopLeading(turn, leadership);
   else leadership.isChanging = leadership.peers.some((peer) => peer.removedUntilMs !== null);
+}
+
+/**
+ * Makes a leader that is no longer a voter transfer leadership, or step down if it has no successor (§4.2.2).
+ */
+function stopLeading(turn: Turn, leadership: Leadership): void {
+  const { state, time } = turn;
+  if (state.transfer !== null) return;
+  const [peer] = successorsOf(state, time);
+  if (peer === undefined) becomeFollower(turn, 'notVoter', 'electionTimer');
+  else planTransfer(turn, leadership, peer, 'removed');
 }
 
 /** Whether the current configuration is committed and not joint, so that the next change may start. */

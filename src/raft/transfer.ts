@@ -14,9 +14,8 @@ import type { TimeoutNow } from './messages.js';
 import type { Progress } from './replication/progress.js';
 import { sendHeartbeat } from './replication/replicator.js';
 import { becomeCandidate, becomeFollower } from './roles.js';
-import type { Leadership, RaftState, Transfer } from './state.js';
+import type { RaftState, Transfer } from './state.js';
 import { expectedReplyMs } from './extensions/pacing.js';
-import { planTransfer } from './extensions/planned-transfer.js';
 import { armResend } from './extensions/resend.js';
 import { mayTakeOver, successorsOf } from './extensions/succession.js';
 import { recordCompletedTransfer, recordTimedOutTransfer } from './extensions/transfer-backoff.js';
@@ -47,17 +46,6 @@ export function handleTransfer(turn: Turn, { requestId, to }: Extract<Input, { t
   else if (state.isReplica && !mayTakeOver(state, time, peer))
     reply(turn, requestId, { type: 'transferFailed', reason: 'notAnswering' });
   else beginTransfer(turn, peer, requestId, 'requested', to === null);
-}
-
-/**
- * Makes a leader that is no longer a voter transfer leadership, or step down if it has no successor (§4.2.2).
- */
-export function stopLeading(turn: Turn, leadership: Leadership): void {
-  const { state, time } = turn;
-  if (state.transfer !== null) return;
-  const [peer] = successorsOf(state, time);
-  if (peer === undefined) becomeFollower(turn, 'notVoter', 'electionTimer');
-  else planTransfer(turn, leadership, peer, 'removed');
 }
 
 /** Starts a leadership transfer, which `continueTransfer` completes. */

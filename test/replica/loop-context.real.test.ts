@@ -32,12 +32,13 @@ test.serial(
     const stopped = once(job, 'stopped');
     await startWaiting(group, async (replica) => {
       for await (const _ of replica.leadership()) {
+        job.dispatchEvent(new Event('began'));
         await setImmediate();
         await replica.stop();
         job.dispatchEvent(new Event('stopped'));
       }
     });
-    await leadWithA(group);
+    await leadWithA(group, job);
     await t.notThrowsAsync(stopped);
   },
 );
@@ -57,23 +58,23 @@ test.serial('a stop() in a promise from before the term waits for the body', asy
     }
   });
   const stopped = once(job, 'began').then(() => a.stop());
-  await leadWithA(group);
+  await leadWithA(group, job);
   await stopped;
   t.true(hasEnded);
 });
 
-/** Starts the peers, and makes the one that is elected transfer leadership to a. */
-async function leadWithA(group: Group): Promise<void> {
+/** Starts the peers, and makes the one that is elected transfer leadership to a, until the job has begun. */
+async function leadWithA(group: Group, job: EventTarget): Promise<void> {
+  let hasBegun = false;
+  job.addEventListener('began', () => (hasBegun = true));
   const [b] = await Promise.all([group.start('b'), group.start('c')]);
   await eventually(async () => {
     const { id } = await b.waitForLeader();
-    if (id === 'a') return true;
-    return await group.running
-      .get(id)!
-      .transferLeadership('a')
-      .then(
-        () => true,
-        () => false,
-      );
+    if (id !== 'a' && !hasBegun)
+      await group.running
+        .get(id)
+        ?.transferLeadership('a')
+        .catch(() => {});
+    return hasBegun;
   });
 }

@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import test from 'ava';
 import type { Replica } from '../../../src/replica/replica.js';
 import { Group, nextMandate, settledMandate, steady } from '../group.js';
-import { forms, handOver, ways } from './handovers.js';
+import { forms, handOver, removalByFollower, removalByItself, ways } from './handovers.js';
 
 /** A timeout so long that a test hangs if it wrongly waits for it. */
 const foreverMs = 10 ** 9;
@@ -45,7 +45,7 @@ for (const [formName, form] of Object.entries(forms)) {
 
   test.serial(`a removed leader waits no longer than windUpMs for the job of ${formName}`, async (t) => {
     await using group = await Group.create({ ...steady, windUpMs: 100 });
-    t.like(await handOver(group, ways['its removal by a follower']!, form, never), {
+    t.like(await handOver(group, removalByFollower, form, never), {
       next: 'b',
       overlaps: true,
     });
@@ -80,9 +80,7 @@ test.serial(
   'a removed leader keeps its followers for longer than they keep another removed member',
   async (t) => {
     await using group = await Group.create({ ...steady, windUpMs: foreverMs });
-    const result = await handOver(group, ways['its removal by itself']!, forms['lead']!, () =>
-      setTimeout(15_000),
-    );
+    const result = await handOver(group, removalByItself, forms.lead, () => setTimeout(15_000));
     t.like(result, { overlaps: false });
   },
 );
@@ -101,7 +99,7 @@ test.serial(
     await using group = await Group.create({ ...steady, windUpMs: foreverMs });
     const replica = await group.start('a', { members: { a: group.members['a'] ?? '' } });
     let hasEnded = false;
-    const loop = forms['a loop']!(replica, async ({ signal }) => {
+    const loop = forms['a loop'](replica, async ({ signal }) => {
       await once(signal, 'abort');
       await setTimeout(500);
       hasEnded = true;
@@ -110,6 +108,6 @@ test.serial(
     await Promise.all([replica.stop().then(() => t.true(hasEnded)), loop]);
 
     const again = await group.start('a', { members: { a: group.members['a'] ?? '' } });
-    await again.lead(() => forms['a loop']!(again, () => again.stop()));
+    await again.lead(() => forms['a loop'](again, () => again.stop()));
   },
 );

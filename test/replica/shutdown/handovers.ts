@@ -1,4 +1,5 @@
 /** Every way in which a replica gives up leadership without a fault, and a group that goes through one of them. */
+import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -27,11 +28,14 @@ interface Way {
   begin(scene: Scene): unknown;
 }
 
+export const removalByItself: Way = { begin: ({ a, others }) => a.changeMembers(others) };
+export const removalByFollower: Way = { begin: ({ b, others }) => b.changeMembers(others) };
+
 export const ways: Readonly<Record<string, Way>> = {
   'stop()': { begin: ({ a }) => a.stop() },
   'transferLeadership()': { begin: ({ a }) => a.transferLeadership('b') },
-  'its removal by itself': { begin: ({ a, others }) => a.changeMembers(others) },
-  'its removal by a follower': { begin: ({ b, others }) => b.changeMembers(others) },
+  'its removal by itself': removalByItself,
+  'its removal by a follower': removalByFollower,
   'its removal and a further change': {
     async begin({ b, others }) {
       await b.changeMembers(others);
@@ -58,10 +62,10 @@ export const ways: Readonly<Record<string, Way>> = {
   },
 };
 
+type Form = (replica: Replica, job: (mandate: Mandate) => Promise<void>) => Promise<void>;
+
 /** The two forms of a job. */
-export const forms: Readonly<
-  Record<string, (replica: Replica, job: (mandate: Mandate) => Promise<void>) => Promise<void>>
-> = {
+export const forms: Readonly<Record<'lead' | 'a loop', Form>> = {
   lead: (replica, job) => replica.lead(job),
   'a loop': async (replica, job) => {
     for await (const mandate of replica.leadership()) await job(mandate);
@@ -76,7 +80,7 @@ export const forms: Readonly<
 export async function handOver(
   group: Group,
   way: Way,
-  form: (typeof forms)[string],
+  form: Form,
   finish: (mandate: Mandate, follower: Replica, leader: Replica) => Promise<void>,
 ): Promise<{
   /** Whether a lost its lease or its leadership in another way than by a transfer. */
@@ -99,9 +103,9 @@ export async function handOver(
 
   let first: Mandate | null = null;
   let isRunning = false;
-  let next: { next: string; overlaps: boolean } | null = null;
+  const successors: { next: string; overlaps: boolean }[] = [];
   const job = async ({ id }: Replica, mandate: Mandate): Promise<void> => {
-    if (first !== null) next ??= { next: id, overlaps: isRunning };
+    if (first !== null) successors.push({ next: id, overlaps: isRunning });
     if (first !== null || id !== 'a') return;
     first = mandate;
     isRunning = true;
@@ -136,7 +140,9 @@ export async function handOver(
   } catch (error) {
     if (!wasDisturbed) throw error;
   }
-  await eventually(async () => next !== null);
+  await eventually(async () => successors.length > 0);
   wasDisturbed ||= signal.reason?.details.reason !== 'handedOver';
-  return { wasDisturbed, ...next! };
+  const [successor] = successors;
+  assert(successor !== undefined);
+  return { wasDisturbed, ...successor };
 }
