@@ -56,7 +56,7 @@ export class RunningJobs {
 
   /**
    * Gives the caller's next `await` an async context of its own, which it keeps while tracking is off. Before
-   * Node.js 24, all promises that were made without tracking share one context, which {@link enter} must not change.
+   * Node.js 24, all `await`s that began without tracking share one context, which {@link enter} must not change.
    */
   prepareEnter(): void {
     const tracking = this.#track();

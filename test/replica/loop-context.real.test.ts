@@ -43,7 +43,7 @@ test.serial(
   },
 );
 
-test.serial('a stop() in a promise from before the term waits for the body', async (t) => {
+test.serial('a stop() after an await from before the term waits for the body', async (t) => {
   await using group = await Group.create(options);
   const job = new EventTarget();
   let hasEnded = false;
@@ -57,7 +57,11 @@ test.serial('a stop() in a promise from before the term waits for the body', asy
       hasEnded = (await replica.status()).node?.role === 'leader';
     }
   });
-  const stopped = once(job, 'began').then(() => a.stop());
+  // Only the continuation of an `await` shares the untracked context. A callback of `then` gets its own.
+  const stopped = (async () => {
+    await once(job, 'began');
+    await a.stop();
+  })();
   await leadWithA(group, job);
   await stopped;
   t.true(hasEnded);
