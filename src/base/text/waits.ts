@@ -32,8 +32,8 @@ export const waits = {
   emptyFolder: (why: string): string => `an empty folder: ${why}`,
   membership: (id: string, links: readonly string[]): string =>
     [
-      `membership: ${id} is not a member with this \`dataDir\`. Stop it if it was removed or replaced. ` +
-        `Otherwise add it with \`changeMembers\`, after removing any earlier ${id}`,
+      `membership: ${id} is not a member with this \`dataDir\`. Add it with \`changeMembers\`, ` +
+        `after removing any earlier ${id}. If it was removed or replaced on purpose, stop it`,
       ...links,
     ].join('. '),
   quorum: (links: readonly string[]): string => ['a majority of the voters', ...links].join('. '),
@@ -46,7 +46,7 @@ export const waits = {
 } as const;
 
 function describeRepair({ divergence, file, isInSnapshot, writeError }: DivergedNode): string {
-  const whose = divergence === null ? 'its leader' : `the leader ${divergence.leader}`;
+  const whose = divergence === null ? 'its leader' : `its leader at the time, ${divergence.leader},`;
   const where = divergence === null ? '' : ` at or after index ${divergence.firstIndex}`;
   const sentences = [`a repair: its results differed from those of ${whose}${where}`];
   if (file === null) sentences.push('Fix the class, and replace the node');

@@ -144,7 +144,13 @@ export const eventClasses: {
     repeatKey: ({ node, type, daysLeft }) => [node, `${type} ${daysLeft > 0}`],
   },
   renewalFailed: { class: 'trouble', describe: ({ reason }) => brief(reason), isSilent: true },
-  refused: { class: 'trouble', describe: ({ detail }) => brief(detail), isSilent: true },
+  refused: {
+    class: 'trouble',
+    describe: ({ node, by, detail }) => `Replica ${node} cannot connect to ${by}: ${brief(detail)}`,
+    // Strangers call, and membership changes cause refusals that pass. These two reasons need an operator.
+    isExpected: ({ by, reason }) => by === null || (reason !== 'untrusted' && reason !== 'otherVersion'),
+    repeatKey: ({ by, reason }) => [by, reason],
+  },
   workErrorIgnored: {
     class: 'trouble',
     describe: ({ node, term, reason }) =>

@@ -17,9 +17,7 @@ testRequiring('posix').serial('a host at its node limit rejects another node', a
   await writeFile(process.execPath, '#!/bin/sh\nexec sleep 100\n', { mode: 0o755 });
   using guest = await Guest.visit(host);
   const last = maxHostedNodes + 1;
-  const refused = guest.hears(
-    `{"type":"exited","process":${last},"reason":"The host already runs its maximum`,
-  );
+  const refused = guest.hears(`{"type":"exited","process":${last},"refused":"startFailed"`);
   for (let number = 1; number <= last; number += 1) guest.say({ ...startWith(), process: number });
   t.true(await refused);
 });

@@ -111,6 +111,6 @@ test.serial('a replaced process is told to stop, and knows no leader', async (t)
   await first.changeMembers({ a });
   await group.start('c', { members: { a, c: moved }, dataDir: join(group.path, 'new') });
   await first.changeMembers({ a, c: moved });
-  await untilWaits(old, /Stop it if it was removed or replaced.*If c was replaced, stop the old process/u);
+  await untilWaits(old, /removed or replaced on purpose, stop it.*If c was replaced, stop the old process/u);
   t.regex(await (await fetch(`http://${monitorAt}/metrics`)).text(), /^electorate_leader_known 0$/mu);
 });

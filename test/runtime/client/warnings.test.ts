@@ -38,6 +38,14 @@ for (const [event, text] of [
     { type: 'workErrorIgnored', term: 7, reason: 'TransactionCanceledException' },
     /replica a .* term 7 .*: TransactionCanceled/u,
   ],
+  [
+    { type: 'refused', by: 'b', reason: 'untrusted', detail: 'no secret' },
+    /a cannot connect to b: no secret/u,
+  ],
+  [
+    { type: 'refused', by: 'b', reason: 'otherVersion', detail: 'too old' },
+    /a cannot connect to b: too old/u,
+  ],
 ] as const)
   test.serial(`regression: ${JSON.stringify(event)} causes one warning per minute`, async (t) => {
     const messages = collectWarnings(t);
@@ -48,3 +56,14 @@ for (const [event, text] of [
     t.is(messages.length, 2);
     t.regex(messages[0] ?? '', text);
   });
+
+test.serial('neither a stranger nor a refusal that passes by itself causes a warning', (t) => {
+  const messages: string[] = [];
+  const warnings = new Warnings('', { onWarning: (message) => messages.push(message) });
+  for (const [by, reason] of [
+    [null, 'untrusted'],
+    ['b', 'notAMember'],
+  ])
+    warnings.observe({ type: 'refused', by, reason, detail: '', node: 'a', atMs: 0 } as SupervisorEvent);
+  t.deepEqual(messages, []);
+});
