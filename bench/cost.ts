@@ -45,7 +45,7 @@ const operations: Readonly<Record<string, Operation>> = {
     run: (cluster, times, counts) => meter(counts, () => cluster.sleep(times * cluster.options.heartbeatMs)),
   },
   election: {
-    options: { nodes: 5 },
+    options: { nodes: 5, rules: { exitNotice: true } },
     times: 20,
     async run(cluster, times, counts) {
       for (let done = 0; done < times; done += 1) {

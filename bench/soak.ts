@@ -62,7 +62,7 @@ const random = createRandom(1);
 const leaders = new Map<number, NodeId>();
 const violations: string[] = [];
 await using cluster = await Cluster.start(
-  { rules: { exitNotice: false }, seed: 1 },
+  { seed: 1 },
   {
     onEvent: (event) => {
       if (event.type !== 'elected') return;

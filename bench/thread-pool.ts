@@ -40,7 +40,7 @@ const threads: Side = {
   turns: [],
 };
 const hashes: Side = { name: '32 queued hashes', begin: async () => fillThreadPool(32), turns: [] };
-await using cluster = await Cluster.start({ nodes: 3, store: 'disk', rules: { exitNotice: false }, seed: 1 });
+await using cluster = await Cluster.start({ nodes: 3, store: 'disk', seed: 1 });
 await writesPerSecond(64);
 for (let round = 0; round < size(8, 1); round += 1)
   for (const side of round % 2 === 0 ? [threads, hashes] : [hashes, threads])

@@ -94,7 +94,7 @@ async function failovers(options: ClusterOptions): Promise<void> {
 
 /** Crashes the leader as `bench` does: without an exit notice, and at moments spread over the heartbeat interval. */
 async function meanElectionMs(elections: number): Promise<number> {
-  await using cluster = await Cluster.start({ engine: 'simulation', seed: 1, rules: { exitNotice: false } });
+  await using cluster = await Cluster.start({ engine: 'simulation', seed: 1 });
   await cluster.setLink('*', '*', { delay: linkDelay });
   let sumMs = 0;
   for (let election = 0; election < elections; election += 1) {

@@ -113,9 +113,8 @@ async function main(firstPort = '8101') {
     return console.error(`Expected the first port to be from 0 to 65533, got ${firstPort}\n${usage}`);
   }
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, async () => exit(await starting));
-  // Without exit notices, the followers detect a crash only by their election timeout.
   /** @type {Promise<Cluster<Counter>>} */
-  const starting = Cluster.start({ nodes: 3, stateMachine: import.meta.url, rules: { exitNotice: false } });
+  const starting = Cluster.start({ nodes: 3, stateMachine: import.meta.url });
   const cluster = await starting;
   const urls = new Map();
   try {

@@ -18,8 +18,7 @@ export async function crashLeaders(
   delayMs: number,
   count: number,
 ): Promise<number[]> {
-  // Disable exit notices, as the `bench` command does, so that followers detect the crash by timeout.
-  await using cluster = await Cluster.start({ ...options, rules: { exitNotice: false } });
+  await using cluster = await Cluster.start(options);
   for (const from of cluster.nodeIds) {
     for (const to of cluster.nodeIds) {
       if (from !== to) await cluster.setLink(from, to, { delay: { type: 'fixed', ms: delayMs } });

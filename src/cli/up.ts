@@ -70,7 +70,7 @@ export const up: CommandSpec = {
     'up --record cluster.html',
     'up --nodes 3 --election-timeout 1000',
     'up --data-dir ./cluster',
-    'up --exit-notice off | tee log',
+    'up --exit-notice on | tee log',
   ],
   options: upTable,
   first: [
@@ -86,19 +86,14 @@ export const up: CommandSpec = {
     '--store',
     '--data-dir',
   ],
-  defaultTexts: { '--exit-notice': 'on; off with --page, a simulation or any design but standard' },
+  defaultTexts: { '--exit-notice': 'off' },
   run: async ([{ page, record: file, force, speed: factor, ...options }]) => {
     const recorded = typeof file === 'string' ? outputPath(file) : null;
     if (recorded !== null) checkOutput('record', recorded, force === true);
     reserveStreams(recorded);
     const signal = untilInterrupted();
     const isSimulated = options['engine'] === 'simulation';
-    // The page and slow motion demonstrate failure detection by timeout, which exit notices would bypass.
-    const rules =
-      page === true || isSimulated
-        ? { exitNotice: false, ...(options['rules'] as object) }
-        : options['rules'];
-    const started = { ...options, ...(rules === undefined ? {} : { rules }) } as ClusterOptions;
+    const started = options as ClusterOptions;
     const { speed } = resolveOptions(speedTable, { speed: factor });
     if (!isSimulated && speed !== 1)
       refuseOption('speed', speed, 'to be omitted unless `engine` is `simulation`');

@@ -62,7 +62,8 @@ export interface Rules {
   readonly slowLeaderHandover?: boolean;
   /**
    * Start an election as soon as the supervisor reports that the leader's thread or process has ended,
-   * without waiting for the election timeout.
+   * without waiting for the election timeout. It is on for a `Replica`. It is off for a `Cluster` and in
+   * benchmarks, where a crash stands for a failed machine.
    */
   readonly exitNotice: boolean;
   /**

@@ -100,11 +100,11 @@ test.serial("replay refuses a recording with a script in an election's explanati
   t.regex(refused.stderr, /`moments\[\d+\]\.election\.body`/u);
 });
 
-for (const [flags, rules] of [
-  ['--nodes 1 --store memory --speed 10', '{ exitNotice: false }'],
+for (const [flags, option] of [
+  ['--nodes 1 --store memory --speed 10', "store: 'memory'"],
   [
     '--exit-notice on --store disk --placement threads --routing supervisor --niceness 0',
-    '{ exitNotice: true }',
+    'rules: { exitNotice: true }',
   ],
 ] as const)
   test.serial(`up --engine simulation ${flags} elects a leader, and records its script`, async (t) => {
@@ -114,6 +114,6 @@ for (const [flags, rules] of [
     const story = await readFile(file, 'utf8');
     t.regex(story, /id="story">[^]*is elected/u);
     const script = /"script":"([^"]*)"/u.exec(story)?.[1] ?? '';
-    t.true(script.includes("engine: 'simulation'") && script.includes(`rules: ${rules}`), script);
+    t.true(script.includes("engine: 'simulation'") && script.includes(option), script);
     t.false(script.includes('speed'));
   });

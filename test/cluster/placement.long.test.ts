@@ -15,7 +15,7 @@ testRequiring('posix').serial(
     await cluster.crash(leader.id);
     const next = await cluster.waitForLeader({ afterTerm: leader.term });
     t.not(next.id, leader.id);
-    t.like(await exited, { planned: true, noticed: true });
+    t.like(await exited, { planned: true, noticed: false });
     await cluster.propose({ after: 1 });
     await cluster.restart(leader.id);
     const second = await cluster.settle();

@@ -13,7 +13,7 @@ import { engineTable } from './engine.js';
 import { checkMembers, checkPriorities, membersFrom, memberTable } from './members.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { CoreOptions, Rules } from '../../raft/options.js';
-import { designOf, designs, isModel, type Design } from './designs.js';
+import { clusterRulesOf, designOf, isModel, type Design } from './designs.js';
 
 /**
  * Where an option applies, besides a cluster of threads on this machine. A place with `false` refuses any value but
@@ -101,9 +101,13 @@ export interface ResolvedClusterOptions
 /**
  * Validates the options, fills in the defaults and freezes the result. Has no side effects.
  *
+ * @param rulesOf Returns the default rules for the chosen design.
  * @throws {ElectorateError} `invalidOption`, with `details` `{ option, rule, value }`.
  */
-export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClusterOptions {
+export function resolveClusterOptions(
+  options: ClusterOptions = {},
+  rulesOf: typeof clusterRulesOf = clusterRulesOf,
+): ResolvedClusterOptions {
   checkProfile(options);
   const all = resolveOptions({ ...table, ...engineTable }, options);
   const { nodes, learners: learning, engine, audit, ...given } = all;
@@ -125,7 +129,7 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
     ...options,
     design,
     ...timeoutsFrom({ ...options, electionTimeoutMs }, given.adaptiveTimeout),
-    rules: { ...designs[design].rules, ...given.rules },
+    rules: { ...rulesOf(design), ...given.rules },
   });
   checkPriorities(given.priorities, voters);
   // The next check would blame a heartbeat interval that the user has not set.

@@ -62,6 +62,14 @@ export const designs: Readonly<Record<Design, DesignDefinition>> = {
   },
 };
 
+/**
+ * Returns the default rules of a `Cluster`. A node that crashes there stands for a failed machine, which sends no exit
+ * notice. A `Replica` has the rules of the design itself.
+ */
+export function clusterRulesOf(design: Design): Required<Rules> {
+  return { ...designs[design].rules, exitNotice: false };
+}
+
 /** Whether a value names a design that models another implementation. */
 export function isModel(name: unknown): boolean {
   return designNames.some((design) => design === name && designs[design].models !== undefined);

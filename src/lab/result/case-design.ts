@@ -1,7 +1,7 @@
 /** Reads the design of a case, which an earlier or a later release may have written. No side effects. */
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import { coreOptions } from '../../base/options/core-options.js';
-import { designNames, designOf, designs, type Design } from '../../base/options/designs.js';
+import { clusterRulesOf, designNames, designOf, designs, type Design } from '../../base/options/designs.js';
 import { withoutModelRules, type CoreOptions } from '../../raft/options.js';
 
 /** Fills in the options of a design that a case lacks, because they were unset or its release did not have them. */
@@ -24,7 +24,7 @@ export function designDefaults(cluster: ResolvedClusterOptions): CoreOptions {
   return {
     quorumCheckMs: 0,
     ...coreOptions({ design, electionTimeoutMs, adaptiveTimeout, rules }),
-    rules: designs[design].rules,
+    rules: clusterRulesOf(design),
   };
 }
 

@@ -292,8 +292,7 @@ const table = {
     about: 'inject leader faults for 10 s after the contention ends, to measure recovery',
   },
   /**
-   * The options of the cluster under test, as for `Cluster.start`. Here `rules.exitNotice` is off unless you
-   * set it, because an exit notice starts the election at once and skips failure detection.
+   * The options of the cluster under test, as for `Cluster.start`.
    *
    * @default {}
    */

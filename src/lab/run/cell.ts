@@ -40,7 +40,7 @@ export function resolveCell(
   const contention = given.contention === null ? null : readContention(given.contention);
   const pauseFiles = contention === null ? [] : reader.filesOf(contention);
   const placed = placedFor(contention === null || isSimulated ? [] : [contention], given.cluster);
-  const cluster = resolveClusterOptions(withoutNotice(withNodesOfRegions(placed, given.regions)));
+  const cluster = resolveClusterOptions(withNodesOfRegions(placed, given.regions));
   const writes = given.writes
     ? {
         clients: given.clients ?? caseDefaults.writes.clients,
@@ -146,10 +146,6 @@ export function placedFor(contentions: readonly Contention[], cluster: ClusterOp
   if (placement === 'threads') refuseOption('placement', placement, `to be omitted or 'processes' ${why}`);
   if (store === 'memory') refuseOption('store', store, `to be 'disk' ${why}`);
   return { ...cluster, placement };
-}
-
-function withoutNotice(cluster: ClusterOptions): ClusterOptions {
-  return { ...cluster, rules: { ...cluster.rules, exitNotice: cluster.rules?.exitNotice ?? false } };
 }
 
 /** The bytes that a command needs in addition to its value. */

@@ -37,8 +37,7 @@ export function describeModels(cells: readonly CellResult[]): string[] {
 /** Returns one phrase for each rule that differs from the design. */
 export function describeRules(cluster: ResolvedClusterOptions): string[] {
   const { rules } = cluster;
-  // A benchmark turns the exit notice off unless it is asked for.
-  const ofDesign = { ...designDefaults(cluster).rules, exitNotice: false };
+  const ofDesign = designDefaults(cluster).rules;
   return (Object.keys(ofDesign) as (keyof Rules)[])
     .filter((rule) => rules[rule] === !ofDesign[rule])
     .map((rule) => `rule ${rule} ${rules[rule] ? 'on' : 'off'}`);

@@ -120,14 +120,7 @@ function flagsOf(cell: Cell): Flag[] {
 
 /** Returns the flags of the cluster options that need no form of their own. */
 function tableFlags(cluster: Cell['cluster']): Flag[] {
-  const ofDesign = designDefaults(cluster);
-  // A benchmark turns the exit notice off unless it is asked for.
-  const defaults = {
-    ...plain,
-    ...ofDesign,
-    rules: { ...ofDesign.rules, exitNotice: false },
-    adaptiveTimeout: plain.adaptiveTimeout,
-  };
+  const defaults = { ...plain, ...designDefaults(cluster), adaptiveTimeout: plain.adaptiveTimeout };
   const flags: Flag[] = [];
   for (const { option, spec } of optionLines(clusterOptionTable)) {
     const [group = '', rule] = option.split('.');

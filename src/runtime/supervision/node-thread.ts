@@ -65,9 +65,9 @@ export interface Channels<C> {
   open(a: C, b: C): void;
   /**
    * Closes one direction of a channel. Returns the number of messages that were in flight and are now lost.
-   * @param keepsPosted Whether the receiver must still get those messages.
+   * @param hasReceiver Whether the receiver is still connected. If so, it must get those messages.
    */
-  close(from: NodeId, to: NodeId, keepsPosted: boolean): number;
+  close(from: NodeId, to: NodeId, hasReceiver: boolean): number;
 }
 
 /**

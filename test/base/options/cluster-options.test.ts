@@ -39,7 +39,7 @@ test('without options: five voters on disk, the standard rules, and a random see
     voteTimeoutMs: null,
     maxAppendEntries: 1024,
     profile: 'standard',
-    rules: standardRules,
+    rules: { ...standardRules, exitNotice: false },
     unsafeCombination: false,
     store: 'disk',
     dataDir: null,

@@ -127,7 +127,7 @@ export function testFaults(options: ClusterOptions, calm: GetCalm): void {
       const [told] = watch.all('shutDown', { node: old.id });
       t.is(told?.atMs, atMs);
       const exited = await exit;
-      t.like(exited, { planned: true, reason: 'it was shut down', noticed: true, cause: told?.id ?? null });
+      t.like(exited, { planned: true, reason: 'it was shut down', noticed: false, cause: told?.id ?? null });
       t.true(exited.closedAtMs >= atMs);
       // The node transferred leadership first, so the cluster had a leader when the node exited.
       const elected = await election;

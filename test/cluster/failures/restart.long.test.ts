@@ -33,6 +33,8 @@ for (const store of ['disk', 'memory'] as const) {
   });
 }
 
+const notified = { ...quick, rules: { exitNotice: true } };
+
 test.serial('disk: a new cluster in the same directory continues where the last one stopped', async (t) => {
   await using folder = await temporaryFolder();
   const options = { ...quick, store: 'disk', dataDir: folder.path } as const;
@@ -124,7 +126,10 @@ test.serial(
 test.serial(
   'a node that throws is disconnected, its peers are notified, and it restarts after a backoff',
   async (t) => {
-    await using cluster = await startWith({ ...quick, restart: { backoffMs: 20 } }, { node: failing.node });
+    await using cluster = await startWith(
+      { ...notified, restart: { backoffMs: 20 } },
+      { node: failing.node },
+    );
     const watch = new Watch(cluster);
     const old = await cluster.settle();
 
@@ -190,7 +195,7 @@ test.serial('with restarts off, a node stays down after its first unplanned exit
 
 test.serial('exit notice: the peers of a crashed leader elect long before their timeout', async (t) => {
   await using cluster = await Cluster.start({
-    ...quick,
+    ...notified,
     electionTimeoutMs: 20_000,
     electionJitterMs: 20,
   });
@@ -208,7 +213,7 @@ test.serial('exit notice: the peers of a crashed leader elect long before their 
 });
 
 test.serial('exit notice off: the peers detect the crash by election timeout', async (t) => {
-  await using cluster = await Cluster.start({ ...quick, rules: { exitNotice: false } });
+  await using cluster = await Cluster.start(quick);
   const watch = new Watch(cluster);
   const old = await cluster.settle();
   const exited = cluster.waitFor('exited');
@@ -220,7 +225,7 @@ test.serial('exit notice off: the peers detect the crash by election timeout', a
 });
 
 test.serial('exit notice: none for a node that only hangs or is cut off', async (t) => {
-  await using cluster = await Cluster.start(quick);
+  await using cluster = await Cluster.start(notified);
   const watch = new Watch(cluster);
   const first = await cluster.settle();
   const [follower] = await followersOf(cluster, first.id);

@@ -1,7 +1,6 @@
 /** What a fault does to the heartbeats that a paused follower has not read yet, with the real actors in virtual time. */
 import test from 'ava';
-import { startWith, type Cluster } from '../../../src/cluster/cluster.js';
-import type { ClusterOptions } from '../../../src/index.js';
+import { Cluster, type ClusterOptions } from '../../../src/index.js';
 
 type Inject = (cluster: Cluster, leader: string) => Promise<unknown>;
 
@@ -12,16 +11,16 @@ const faults: Readonly<Record<string, Inject>> = {
 };
 
 /** Injects the fault during a follower's pause, and returns the time from that pause's end to the election. */
-async function failoverMs(
-  inject: Inject,
-  isMeasured: boolean,
-  options: ClusterOptions = {},
-): Promise<number> {
-  const rules = { exitNotice: false, backdateHeartbeats: false, ...options.rules };
-  await using cluster = await startWith(
-    { engine: 'simulation', nodes: 3, seed: 1, electionTimeoutMs: 1000, ...options, rules },
-    { isMeasured },
-  );
+async function failoverMs(inject: Inject, options: ClusterOptions = {}): Promise<number> {
+  const rules = { backdateHeartbeats: false, ...options.rules };
+  await using cluster = await Cluster.start({
+    engine: 'simulation',
+    nodes: 3,
+    seed: 1,
+    electionTimeoutMs: 1000,
+    ...options,
+    rules,
+  });
   const { id, term } = await cluster.settle();
   const followers = cluster.nodeIds.filter((other) => other !== id);
   for (const follower of followers) await cluster.hang(follower);
@@ -36,16 +35,12 @@ async function failoverMs(
 
 for (const [name, inject] of Object.entries(faults)) {
   test.serial(
-    `regression: in a benchmark, ${name} leaves a follower its unread heartbeats, as the router does`,
+    `regression: ${name} leaves a follower its unread heartbeats, as the router does`,
     async (t) => {
-      t.true((await failoverMs(inject, true)) >= 1000);
-      t.true((await failoverMs(inject, true, { routing: 'supervisor' })) >= 1000);
+      t.true((await failoverMs(inject)) >= 1000);
+      t.true((await failoverMs(inject, { routing: 'supervisor' })) >= 1000);
     },
   );
-
-  test.serial(`in a script, ${name} discards the unread heartbeats of a direct channel`, async (t) => {
-    t.true((await failoverMs(inject, false)) < 200);
-  });
 }
 
 async function crashAndRestart(cluster: Cluster, leader: string): Promise<void> {
@@ -53,11 +48,11 @@ async function crashAndRestart(cluster: Cluster, leader: string): Promise<void> 
   await cluster.restart(leader);
 }
 
-test.serial('in a benchmark, a new channel discards no heartbeat of the previous one', async (t) => {
-  t.true((await failoverMs(crashAndRestart, true)) >= 1000);
+test.serial('a new channel discards no heartbeat of the previous one', async (t) => {
+  t.true((await failoverMs(crashAndRestart)) >= 1000);
 });
 
-test.serial('in a benchmark, unread heartbeats do not outlive the exit notice of their leader', async (t) => {
+test.serial('unread heartbeats do not outlive the exit notice of their leader', async (t) => {
   const heard: string[] = [];
   const crashAndWatch: Inject = async (cluster, leader) => {
     await cluster.crash(leader);
@@ -65,6 +60,6 @@ test.serial('in a benchmark, unread heartbeats do not outlive the exit notice of
       (event) => event.type === 'leaderKnown' && event.leaderId === leader && heard.push(event.node),
     );
   };
-  t.true((await failoverMs(crashAndWatch, true, { rules: { exitNotice: true } })) < 20);
+  t.true((await failoverMs(crashAndWatch, { rules: { exitNotice: true } })) < 20);
   t.deepEqual(heard, []);
 });

@@ -150,7 +150,7 @@ test.serial(
 test.serial(
   'the exit notice of a crashed leader has its term, and its next incarnation follows',
   async (t) => {
-    await using cluster = await Cluster.start(steady);
+    await using cluster = await Cluster.start({ ...steady, rules: { exitNotice: true } });
     const old = await cluster.settle();
     const exited = cluster.waitFor('exited', { node: old.id });
     const noticed = cluster.waitFor('exitNoticed', { where: (event) => event.leaderId === old.id });

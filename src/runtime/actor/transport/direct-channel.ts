@@ -1,8 +1,8 @@
 /**
  * A MessagePort to one incarnation of a peer, so that messages bypass the supervisor. The supervisor opens a
  * channel where the link has no faults, and revokes it by closing its gates. From that instant, neither end
- * sends a message. In a script it accepts none either, while a benchmark keeps those in flight. Both ends run this code in one process, so messages need no
- * validation.
+ * sends a message. Those in flight still arrive, unless their receiver has been disconnected. Both ends run this code
+ * in one process, so messages need no validation.
  */
 import type { MessagePort } from 'node:worker_threads';
 import { workerPlatform, type Platform } from '../../../base/platform.js';

@@ -32,14 +32,14 @@ export class PortChannels {
    * Closes one direction immediately. The sender closes its port on its next attempt to send. The caller must
    * close both directions.
    *
-   * @param keepsPosted Whether the receiver still gets the messages in flight.
+   * @param hasReceiver Whether the receiver is still connected. If so, it gets the messages in flight.
    * @returns The number of messages that were in flight and are now lost.
    */
-  close(from: NodeId, to: NodeId, keepsPosted: boolean = false): number {
+  close(from: NodeId, to: NodeId, hasReceiver: boolean): number {
     const key = keyOf(from, to);
     const gate = this.#gates.get(key);
     this.#gates.delete(key);
-    if (!keepsPosted) return gate?.close() ?? 0;
+    if (!hasReceiver) return gate?.close() ?? 0;
     gate?.seal();
     return 0;
   }

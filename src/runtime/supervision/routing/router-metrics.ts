@@ -24,11 +24,6 @@ export interface RouterMetrics {
     readonly rejected: number;
     /** Messages dropped because the router already held its maximum of delayed messages. */
     readonly overflow: number;
-    /**
-     * Messages that were in flight on a direct channel when `setLink()` closed it to inject a fault other
-     * than a cut.
-     */
-    readonly line: number;
   };
   /** The number of delayed messages that the router holds now. */
   readonly delayed: number;
@@ -61,7 +56,6 @@ export class RouterMeter {
     dead: 0,
     rejected: 0,
     overflow: 0,
-    line: 0,
   };
   #maxDepth = 0;
   #arrived = 0;

@@ -36,11 +36,6 @@ interface RouterDeps<C> {
   readonly onRejected: (node: NodeId, reason: RejectionReason, detail: string) => void;
   /** The implementation of direct channels. The default uses MessagePorts between threads. */
   readonly channels?: Channels<C>;
-  /**
-   * Whether a fault leaves a node the messages that a peer has already posted to it directly, as a network does. A
-   * benchmark needs that, while the staged elections of scripts rely on their loss.
-   */
-  readonly keepsPosted?: boolean;
 }
 
 /** One direction of the link between two nodes. */
@@ -150,8 +145,8 @@ export class Router<
   }
 
   /**
-   * Drops all messages from and to this incarnation, including those in flight. Later incarnations are not
-   * affected.
+   * Drops all messages from and to this incarnation, except those that it has already posted to a peer. Later
+   * incarnations are not affected.
    *
    * @returns False if this incarnation was not connected.
    */
@@ -317,16 +312,10 @@ export class Router<
         this.#closeChannel(from, to);
   }
 
-  /**
-   * Closes one direction of a channel. Messages in flight are counted as dropped, under the reason for
-   * closing it.
-   */
+  /** Closes one direction of a channel. Posted messages still arrive, as in a network, unless their receiver is gone. */
   #closeChannel(from: NodeId, to: NodeId): void {
-    const keepsPosted = this.#deps.keepsPosted === true && this.#connected.has(to);
-    const lost = this.#channels.close(from, to, keepsPosted);
-    const isDead = !this.#connected.has(from) || !this.#connected.has(to);
-    const { cut } = this.#policyOf(from, to);
-    this.#meter.dropped[isDead ? 'dead' : cut ? 'cut' : 'line'] += lost;
+    const lost = this.#channels.close(from, to, this.#connected.has(to));
+    this.#meter.dropped.dead += lost;
     this.#meter.direct -= lost;
   }
 

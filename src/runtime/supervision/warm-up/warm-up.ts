@@ -83,8 +83,8 @@ export async function warmUp(
     nodes.delete(id);
     await leader.stop();
     for (const other of nodes.values()) {
-      wiring.close(id, other.id);
-      wiring.close(other.id, id);
+      wiring.close(id, other.id, false);
+      wiring.close(other.id, id, false);
       if (isNoticed) other.send({ type: 'peerExited', node: id, incarnation, term: leader.ledTerm });
     }
     if (election + 1 < elections) await start(id, incarnation + 1, store);

@@ -40,7 +40,7 @@ class Bench {
   at(id: NodeId): string {
     return (this.#ends.get(id) ?? [])
       .map(({ peer, incarnation, outgoing, incoming }) => {
-        const isOpen = [outgoing, incoming].every((memory) => new Gate(memory).leave());
+        const isOpen = [outgoing, incoming].every((memory) => new Gate(memory).enter(0));
         return `${peer}:${incarnation}${isOpen ? '' : '!'}`;
       })
       .join(' ');
@@ -106,7 +106,7 @@ test('messages that bypassed the router are counted, including those of past inc
   t.is(bench.router.metrics().direct, 12);
 });
 
-test('messages in flight on a closed channel are counted under the cause of the close, not as delivered', (t) => {
+test('messages in flight on a closed channel are lost only if their receiver is gone', (t) => {
   const bench = new Bench();
   bench.connect(a, 1, 7);
   bench.connect(b);
@@ -117,14 +117,14 @@ test('messages in flight on a closed channel are counted under the cause of the 
   bench.send(a, b, 2);
   bench.send(b, a, 1);
   bench.router.setLink(a, b, resolveLinkPolicy({ cut: true }));
-  t.like(lost(), { cut: 2, line: 1, dead: 0, direct: 4 });
+  t.like(lost(), { cut: 0, dead: 0, direct: 7 });
   bench.router.setLink(a, b, resolveLinkPolicy({ cut: false }));
   bench.send(b, a, 1);
   bench.router.setLink(b, a, resolveLinkPolicy({ loss: 0.5 }));
-  t.like(lost(), { cut: 2, line: 2, dead: 0, direct: 3 });
+  t.like(lost(), { cut: 0, dead: 0, direct: 7 });
   bench.router.setLink(b, a, resolveLinkPolicy({}));
   bench.send(a, b, 1);
   bench.send(b, a, 2);
   bench.router.disconnect(b, 1);
-  t.like(lost(), { cut: 2, line: 2, dead: 3, direct: 0 });
+  t.like(lost(), { cut: 0, dead: 1, direct: 6 });
 });
