@@ -94,6 +94,11 @@ export type ErrorCode =
    * the `kind` of cause, the `command` and its `index`, the `query`, the `path` of the field and the `seed`.
    */
   | 'auditFailed'
+  /**
+   * `stop()` has cleaned up, but the cluster had a failure that the script did not await with `waitFor`. `details` has
+   * the `type` and the `node` of the first such event.
+   */
+  | 'unexpectedFailure'
   /** Another cluster or process has the store open. Stop it, or choose another `dataDir`. */
   | 'storeLocked'
   /**
@@ -139,7 +144,7 @@ export type ErrorCode =
    * what the message names.
    */
   | 'leftBehind'
-  /** The supervisor's thread has exited, and all nodes with it. Call `stop()` and start a new cluster. */
+  /** The supervisor's thread has exited, and all nodes with it. Call `stop()`, which also rejects, and start a new cluster. */
   | 'clusterFailed'
   /** The cluster has been stopped. Start a new one. */
   | 'clusterStopped';

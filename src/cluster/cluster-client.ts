@@ -25,6 +25,7 @@ import type { Engine } from './engine.js';
 import { Membership } from './membership.js';
 import type { FromClusterSupervisor, ClusterNode, ClusterStatus, SupervisorInit } from './supervisor-api.js';
 import type { Supervisor } from './supervisor/supervisor.js';
+import { Verdict } from './verdict.js';
 
 /** The settings that are not part of the public API. */
 export interface Internals {
@@ -54,6 +55,7 @@ export class ClusterClient {
   readonly nodes: Nodes;
   readonly members: Membership;
   readonly conditions: Conditions;
+  readonly verdict: Verdict;
   /** The recordings' listeners for a call that ends partitions or isolations. No public event names those. */
   readonly onFaultsEnded: Set<(call: string, ended: readonly string[], atMs: number) => void> = new Set();
   readonly #dataDir: DataDir | null;
@@ -101,13 +103,17 @@ export class ClusterClient {
       { onMessage: (message) => this.#receive(message), onExited: (error) => this.#end(error) },
       platform,
     );
+    this.verdict = new Verdict(engine.origin);
     const warnings = new Warnings(engine.origin, {
+      listener: this.verdict,
       isAudited: engine.audit !== undefined,
       onWarning: internals.onWarning,
     });
     this.nodes = new Nodes(options, this.#thread.keepAlive, null, platform, warnings);
     this.nodes.toLeader.describe = (what) => this.#describe(what, null);
-    this.members = new Membership(nodeIds, this.nodes, (invoke) => this.#call(invoke));
+    this.members = new Membership(nodeIds, this.nodes, (invoke, started = []) =>
+      this.verdict.duringStart(started, () => this.#call(invoke)),
+    );
     if (engine.audit) engine.audit.onFailed = (error) => this.#end(error);
     if (founded) this.members.recover(removed.map(asNodeId));
   }

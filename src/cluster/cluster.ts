@@ -46,7 +46,10 @@ export function hasStartedCluster(): boolean {
   return hasStarted;
 }
 
-/** Like `Cluster.start`, with internal settings. Not part of the public API. */
+/**
+ * Like `Cluster.start`, with internal settings. The caller reports the failures of the nodes itself, so they do not make
+ * `stop()` reject. Not part of the public API.
+ */
 export async function startWith(
   options: ClusterOptions,
   internals: Internals,
@@ -106,9 +109,12 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
   readonly #client: ClusterClient;
   /** Scripts call `node(id)` in loops, and checked methods take microseconds to create. */
   readonly #handles = new Map<NodeId, unknown>();
+  readonly #reportsFailures: boolean;
+  #stopped: Promise<void> | undefined;
 
-  private constructor(client: ClusterClient) {
+  private constructor(client: ClusterClient, reportsFailures = true) {
     super(client);
+    this.#reportsFailures = reportsFailures;
     this.#client = client;
     this.options = client.options;
     Object.defineProperty(this, clientKey, { value: client });
@@ -121,7 +127,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
     // esbuild renames a class that refers to itself.
     Object.defineProperty(this, 'name', { value: 'Cluster' });
     recognizeCopies(this, 'Cluster');
-    clusterOf = (client) => new Cluster(client);
+    clusterOf = (client) => new Cluster(client, false);
     checkMethods('Cluster', this, { start: { parameters: ['options', 'start'] } });
     checkMethods('cluster', this.prototype, clusterSignatures);
   }
@@ -228,6 +234,9 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * Resolves with the next event of the given type, or the next one for which a function returns true. Earlier events
    * do not count, so start the wait before the call that causes the event. The wait keeps the process alive only once
    * it is awaited.
+   *
+   * If the event is a failure, the script has expected it: {@link Cluster.stop} does not reject with any failure of that
+   * type, or with the halts and exits that follow.
    *
    * @throws {ElectorateError} `timedOut`; `invalidOption` for an unknown event type. If a function of the caller
    * throws, the wait rejects with that error.
@@ -486,7 +495,8 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * Calls `listener` with every future event of the nodes and the supervisor. On threads, a subscription keeps
    * the process alive until it is removed or the cluster stops. In a simulation, it does not advance time.
    *
-   * @param listener Receives each event. An exception that it throws is emitted as a process warning.
+   * @param listener Receives each event. An exception that it throws is emitted as a process warning, and
+   * {@link Cluster.stop} rejects with it.
    * @returns A function that removes the listener.
    * @throws {ElectorateError} `invalidOption` if `listener` is not a function.
    * @example
@@ -523,13 +533,19 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
 
   /**
    * Stops all nodes and the supervisor, and removes the temporary data folder. Afterwards no thread, timer or
-   * port is left. It is safe to call more than once, in any state.
+   * port is left. It can be called in any state, and every call has the same outcome.
    *
    * Pending proposals that were already sent to a node reject with `outcomeUnknown`. All other pending calls
    * reject with `clusterStopped`.
+   *
+   * @throws {ElectorateError} After the cleanup: `unexpectedFailure` if a node has failed by itself, a state machine has
+   * diverged or halted, or a snapshot has failed, unless {@link Cluster.waitFor} has found such an event; `auditFailed`.
+   * If an event listener has thrown first, the call rejects with that error.
    */
   stop(): Promise<void> {
-    return this.#client.stop();
+    if (!this.#reportsFailures) return this.#client.stop();
+    this.#stopped ??= this.#client.stop().then(() => this.#client.verdict.check());
+    return this.#stopped;
   }
 
   /** Calls {@link Cluster.stop}, so that a cluster can be declared with `await using`. */

@@ -18,7 +18,8 @@ import type { SupervisorCall } from '../runtime/client/supervisor-thread.js';
 import { briefText } from '../base/text/plain-text.js';
 import type { Supervisor } from './supervisor/supervisor.js';
 
-type Call = <T>(invoke: SupervisorCall<T, Supervisor>) => Promise<T>;
+/** Calls the supervisor. `started` lists the nodes that the call starts. */
+type Call = <T>(invoke: SupervisorCall<T, Supervisor>, started?: readonly NodeId[]) => Promise<T>;
 
 /** Derives the target of a change from the committed configuration. */
 type TargetOf = (known: Members) => Members;
@@ -188,7 +189,7 @@ export class Membership {
     const twice = ids.find((id) => taken.has(id.toLowerCase()));
     if (twice !== undefined)
       refuseOption('voters', twice, 'to differ from every other node id in more than letter case');
-    await this.#call((supervisor) => supervisor.addNodes(ids, voters));
+    await this.#call((supervisor) => supervisor.addNodes(ids, voters), ids);
     this.#nodeIds = Object.freeze([...this.#nodeIds, ...ids]);
   }
 

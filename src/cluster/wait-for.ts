@@ -70,6 +70,7 @@ async function nextEvent(
       unsubscribe = client.nodes.observe((event) => {
         try {
           if (event.atMs < sinceMs || !matches(event)) return;
+          client.verdict.expect(event);
           resolve(event);
         } catch (error) {
           reject(error);

@@ -8,6 +8,7 @@ import { Cluster, Replica } from '../../src/index.js';
 import type Mortal from '../cluster/entries/mortal.js';
 import { eventually } from '../cluster/support.js';
 import { freePorts } from '../runtime/network/support.js';
+import { expectFailure } from '../cluster/expect-failure.js';
 
 const [step, free, dataDir = ''] = process.argv.slice(2);
 const stateMachine = new URL('../cluster/entries/mortal.js', import.meta.url);
@@ -69,6 +70,7 @@ if (step === 'forming') {
     restart,
   });
   await cluster.propose({});
+  expectFailure(cluster, 'exited');
   const act = (): Promise<unknown> => cluster.restart('n1');
   await report(
     cluster,

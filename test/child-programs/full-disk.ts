@@ -7,6 +7,7 @@ import { rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster, ElectorateError, Replica } from '../../src/index.js';
 import { freePorts } from '../runtime/network/support.js';
+import { expectFailure } from '../cluster/expect-failure.js';
 
 const [kind, folder = ''] = process.argv.slice(2);
 const options = {
@@ -34,6 +35,7 @@ await client.propose({ set: 'kept/before', to: 1 });
 // fails.
 for (const each of all) await each.read({ list: 'kept/' } as never);
 
+if (client instanceof Cluster) expectFailure(client, 'storeFailed');
 const tried = new Promise<void>((resolve) => {
   let tries = 0;
   for (const each of all)

@@ -74,7 +74,7 @@ export class Nodes {
     });
     this.options = options;
     this.#keepAlive = keepAlive;
-    this.#subscribers = new Subscribers(keepAlive, platform);
+    this.#subscribers = new Subscribers(keepAlive, platform, (error) => warnings.reportListenerError(error));
     this.toLeader = new LeaderCalls(this);
   }
 

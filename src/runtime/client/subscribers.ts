@@ -17,9 +17,12 @@ export class Subscribers {
   readonly #keepAlive: KeepAlive;
   readonly #platform: Platform;
   readonly #listeners = new Map<(event: ClusterEvent) => void, () => void>();
+  readonly #onError: (error: unknown) => void;
   #wallClockOffsetMs = 0;
 
-  constructor(keepAlive: KeepAlive, platform: Platform) {
+  /** @param onError Takes what a listener throws. */
+  constructor(keepAlive: KeepAlive, platform: Platform, onError: (error: unknown) => void) {
+    this.#onError = onError;
     this.#platform = platform;
     this.#keepAlive = keepAlive;
   }
@@ -38,10 +41,7 @@ export class Subscribers {
     };
   }
 
-  /**
-   * Adds the wall-clock time to each event and calls the listeners. An exception from a listener becomes a
-   * process warning.
-   */
+  /** Adds the wall-clock time to each event and calls the listeners. One that throws does not affect the others. */
   emit(events: readonly (NodeEvent | SupervisorEvent)[]): void {
     if (this.#listeners.size === 0) return;
     const offsetMs = this.#readWallClockOffset();
@@ -58,7 +58,7 @@ export class Subscribers {
         try {
           listener(event);
         } catch (error) {
-          process.emitWarning(error instanceof Error ? error : String(error));
+          this.#onError(error);
         }
       }
     }

@@ -1,13 +1,15 @@
 /**
- * The class of every type of event: routine, or a kind of trouble. The process warnings of a `Cluster` or `Replica` and
- * the findings of all measurements derive from this table. A new event does not compile until it has a row.
+ * The class of every type of event: routine, or a kind of trouble. The process warnings of a `Cluster` or `Replica`, the
+ * failures that make `cluster.stop()` reject, and the findings of all measurements derive from this table. A new event
+ * does not compile until it has a row.
  */
 import { briefText } from '../../base/text/plain-text.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { NodeEvent } from '../actor/node-events.js';
 import type { SupervisorEvent } from './events.js';
 
-type AnyEvent = NodeEvent | SupervisorEvent;
+/** An event of a node or of the supervisor. */
+export type AnyEvent = NodeEvent | SupervisorEvent;
 
 /**
  * What an event that is not routine means.
@@ -30,7 +32,7 @@ export interface EventContext {
 }
 
 /** The row of an event that is not routine. */
-interface TroubleRule<Event = AnyEvent> {
+export interface TroubleRule<Event = AnyEvent> {
   readonly class: TroubleClass;
   /** Returns the message for people, without a final period. */
   readonly describe: (event: Event, context: EventContext) => string;
@@ -40,6 +42,8 @@ interface TroubleRule<Event = AnyEvent> {
   readonly repeatKey?: (event: Event) => readonly [subject: string | null, reason: string];
   /** Set if the event causes no process warning, because a rejected call or the status reports it. */
   readonly isSilent?: true;
+  /** Set if the event makes `cluster.stop()` reject although its class is `trouble`. Every other class does. */
+  readonly failsScript?: true;
 }
 
 /** The class of each type of event. */
@@ -107,6 +111,7 @@ export const eventClasses: {
     class: 'trouble',
     describe: ({ node, reason }) =>
       `Node ${node} cannot take a snapshot, so its log keeps growing: ${briefText(reason)}`,
+    failsScript: true,
   },
   snapshotDamaged: {
     class: 'trouble',
@@ -236,6 +241,18 @@ export function classify(event: AnyEvent, context: EventContext): TroubleRule | 
   if (typeof rule !== 'object' || rule.class === undefined) return null;
   if (event.type === 'machineHalted' && event.isDiverged === true) return { ...rule, class: 'divergence' };
   return rule.isExpected?.(event, context) === true ? null : rule;
+}
+
+/**
+ * Returns the kind of failure that an event reports, or null if it does not fail a script. The events of one kind
+ * follow from each other, such as an exit, the crash loop and the end of the restarts, so a script expects them together.
+ */
+export function failureKindOf(event: AnyEvent, rule: TroubleRule): string | null {
+  if (rule.class === 'trouble' && rule.failsScript !== true) return null;
+  if (event.type === 'storeFailed' || event.type === 'storeLost') return 'store';
+  if ('source' in event && event.source === 'store') return 'store';
+  if (rule.class === 'trouble' || event.type === 'clusterFailed') return event.type;
+  return rule.class;
 }
 
 function byNodeAndReason({

@@ -13,6 +13,7 @@ import { testLeadership } from './leadership.js';
 import { testLifecycle } from './lifecycle.js';
 import { testProposals } from './proposals.js';
 import { testStateMachine } from './state-machine.js';
+import { testVerdict } from './verdict.js';
 import { testWaits } from './waits.js';
 
 export function testContract(engine: NonNullable<ClusterOptions['engine']>): void {
@@ -23,6 +24,7 @@ export function testContract(engine: NonNullable<ClusterOptions['engine']>): voi
   testIndependentFaults(options, calm);
   testLeadership(options, calm);
   testErrors(options);
+  testVerdict(options);
   testWaits(options);
   testEvents(options);
   testProposals(options);

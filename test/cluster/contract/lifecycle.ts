@@ -85,7 +85,7 @@ export function testLifecycle(options: ClusterOptions, calm: GetCalm): void {
   test.serial(
     'a listener that throws causes a warning, and the other listeners still get the event',
     async (t) => {
-      const { cluster } = await calm(t);
+      const cluster = await Cluster.start(options);
       const warnings: unknown[] = [];
       const { emitWarning } = process;
       process.emitWarning = (warning) => void warnings.push(warning);
@@ -97,6 +97,7 @@ export function testLifecycle(options: ClusterOptions, calm: GetCalm): void {
       const watch = new Watch(cluster);
       await cluster.crash('n1');
       process.emitWarning = emitWarning;
+      await t.throwsAsync(cluster.stop(), { is: mine });
       t.deepEqual(warnings, [mine]);
       t.is(watch.all('crashed').length, 1);
     },

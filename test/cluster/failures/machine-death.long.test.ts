@@ -7,6 +7,7 @@ import { Cluster } from '../../../src/cluster/cluster.js';
 import type Mortal from '../entries/mortal.js';
 import { eventually, followersOf, quick, temporaryFolder, Watch } from '../support.js';
 import { collectWarnings } from '../warnings.js';
+import { expectFailure } from '../expect-failure.js';
 
 const options = { ...quick, stateMachine: new URL('../entries/mortal.js', import.meta.url) };
 const died = { code: 'stateMachineFailed', message: /its state machine died: the audit log is down/u };
@@ -23,6 +24,7 @@ for (const placement of ['threads', 'processes'] as const) {
           store: 'disk',
           restart: { maxRestarts: 1, withinMs: 60_000 },
         });
+        expectFailure(cluster, 'exited');
         const expected = death === 'exit' ? { ...died, message: /exited with code 3/u } : died;
         const earlier = t.throwsAsync(cluster.waitForLeader({ afterTerm: 1_000 }), expected);
         await cluster.propose({ death }).catch(() => {});
@@ -65,6 +67,7 @@ test.serial('a crash loop below the restart limit fails calls, and ends with its
   await using folder = await temporaryFolder();
   const cure = join(folder.path, 'cure');
   await using cluster = await Cluster.start<Mortal>({ ...options, nodes: 1, restart: { withinMs: 1 } });
+  expectFailure(cluster, 'exited');
   const watch = new Watch(cluster);
   const proposal = cluster.propose({ death: 'exit', afterMs: 500, cure });
   await t.throwsAsync(proposal, { code: 'outcomeUnknown', message: /n1 has failed.*exited with code 3/u });
@@ -141,6 +144,7 @@ for (const placement of ['threads', 'processes'] as const) {
   test.serial(`regression: ${placement}: a read that kills the state machine is not retried`, async (t) => {
     collectWarnings(t);
     await using cluster = await Cluster.start<Mortal>({ ...options, placement, store: 'disk' });
+    expectFailure(cluster, 'exited');
     const watch = new Watch(cluster);
     await cluster.settle();
     const restarted = cluster.waitFor('restarted');
@@ -162,6 +166,7 @@ test.serial('regression: a failover right after a crash loop does not fail calls
   await using folder = await temporaryFolder();
   const cure = join(folder.path, 'cure');
   await using cluster = await Cluster.start<Mortal>({ ...options, restart: { withinMs: 1 } });
+  expectFailure(cluster, 'exited');
   const watch = new Watch(cluster);
   await t.throwsAsync(cluster.propose({ death: 'exit', afterMs: 1_000, cure }), { code: 'outcomeUnknown' });
   writeFileSync(cure, '');

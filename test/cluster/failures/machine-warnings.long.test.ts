@@ -6,6 +6,7 @@ import { eventually, quick } from '../support.js';
 import { collectWarnings } from '../warnings.js';
 
 const stateMachine = new URL('../entries/erratic.js', import.meta.url);
+const diverged = { code: 'unexpectedFailure', message: /have diverged/u };
 const kindsOf = (warnings: readonly string[]): string[] =>
   warnings.flatMap((text) => /diverged|halted/u.exec(text)?.[0] ?? []);
 
@@ -19,18 +20,20 @@ for (const placement of ['threads', 'processes'] as const) {
 
   test.serial(`${placement}: a divergence and its halts cause one warning each`, async (t) => {
     const warnings = collectWarnings(t);
-    await using cluster = await Cluster.start(options);
+    const cluster = await Cluster.start(options);
+    t.teardown(() => cluster.stop().catch(() => {}));
     await cluster.propose('diverge');
     await eventually(async () => kindsOf(warnings).includes('halted'));
-    await cluster.stop();
+    await t.throwsAsync(cluster.stop(), diverged);
     t.deepEqual(kindsOf(warnings), ['diverged', 'halted']);
   });
 
   test.serial(`${placement}: an unknown command causes one warning`, async (t) => {
     const warnings = collectWarnings(t);
-    await using cluster = await Cluster.start(options);
+    const cluster = await Cluster.start(options);
+    t.teardown(() => cluster.stop().catch(() => {}));
     await t.throwsAsync(cluster.propose('halt'));
-    await cluster.stop();
+    await t.throwsAsync(cluster.stop(), { code: 'unexpectedFailure', message: /has halted/u });
     t.deepEqual(kindsOf(warnings), ['halted']);
   });
 
@@ -41,7 +44,10 @@ for (const placement of ['threads', 'processes'] as const) {
       await run('agree');
       t.deepEqual(kindsOf(warnings), []);
       // On a busy machine, the comparison can miss its time limit.
-      for (let attempt = 0; attempt < 3 && kindsOf(warnings).length === 0; attempt += 1) await run('diverge');
+      const attempts = async (): Promise<void> => {
+        for (let attempt = 0; attempt < 3; attempt += 1) await run('diverge');
+      };
+      await t.throwsAsync(attempts, diverged);
       t.is(kindsOf(warnings)[0], 'diverged');
     },
   );

@@ -6,6 +6,7 @@ import type { ClusterOptions, LinkPolicy } from '../../../src/index.js';
 import { childrenOf } from '../../lab/processes.js';
 import { testRequiring } from '../../support/requirements.js';
 import { eventually, quick, valuesAt } from '../support.js';
+import { expectFailure } from '../expect-failure.js';
 
 /** Every fault hits the follower n3, and all but the burden keep later writes from it. */
 interface Fault {
@@ -68,6 +69,7 @@ const actions: Record<string, (cluster: Cluster, fault: Fault) => Promise<unknow
   'a restart of the node by the supervisor': async (cluster, { lifecycle }) => {
     // Hosts run no state machine that could exit.
     if (lifecycle !== undefined || cluster.options.hosts !== null) return;
+    expectFailure(cluster, 'exited');
     const restarted = cluster.waitFor('restarted', { node: 'n3' });
     await Promise.allSettled([cluster.node('n3').read(null as never, { consistency: 'local' })]);
     await restarted;

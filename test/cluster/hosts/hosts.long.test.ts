@@ -15,6 +15,7 @@ import { makeAuthority, makeCredentials } from '../../../src/runtime/network/tls
 import { readCertificate } from '../../../src/runtime/network/tls/credentials.js';
 import { eventually, temporaryFolder, valuesAt } from '../support.js';
 import { replace } from '../../support/replace.js';
+import { expectFailure } from '../expect-failure.js';
 
 const anywhere = { host: '127.0.0.1', port: 0 };
 
@@ -82,6 +83,7 @@ test.serial('nodes on two hosts elect a leader, fail over, and restart with thei
     await eventually(async () => (await cluster.status()).router.direct > 0);
 
     // When a host closes, its nodes exit and the other nodes continue.
+    expectFailure(cluster, 'exited');
     await two[Symbol.asyncDispose]();
     await eventually(async () => {
       const { nodes } = await cluster.status();

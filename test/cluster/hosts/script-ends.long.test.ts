@@ -145,7 +145,9 @@ withProcesses('a host that is killed while its node hangs leaves nothing', async
     await cluster.hang('n1');
     // The host handles its commands in order.
     await cluster.node('n2').status();
+    const exited = cluster.waitFor('exited');
     host.kill('SIGKILL');
+    await exited;
     await eventually(async () => groupOf(host.pid).length === 0);
   }
   await t.notThrowsAsync(eventually(async () => (await readdir(folder.path)).length === 0));

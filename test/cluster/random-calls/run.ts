@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers/promises';
 import { inspect } from 'node:util';
-import { Cluster } from '../../../src/index.js';
+import { startWith, type Cluster } from '../../../src/cluster/cluster.js';
 import { Caller, runUntil, type Report } from './caller.js';
 import { calls, type Context } from './calls.js';
 import { History } from './history.js';
@@ -46,12 +46,12 @@ async function play(
     conflicts: [],
     stuckCalls: [],
   });
-  await using cluster = await Cluster.start<List>({
-    ...options,
-    engine: 'simulation',
-    stateMachine,
-    stateMachineTimeoutMs: 100,
-  });
+  // The warnings tell the planned defects from other failures, so `stop()` must not reject with either.
+  const started = await startWith(
+    { ...options, engine: 'simulation', stateMachine, stateMachineTimeoutMs: 100 },
+    {},
+  );
+  await using cluster = started as unknown as Cluster<List>;
   const context: Context = { cluster, history: new History(), folder, faults: [] };
   const caller = new Caller(context, report);
   try {

@@ -362,11 +362,9 @@ for (const audit of [false, true])
       };
       const cluster = await start(edits, { audit });
       await use(cluster);
-      await cluster.stop();
-      t.regex(
-        (await warning).message,
-        audit ? /nothing\. See "Limits of the audit"/u : /The option `audit`/u,
-      );
+      const advice = audit ? /nothing\. See "Limits of the audit"/u : /The option `audit`/u;
+      await t.throwsAsync(cluster.stop(), { code: 'unexpectedFailure', message: advice });
+      t.regex((await warning).message, advice);
     },
   );
 
