@@ -4,6 +4,9 @@ import type { ClusterEvent } from '../../src/runtime/supervision/events.js';
 
 /** Keeps `stop()` from rejecting with failures of this type, which may or may not happen. Other failures still count. */
 export function expectFailure<M>(cluster: Cluster<M>, type: ClusterEvent['type']): void {
-  const where = (event: ClusterEvent): boolean => event.type !== 'exited' || !event.planned;
-  void cluster.waitFor(type, { where, timeoutMs: Infinity });
+  void cluster.waitFor(type, { where: isUnplanned, timeoutMs: Infinity });
+}
+
+function isUnplanned(event: ClusterEvent): boolean {
+  return event.type !== 'exited' || !event.planned;
 }
