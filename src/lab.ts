@@ -51,33 +51,32 @@ export const writeReport: typeof output.writeReport = checked(
   {
     parameters: ['result', ['html', 'svg', 'csv', 'json', 'force']],
     hints: { report: 'use `html` for the page' },
-    refusal: 'rejects',
   },
   output.writeReport,
 );
 export const record: typeof recording.record = checked(
   'record',
-  { parameters: ['cluster'], refusal: 'throws' },
+  { parameters: ['cluster'], isSynchronous: true },
   recording.record,
 );
 export const checkResult: typeof verdict.checkResult = checked(
   'checkResult',
-  { parameters: ['result', 'limits'], refusal: 'throws' },
+  { parameters: ['result', 'limits'], isSynchronous: true },
   verdict.checkResult,
 );
 export const compare: typeof comparison.compare = checked(
   'compare',
-  { parameters: ['a', 'b', 'maxRegression'] },
+  { parameters: ['a', 'b', 'maxRegression'], isSynchronous: true },
   comparison.compare,
 );
 export const compareTurns: typeof comparison.compareTurns = checked(
   'compareTurns',
-  { parameters: ['a', 'b', 'maxRegression'] },
+  { parameters: ['a', 'b', 'maxRegression'], isSynchronous: true },
   comparison.compareTurns,
 );
 export const explain: typeof explanation.explain = checked(
   'explain',
-  { parameters: ['election', 'cellResult'] },
+  { parameters: ['election', 'cellResult'], isSynchronous: true },
   explanation.explain,
 );
 export const ablate: typeof ablation.ablate = checked('ablate', preset, warningOfFailures(ablation.ablate));

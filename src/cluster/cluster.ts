@@ -223,7 +223,6 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
   ): Promise<Leader> {
     this.#client.nodes.checkRunning();
     const { afterTerm = 0 } = options;
-    checkValue('afterTerm', { type: 'count', min: 0 }, afterTerm);
     const what = `No leader${afterTerm === 0 ? '' : ` of a term after ${afterTerm}`} was found in time.`;
     return await this.#client.diagnosed(what, options, (limit) =>
       this.#client.nodes.wait({ ...limit, afterTerm }),
@@ -373,7 +372,8 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * committed before the call. Waits for a leader, and retries at the next one if the leader steps down.
    *
    * @param query A JSON value for the state machine's `query` method.
-   * @returns The return value of the state machine's `query` method, or undefined without a state machine.
+   * @returns The return value of the state machine's `query` method.
+   * @throws {ElectorateError} `invalidOption` if the cluster has no `stateMachine`.
    * @throws {ElectorateError} `queryFailed` if the state machine threw or has no `query` method.
    * @throws {ElectorateError} `mailboxFull` if too many reads are pending. Retry later.
    */

@@ -1,7 +1,7 @@
 /** The public handle to one node of a cluster. */
 import { maxLogPage } from '../base/limits.js';
 import type { NodeStatus } from '../runtime/actor/node-status.js';
-import { notLeader, outcomeUnknown } from '../runtime/client/call-errors.js';
+import { notLeader, outcomeUnknown, refuseRead } from '../runtime/client/call-errors.js';
 import type { Answered, Applied, LogEntry } from '../runtime/client/call-results.js';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../runtime/machine/state-machine.js';
 import { checkMethods } from '../base/options/arguments.js';
@@ -106,7 +106,8 @@ export interface NodeHandle<M = undefined> {
    *
    * @param query A JSON value for the state machine's `query` method.
    * @throws {ElectorateError} `nodeDown` if the node is not running; `queryFailed` if the state machine threw
-   * or has no `query` method; `unknownCommand` if it has halted; `mailboxFull` if it is stuck.
+   * or has no `query` method; `unknownCommand` if it has halted; `mailboxFull` if it is stuck; `invalidOption` if the
+   * cluster has no `stateMachine`.
    * @example
    * ```js
    * const { answer, index } = await cluster.node('n2').read(query, { consistency: 'local' });
@@ -166,6 +167,7 @@ export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHand
       return applied as Applied<ResultOf<M>>;
     },
     read: async (query, options = {}) => {
+      if (client.options.stateMachine === null) refuseRead();
       const { consistency = 'linearizable' } = options;
       const json = toJson(query, client.options.maxValueBytes);
       checkValue('consistency', { type: 'choice', of: ['linearizable', 'local'] }, consistency);

@@ -7,20 +7,20 @@ const undoneBy = (call: string): Record<string, string> => ({
 });
 
 export const clusterSignatures: Readonly<Record<string, Signature>> = {
-  node: { parameters: ['id'] },
-  now: { parameters: [], refusal: 'throws' },
+  node: { parameters: ['id'], isSynchronous: true },
+  now: { parameters: [], isSynchronous: true },
   status: { parameters: [limits] },
-  subscribe: { parameters: ['listener'] },
+  subscribe: { parameters: ['listener'], isSynchronous: true },
   stop: {
     parameters: [],
     surplusHint:
-      'this call stops every node; to stop one, call `cluster.crash(id)` or `cluster.shutDown(id)`',
+      'this call stops every node; to stop one, call `cluster.crash(id)` or `cluster.shutDown(id)`; as a callback, pass `() => cluster.stop()`',
   },
 
   waitForLeader: { parameters: [['afterTerm', ...limits]] },
-  waitFor: { parameters: ['match', ['node', 'where', ...limits]], refusal: 'rejects' },
-  settle: { parameters: [limits], refusal: 'rejects' },
-  sleep: { parameters: ['ms', limits], refusal: 'rejects' },
+  waitFor: { parameters: ['match', ['node', 'where', ...limits]] },
+  settle: { parameters: [limits] },
+  sleep: { parameters: ['ms', limits] },
 
   propose: { parameters: ['value', ['retry', ...limits]] },
   read: {
@@ -28,7 +28,7 @@ export const clusterSignatures: Readonly<Record<string, Signature>> = {
     hints: { consistency: 'for a local read, call `cluster.node(id).read`' },
   },
 
-  campaign: { parameters: ['id', limits], refusal: 'rejects' },
+  campaign: { parameters: ['id', limits] },
   transferLeadership: { parameters: ['to', limits] },
   changeMembers: { parameters: [['voters', 'learners'], limits] },
   addNode: { parameters: ['id', ['learner', ...limits]] },
@@ -47,5 +47,5 @@ export const clusterSignatures: Readonly<Record<string, Signature>> = {
   stallDisk: { parameters: ['id', ['forMs']], shorthand: 'number' },
   slowDisk: { parameters: ['id', 'delay', ['termsToo']], hints: undoneBy('heal(fault)') },
   burden: { parameters: ['id', 'burden'] },
-  heal: { parameters: ['id'] },
+  heal: { parameters: ['target'] },
 };

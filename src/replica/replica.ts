@@ -4,6 +4,7 @@
 import { onAbort } from '../base/pending-calls.js';
 import { retryPause } from '../base/time/retry-pause.js';
 import { checkMethods } from '../base/options/arguments.js';
+import { checkValue } from '../base/options/option-table.js';
 import { notLeader, transferFailed } from '../runtime/client/call-errors.js';
 import { limits, type CallOptions } from '../runtime/client/call-options.js';
 import type { Applied } from '../runtime/client/call-results.js';
@@ -67,15 +68,15 @@ export class Replica<M = undefined> implements AsyncDisposable {
         rethrows: true,
         hints: { signal: 'call `replica.stop()`, or use `replica.leadership({ signal })`' },
       },
-      leadership: { parameters: [limits] },
+      leadership: { parameters: [limits], isSynchronous: true },
       transferLeadership: { parameters: ['to', limits] },
       waitForLeader: { parameters: [['afterTerm', ...limits]] },
       propose: { parameters: ['value', limits] },
       read: { parameters: ['query', limits] },
       changeMembers: { parameters: ['members', limits] },
       status: { parameters: [limits] },
-      subscribe: { parameters: ['listener'] },
-      stop: { parameters: [], surplusHint: 'this call stops this replica, and no other' },
+      subscribe: { parameters: ['listener'], isSynchronous: true },
+      stop: { parameters: [], surplusHint: 'this call stops this replica, and no other; as a callback, pass `() => replica.stop()`' },
     });
   }
 
@@ -221,6 +222,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * voter is connected, or if a different replica is elected.
    */
   async transferLeadership(to?: string, options: CallOptions = {}): Promise<Leader> {
+    if (to !== undefined) checkValue('to', { type: 'text' }, to);
     return await this.#diagnosed(
       (limit) => this.#transfer(to, limit),
       options,
@@ -293,6 +295,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * Runs a linearizable query on the state machine: the result reflects every value that was committed before
    * the call. It can be called on any replica.
    *
+   * @throws {ElectorateError} `invalidOption` if the replica has no `stateMachine`.
    * @throws {ElectorateError} `queryFailed` if the state machine's `query` throws.
    * @throws {ElectorateError} `mailboxFull` if too many reads are pending. Retry later.
    */

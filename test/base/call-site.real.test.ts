@@ -123,7 +123,7 @@ test.serial("a signal's own reason stays the same object with the same stack", a
   for (const reason of [new Error('mine'), new ElectorateError('leadershipLost', 'lost')]) {
     const { stack } = reason;
     const signal = AbortSignal.abort(reason);
-    await t.throwsAsync(cluster.read(null as never, { signal }), { is: reason });
+    await t.throwsAsync(cluster.propose(null, { signal }), { is: reason });
     await t.throwsAsync(cluster.waitFor('elected', { signal }), { is: reason });
     t.is(reason.stack, stack);
   }

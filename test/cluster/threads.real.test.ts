@@ -11,6 +11,7 @@ import { bringFarBehind, count, counter } from './counting.js';
 import type Counter from './entries/counter.js';
 import { testRouting } from './routing.js';
 import { patient, poll, quick, temporaryFolder, Watch } from './support.js';
+import { inert } from '../state-machines/inert.js';
 
 /** A node whose store fails on request. */
 const poisoned = new URL('entries/poisoned.js', import.meta.url).href;
@@ -31,7 +32,7 @@ for (const engine of ['simulation', 'threads'] as const) {
   test.serial(
     `${engine}: proposals for a hung leader are refused beyond a bound, and the rest commit later`,
     async (t) => {
-      await using cluster = await Cluster.start({ ...quick, engine, nodes: 1 });
+      await using cluster = await Cluster.start({ ...quick, engine, nodes: 1, stateMachine: inert });
       await cluster.propose('opens the session');
       await cluster.hang('n1');
       const length = cluster.options.mailbox.data + maxWaitingCalls.proposals;
@@ -66,7 +67,7 @@ test.serial('a leader whose real thread is blocked raises the election timeout o
 test.serial(
   "an aborted call rejects with the signal's reason, which says what the nodes were doing",
   async (t) => {
-    await using cluster = await Cluster.start(quick);
+    await using cluster = await Cluster.start({ ...quick, stateMachine: inert });
     await cluster.waitForLeader();
     await cluster.isolate('n3');
     await cluster.crash('n1');

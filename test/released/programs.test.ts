@@ -34,13 +34,13 @@ for (const [name, iterate] of Object.entries(iterations))
   test(`a public function that is passed to ${name} gets only the element`, (t) => {
     for (const parameters of [['id'], ['id', ['timeoutMs']], ['id', 'by', ['timeoutMs']]]) {
       const calls: unknown[] = [];
-      iterate(checked('call', { parameters, refusal: 'throws' }, (...values) => calls.push(values)));
+      iterate(checked('call', { parameters, isSynchronous: true }, (...values) => calls.push(values)));
       t.deepEqual(calls, [[7], [8]]);
     }
   });
 
 test('surplus arguments that only resemble those of `map` are still noticed', (t) => {
-  const call = checked<Call>('call', { parameters: ['id'], refusal: 'throws' }, () => {});
+  const call = checked<Call>('call', { parameters: ['id'], isSynchronous: true }, () => {});
   for (const values of [
     ['n1', 0],
     ['n1', 0, ['n2']],

@@ -1,14 +1,13 @@
 /**
- * Checks the shape of a call to the public API: surplus arguments, unknown option names, and values in the place of
+ * Refuses a call to the public API that has a surplus argument, an unknown option, or a value in the place of
  * an options object. JavaScript ignores all of these, so a script would run another scenario than it describes. Each
  * function validates its values itself.
  */
 import { inspect, types } from 'node:util';
 import { rateLimitedSites, siteOf, traced, tracedOnce, withCaller } from '../call-site.js';
 import { ElectorateError } from '../errors.js';
-import { warn } from '../warn.js';
 import { briefText } from '../text/plain-text.js';
-import { nearestName } from './option-table.js';
+import { nearestName, unknownOption } from './option-table.js';
 
 /** The name of a parameter, or the names of the options that it may hold. */
 type Parameter = string | readonly string[];
@@ -19,30 +18,28 @@ export interface Signature {
   readonly shorthand?: 'string' | 'number';
   /** The right form for options that belong to another call, by option name. */
   readonly hints?: Readonly<Record<string, string>>;
-  /** What the call does in spite of a surplus argument, if the caller may expect something else. */
+  /** What the call does, if a surplus argument suggests that the caller expects something else. */
   readonly surplusHint?: string;
-  /** How a wrong call fails. Without it, the call only warns. */
-  readonly refusal?: 'rejects' | 'throws';
+  /** Whether the function returns no promise, so that a wrong call throws instead of rejecting. */
+  readonly isSynchronous?: boolean;
   /** Whether the function rejects with the very error that a callback has thrown. */
   readonly rethrows?: boolean;
 }
 
 type AnyFunction = (...values: never[]) => unknown;
 
+/** Why a call is refused. */
 interface Mistake {
-  readonly option: string;
-  readonly value: unknown;
-  readonly rule: string;
+  readonly message: string;
+  readonly details: { readonly option: string; readonly rule: string; readonly value: string };
 }
 
-/** The mistakes that each object has been warned of, so that a loop causes one warning. */
-const warned = new WeakMap<object, Set<string>>();
-
 /**
- * Returns a function that checks its arguments and then calls `run`. Its errors have the caller's line in their stack.
+ * Returns a function that calls `run`, or fails with `invalidOption` if an argument does not fit the signature.
+ * Its errors have the caller's line in their stack.
  *
  * @param name The function as a script would write it, such as `cluster.isolate`.
- * @param owner The object that is warned only once of each mistake. By default it is the receiver of the call.
+ * @param owner The object whose clock paces a loop of failing calls. By default it is the receiver of the call.
  */
 export function checked<F extends AnyFunction>(
   name: string,
@@ -57,20 +54,14 @@ export function checked<F extends AnyFunction>(
   const signalAt = signature.parameters.length - 1;
   function call(this: object | undefined, ...given: unknown[]): unknown {
     const values = isIteration(given) ? given.slice(0, Math.min(1, signature.parameters.length)) : given;
-    for (const { option, value, rule } of mistakesIn(values, signature)) {
-      const shown = briefText(describe(value));
-      const text = `Expected \`${briefText(option, 200)}\` ${rule}, got ${shown}. Usage: ${usageOf(name, signature)}`;
-      if (signature.refusal === undefined) {
-        warnOnce(owner ?? this ?? run, `${name} ${option}`, `\`${name}\` cannot use an argument. ${text}`);
-        continue;
-      }
-      const error = new ElectorateError('invalidOption', text, { details: { option, rule, value: shown } });
-      if (signature.refusal === 'throws') throw error;
-      return traced(Promise.reject(error), { site: siteOf(call), signal: undefined, owner: owner ?? this });
+    const mistake = mistakeIn(values, signature);
+    if (mistake !== null) {
+      const text = `${mistake.message}. Usage: ${usageOf(name, signature)}`;
+      const error = new ElectorateError('invalidOption', text, { details: mistake.details });
+      const refused = { site: siteOf(call), signal: undefined, owner: owner ?? this };
+      if (signature.isSynchronous === true) throw withCaller(error, refused);
+      return traced(Promise.reject(error), refused);
     }
-    // A default parameter does not replace null, and reading an option from it would throw a TypeError.
-    for (const [at, value] of values.entries())
-      if (value === null && typeof signature.parameters[at] === 'object') values[at] = undefined;
     const signal = (values[signalAt] as { readonly signal?: AbortSignal } | null | undefined)?.signal;
     try {
       const result: unknown = Reflect.apply(run, this, values);
@@ -120,55 +111,67 @@ function isIteration(values: readonly unknown[]): boolean {
   );
 }
 
-function mistakesIn(values: readonly unknown[], signature: Signature): Mistake[] {
-  const mistakes: Mistake[] = [];
+/** Returns the first mistake of a call, or null if it has none. */
+function mistakeIn(values: readonly unknown[], signature: Signature): Mistake | null {
   for (const [position, value] of values.entries()) {
     const parameter = signature.parameters[position];
     if (value === undefined || typeof parameter === 'string') continue;
     if (parameter !== undefined && isOptions(value)) {
       for (const [option, given] of Object.entries(value)) {
-        const rule = given === undefined ? null : brokenRule(option, given, parameter, signature);
-        if (rule !== null) mistakes.push({ option, value: given, rule });
+        if (given === undefined) continue;
+        if (!parameter.includes(option)) return wrongName(option, given, parameter, signature);
+        const rule = brokenRule(option, given);
+        if (rule !== null) return mistakeOf(option, given, rule);
       }
     } else if (parameter === undefined || typeof value !== signature.shorthand) {
-      mistakes.push({
-        option: `argument ${position + 1}`,
-        value,
-        rule: placeRule(value, parameter, signature),
-      });
+      return mistakeOf(`argument ${position + 1}`, value, placeRule(value, parameter, signature));
     }
   }
-  return mistakes;
+  return null;
+}
+
+function mistakeOf(option: string, value: unknown, rule: string): Mistake {
+  const shown = briefText(describe(value));
+  const message = `Expected \`${briefText(option, 200)}\` ${rule}, got ${shown}`;
+  return { message, details: { option, rule, value: shown } };
 }
 
 function isOptions(value: unknown): value is Readonly<Record<string, unknown>> {
   return (
     typeof value === 'object' &&
     value !== null &&
-    !Array.isArray(value) &&
+    // A list, a `Map` or an `AbortController` has no keys that a check could refuse.
+    Object.prototype.toString.call(value) === '[object Object]' &&
     !isSignal(value) &&
     !('then' in value)
   );
 }
 
-/** Returns the rule that one option breaks, or null if it breaks none. */
-function brokenRule(
-  option: string,
-  value: unknown,
-  known: readonly string[],
-  signature: Signature,
-): string | null {
-  if (known.includes(option)) {
-    if (option === 'afterTerm' && typeof value !== 'number') return 'to be a term, which is a number';
-    if (['learner', 'paced'].includes(option) && typeof value !== 'boolean') return 'to be true or false';
-    if (option === 'timeoutMs' && !isTimeoutMs(value)) return 'to be a number of milliseconds, at least 0';
-    return option === 'signal' && !isSignal(value) ? 'to be an AbortSignal' : null;
+/** Returns the rule that the value of a known option breaks, or null if it breaks none. */
+function brokenRule(option: string, value: unknown): string | null {
+  switch (option) {
+    case 'timeoutMs':
+      return isTimeoutMs(value) ? null : 'to be a number of milliseconds, at least 0';
+    case 'signal':
+      return isSignal(value) ? null : 'to be an AbortSignal';
+    case 'afterTerm':
+      return Number.isSafeInteger(value) && Number(value) >= 0 ? null : 'to be a term, which is a whole number';
+    case 'learner':
+    case 'paced':
+    case 'force':
+      return typeof value === 'boolean' ? null : 'to be true or false';
+    default:
+      return /^on[A-Z]/u.test(option) && typeof value !== 'function' ? 'to be a function' : null;
   }
+}
+
+/** Describes an option that is not among the `known` ones of its argument. */
+function wrongName(option: string, value: unknown, known: readonly string[], signature: Signature): Mistake {
   const position = signature.parameters.findIndex((parameter) => [parameter].flat().includes(option));
-  if (position >= 0) return `to be passed in argument ${position + 1}`;
+  if (position >= 0) return mistakeOf(option, value, `to be passed in argument ${position + 1}`);
   const likely = nearestName(option, known) ?? known.find((name) => overlap(name, option));
   const hint = hintFor([option], signature) ?? (likely === undefined ? '' : ` (did you mean \`${likely}\`?)`);
-  return `to be the name of an option${hint}`;
+  return unknownOption(option, briefText(describe(value)), hint);
 }
 
 /** Returns the rule for a surplus argument, or for a bare value in the place of the `known` options. */
@@ -208,11 +211,4 @@ function describe(value: unknown): string {
 function usageOf(name: string, { parameters }: Signature): string {
   const written = parameters.map((each) => (typeof each === 'string' ? each : `{ ${each.join(', ')} }`));
   return `${name}(${written.join(', ')})`;
-}
-
-function warnOnce(owner: object, mistake: string, text: string): void {
-  const mistakes = warned.get(owner) ?? new Set();
-  if (mistakes.has(mistake)) return;
-  warned.set(owner, mistakes.add(mistake));
-  warn(text);
 }

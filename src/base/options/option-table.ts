@@ -140,7 +140,7 @@ export function checkNames(path: string, given: unknown, known: readonly string[
   if (!isObject) refuseOption(path === '' ? 'options' : path, given, 'to be an object');
   const entries = givenEntries(given);
   for (const [name, value] of entries) {
-    if (!known.includes(name)) refuseOption(within(path, name), value, unknownName(name, known));
+    if (!known.includes(name)) refuseName(within(path, name), name, value, known);
   }
   return Object.fromEntries(entries);
 }
@@ -193,9 +193,7 @@ export function checkOption(option: string, value: unknown, holds: boolean, rule
  * @throws {ElectorateError} `invalidOption`, always, such as ``Expected `nodes` to be at least 1, got 0``.
  */
 export function refuseOption(option: string, value: unknown, rule: string): never {
-  const text = inspect(value, { depth: 2, breakLength: Number.POSITIVE_INFINITY });
-  // `inspect` prints a date without its type, so it would look like a valid string.
-  const shown = types.isDate(value) ? `the Date ${text}` : text;
+  const shown = shownValue(value);
   throw new ElectorateError(
     'invalidOption',
     `Expected \`${briefText(option, 200)}\` ${briefText(rule, 2_000)}, got ${briefText(shown)}`,
@@ -203,6 +201,29 @@ export function refuseOption(option: string, value: unknown, rule: string): neve
       details: { option, rule, value: shown },
     },
   );
+}
+
+/**
+ * Returns the message and the details of the error for an option that does not exist.
+ *
+ * @param value The option's value, as an error shows it.
+ * @param hint Advice in parentheses after a space, or the empty string.
+ */
+export function unknownOption(
+  option: string,
+  value: string,
+  hint: string,
+): { message: string; details: { option: string; rule: string; value: string } } {
+  return {
+    message: `There is no option \`${briefText(option, 200)}\`${hint}`,
+    details: { option, rule: `to be the name of an option${hint}`, value },
+  };
+}
+
+function shownValue(value: unknown): string {
+  const text = inspect(value, { depth: 2, breakLength: Number.POSITIVE_INFINITY });
+  // `inspect` prints a date without its type, so it would look like a valid string.
+  return types.isDate(value) ? `the Date ${text}` : text;
 }
 
 function resolveOption(option: string, spec: ValueSpec, value: unknown): unknown {
@@ -253,15 +274,18 @@ function brokenRule(spec: PlainSpec, value: unknown): string | null {
   }
 }
 
-function unknownName(name: string, known: readonly string[]): string {
+/** Refuses an unknown `name`, whose full path is `option`. */
+function refuseName(option: string, name: string, value: unknown, known: readonly string[]): never {
   const rule = Object.keys(standardRules).find((each) => each.toLowerCase() === name.toLowerCase());
   if (rule !== undefined) {
     const example = `{ rules: { ${rule}: … } }`;
-    if (known.includes('rules')) return `to be inside \`rules\`, as in ${example}`;
-    if (known.includes('cluster')) return `to be inside \`cluster.rules\`, as in { cluster: ${example} }`;
+    if (known.includes('rules')) refuseOption(option, value, `to be inside \`rules\`, as in ${example}`);
+    if (known.includes('cluster')) refuseOption(option, value, `to be inside \`cluster.rules\`, as in { cluster: ${example} }`);
   }
   const nearest = nearestName(name, known);
-  return `to be the name of an option${nearest === undefined ? '' : ` (did you mean \`${nearest}\`?)`}`;
+  const hint = nearest === undefined ? '' : ` (did you mean \`${nearest}\`?)`;
+  const { message, details } = unknownOption(option, shownValue(value), hint);
+  throw new ElectorateError('invalidOption', message, { details });
 }
 
 /** Returns the known name of which `name` is probably a misspelling. */

@@ -13,6 +13,7 @@ import { electionDelays, slowFirstEntry, unfitFindings } from './election-delays
 import { isRefusedUntilTimeout, lostCampaigns, victoryOf, type Clause } from './lost-campaigns.js';
 import { PausedNodes } from './paused-nodes.js';
 import { lostMessages } from './lost-messages.js';
+import { checkOption } from '../../base/options/option-table.js';
 import { expectsIdleMachine, isDisturbed } from '../result/machine-stalls.js';
 import type { CellResult } from '../result/result.js';
 import { describeRefusals, mainCauses, splitVotesOf, stillFollowed } from './main-cause.js';
@@ -54,8 +55,11 @@ interface Explanation {
  */
 export function explain(
   election: Election,
-  { costs, summary, cell }: Pick<CellResult, 'costs'> & Partial<Pick<CellResult, 'summary' | 'cell'>>,
+  cellResult: Pick<CellResult, 'costs'> & Partial<Pick<CellResult, 'summary' | 'cell'>>,
 ): Explanation {
+  checkOption('election', election, election?.timeline !== undefined, 'to be one of the `elections` of a case');
+  checkOption('cellResult', cellResult, cellResult?.costs !== undefined, 'to be one of the `cells` of a result');
+  const { costs, summary, cell } = cellResult;
   const { timeline } = election;
   const hasDetails = timeline !== null && isWon(election);
   const trigger = triggerOf(election, timeline);

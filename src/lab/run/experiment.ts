@@ -2,7 +2,7 @@
 import { warn } from '../../base/warn.js';
 import { raisedTimeoutWarning } from '../../base/options/cluster-options.js';
 import { warnOfIdleOptions } from '../../base/options/idle-options.js';
-import { refuseOption } from '../../base/options/option-table.js';
+import { checkValue, refuseOption } from '../../base/options/option-table.js';
 import { oldSpaceBytes } from '../../base/process/heap.js';
 import type { CellOptions } from './cell-options.js';
 import type { Task } from './cell-log.js';
@@ -61,6 +61,7 @@ export async function runExperiment(
   options: readonly CellOptions[],
   run: ExperimentRun = {},
 ): Promise<Result> {
+  checkValue('experiment', { type: 'text' }, experiment);
   return await runResolved(experiment, options, resolveCells(options), run);
 }
 

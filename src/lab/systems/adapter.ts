@@ -8,7 +8,8 @@ import { groupOf, writesOf, type Adapter, type AdapterGroup, type Group } from '
 import type { Loopback } from './loopback.js';
 import type { Processes, Restarts } from './processes.js';
 import { scoped } from './scoped.js';
-import type { SystemSettings, SystemTools } from './system.js';
+import type { SystemSettings } from './system.js';
+import { toolsOf } from './tools.js';
 
 /** What the command line adds to a measurement. */
 export interface SystemHooks {
@@ -109,13 +110,7 @@ async function start(
   loopback: Loopback,
 ): Promise<AdapterGroup> {
   await processes.ready();
-  const tools: SystemTools = {
-    folder: processes.folder,
-    freePort: () => loopback.freePort(),
-    run: (name, program, args, env = {}) => processes.run(name, { program, args, env }),
-    post: (...request) => loopback.post(...request),
-  };
-  const group: AdapterGroup = await system.start(settingsOf(cell), tools);
+  const group: AdapterGroup = await system.start(settingsOf(cell), toolsOf(processes, loopback));
   const isNeeded = { leads: true, write: writesOf(system) !== 'none', transfer: cell.fault === 'transfer' };
   const method = (['leads', 'write', 'transfer'] as const).find(
     (name) => isNeeded[name] && typeof group?.[name] !== 'function',

@@ -2,7 +2,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { inspect } from 'node:util';
 import { ElectorateError } from '../../base/errors.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { tmpdirVariable } from '../../base/files/files.js';
@@ -11,7 +10,6 @@ import type { CellOptions } from '../run/cell-options.js';
 import { encodingOf } from '../../base/files/text-file.js';
 import { resolveCells } from '../run/cells.js';
 import type { Cell } from '../model/cell.js';
-import { warn } from '../../base/warn.js';
 import { nearestName, refuseOption } from '../../base/options/option-table.js';
 import { electorateFor, type SystemCommand } from './electorate.js';
 import { etcd } from './etcd.js';
@@ -48,12 +46,12 @@ export async function resolveSystemCases(
     const { system: word, modulePath = word } = options[at] as SystemOptions;
     const system = await load(command, word, modulePath, signal);
     const { name } = system;
-    if (cell.fault === 'transfer' && system.canTransfer !== true)
-      refuseOption('fault', cell.fault, `to be kill or hang for ${name}, which cannot transfer leadership`);
     if (![...systems.values()].includes(system)) {
       checkProperties(system);
-      warnOfMisspelledKeys(system);
+      checkKeys(system);
     }
+    if (cell.fault === 'transfer' && system.canTransfer !== true)
+      refuseOption('fault', cell.fault, `to be kill or hang for ${name}, which cannot transfer leadership`);
     const about = String(await callModule(name, signal, () => describe(system, cell)));
     const writes = writesOf(system);
     const { voters, electionTimeoutMs, heartbeatMs, seed } = cell.cluster;
@@ -72,16 +70,18 @@ export async function resolveSystemCases(
   return systems;
 }
 
-/** @throws {ElectorateError} `systemFailed` if an optional property of the adapter has a wrong value. */
-function checkProperties({ name, writes, restartOnExit, startTimeoutMs }: Adapter): void {
-  const check = (property: keyof typeof optionalProperties, value: unknown, rule: string): void => {
-    if (value === undefined || optionalProperties[property](value)) return;
-    const why = `\`${property}\` of the adapter ${name} must be ${rule}, got ${inspect(value)}`;
-    throw new ElectorateError('systemFailed', plainText(why));
+/** @throws {ElectorateError} `invalidOption` if an optional property of the adapter has a wrong value. */
+function checkProperties(system: Adapter): void {
+  const check = (property: keyof typeof optionalProperties, rule: string): void => {
+    const value = system[property];
+    if (value !== undefined && !optionalProperties[property](value))
+      refuseOption(property, value, `of the adapter ${system.name} to be ${rule}`);
   };
-  check('writes', writes, "'leader' or 'none', or left out if every member takes writes");
-  check('restartOnExit', restartOnExit, 'true or false');
-  check('startTimeoutMs', startTimeoutMs, 'a number of ms above 0');
+  check('canTransfer', 'true or false');
+  check('waitsForTimeout', 'true or false');
+  check('writes', "'leader' or 'none', or left out if every member takes writes");
+  check('restartOnExit', 'true or false');
+  check('startTimeoutMs', 'a number of ms above 0');
 }
 
 const isBoolean = (value: unknown): boolean => typeof value === 'boolean';
@@ -97,8 +97,11 @@ const optionalProperties: Readonly<
   startTimeoutMs: (value) => typeof value === 'number' && value > 0,
 };
 
-/** An adapter may have data of its own, so a key counts only if both its name and its value fit a missing property. */
-function warnOfMisspelledKeys(system: Adapter): void {
+/**
+ * Refuses a misspelled property. An adapter may have data of its own, so a key counts only if both its name and its
+ * value fit a missing property.
+ */
+function checkKeys(system: Adapter): void {
   const missing = Object.entries(optionalProperties).filter(([property]) => !(property in system));
   // Unlike `Object.entries`, this calls no getter of the adapter.
   for (const [key, { value }] of Object.entries(Object.getOwnPropertyDescriptors(system))) {
@@ -107,7 +110,11 @@ function warnOfMisspelledKeys(system: Adapter): void {
       missing.flatMap(([property, accepts]) => (accepts(value) ? property : [])),
     );
     if (likely !== undefined)
-      warn(`\`${key}\` of the adapter ${system.name} is ignored (did you mean \`${likely}\`?)`);
+      refuseOption(
+        key,
+        value,
+        `to be renamed in the adapter ${system.name}, because there is no such setting (did you mean \`${likely}\`?)`,
+      );
   }
 }
 

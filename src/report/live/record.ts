@@ -133,11 +133,11 @@ export function record<M>(cluster: Cluster<M>): Recording {
     [Symbol.asyncDispose]: stop,
   };
   setRetryPause(recording, engine.retryPause);
-  const plain = { parameters: [], refusal: 'rejects' } as const;
+  const plain = { parameters: [] };
   return checkMethods('recording', recording, {
     elections: plain,
     log: plain,
-    save: { ...plain, parameters: ['file'] },
+    save: { parameters: ['file'] },
     stop: plain,
   });
 }

@@ -1,4 +1,5 @@
 /** The errors with which the calls of a node reject. */
+import { refuseOption } from '../../base/options/option-table.js';
 import { ElectorateError } from '../../base/errors.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { MembershipOutcome, TransferFailure } from '../../raft/effects.js';
@@ -99,4 +100,9 @@ function refusal(
   why: string,
 ): ElectorateError {
   return new ElectorateError(code, `Node ${id} rejected the request: ${why}`, { details: { node: id } });
+}
+
+/** @throws {ElectorateError} `invalidOption`, always: only a state machine can answer a read. */
+export function refuseRead(): never {
+  refuseOption('stateMachine', undefined, 'to be among the options of `start`, because `read` queries the state machine');
 }

@@ -4,7 +4,6 @@ import { ElectorateError, isError } from '../../base/errors.js';
 import type { EventLoop } from '../../base/time/event-loop.js';
 import { callerPlatform } from '../../base/platform.js';
 import { onAbort } from '../../base/pending-calls.js';
-import { isSignal, isTimeoutMs } from '../../base/options/arguments.js';
 import type { CallOptions } from './call-options.js';
 import { setDeadline } from './deadlines.js';
 
@@ -20,7 +19,7 @@ const defaultMessages: Readonly<Record<string, string>> = {
   AbortError: 'This operation was aborted',
 };
 
-/** Settles as `run` does, unless a limit ends it. It skips an invalid limit, which the argument check has reported. */
+/** Settles as `run` does, unless a limit ends it. */
 export function limitedCall<T>(
   options: CallOptions | null,
   run: LimitedWork<T>,
@@ -28,8 +27,8 @@ export function limitedCall<T>(
   loop: EventLoop = callerPlatform,
   defaultMs: number = Infinity,
 ): Promise<T> {
-  const signal = isSignal(options?.signal) ? options.signal : undefined;
-  const timeoutMs = isTimeoutMs(options?.timeoutMs) ? options.timeoutMs : defaultMs;
+  const signal = options?.signal;
+  const timeoutMs = options?.timeoutMs ?? defaultMs;
   const call = timeoutMs === Infinity ? run({ signal }) : runInTime(loop, timeoutMs, signal, run, describe);
   if (signal === undefined) return call;
   return call.catch(async (error: unknown) => {

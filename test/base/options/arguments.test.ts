@@ -1,71 +1,140 @@
-/** The warnings of a cluster about mistaken arguments. */
-import { setImmediate } from 'node:timers/promises';
+/** A cluster and `electorate/lab` refuse every argument that they cannot use. */
 import test from 'ava';
-import { Cluster } from '../../../src/index.js';
-import { collectWarnings } from '../../cluster/warnings.js';
+import { Cluster, type ClusterEvent } from '../../../src/index.js';
+import * as lab from '../../../src/lab.js';
+import { fakeRealLimits } from '../../cluster/fake-limits.js';
+import { inert } from '../../state-machines/inert.js';
+import { Data, expectRefusals } from './wrong-calls.js';
 
-test.serial('a warning suggests the likely form, once for each mistake', async (t) => {
-  const cluster = await Cluster.start({ engine: 'simulation', nodes: 1 });
-  await cluster.stop();
-  const warnings = collectWarnings(t);
+const limits = { timeoutMs: 1000, signal: new AbortController().signal };
+const invalidOption = { code: 'invalidOption' };
+
+test.serial('every method of a cluster refuses a mistyped call, and changes nothing', async (t) => {
+  fakeRealLimits(t);
+  const options = { engine: 'simulation', nodes: 3, seed: 1, stateMachine: inert } as const;
+  await using cluster = await Cluster.start(options);
+  await cluster.settle();
+  await cluster.setLink('*', '*', { delay: 1 });
+  await cluster.sleep(1000);
+  const recording = lab.record(cluster);
+  const before = await cluster.node('n1').log();
+  const events: ClusterEvent[] = [];
+  cluster.subscribe((event) => events.push(event));
+
+  await expectRefusals(t, Cluster, { start: [{ engine: 'simulation' }, { onEvent: () => {}, ...limits }] });
+  await expectRefusals(t, cluster, {
+    node: ['n1'],
+    now: [],
+    status: [limits],
+    subscribe: [() => {}],
+    stop: [],
+    waitForLeader: [{ afterTerm: 0, ...limits }],
+    waitFor: ['elected', { node: 'n1', where: () => true, ...limits }],
+    settle: [limits],
+    sleep: [1, limits],
+    propose: [1, { retry: true, ...limits }],
+    read: [1, limits],
+    campaign: ['n2', limits],
+    transferLeadership: ['n2', limits],
+    changeMembers: [{ voters: ['n1', 'n2'], learners: ['n3'] }, limits],
+    addNode: ['n4', { learner: true, ...limits }],
+    removeNode: ['n3', limits],
+    replaceNode: ['n3', 'n4', limits],
+    crash: ['n1'],
+    shutDown: ['n1', limits],
+    restart: ['n1', limits],
+    hang: ['n1'],
+    resume: ['n1'],
+    isolate: ['n1', { direction: 'in' }],
+    partition: [[['n1', 'n2']], { mode: 'add' }],
+    cut: ['n1', 'n2', { oneWay: true }],
+    setLink: ['n1', 'n2', { loss: 1 }, { mode: 'add' }],
+    stallDisk: ['n1', { forMs: 5 }],
+    slowDisk: ['n1', { type: 'fixed', ms: 5 }, { termsToo: true }],
+    burden: ['n1', { type: 'hog', forMs: 5, everyMs: 10 }],
+    heal: ['*'],
+  });
+  await expectRefusals(t, cluster.node('n1'), {
+    status: [limits],
+    log: [{ from: 1, limit: 1, ...limits }],
+    propose: [1, { paced: true, ...limits }],
+    read: [1, { consistency: 'local', ...limits }],
+  });
+  await expectRefusals(t, recording, { elections: [], log: [], save: ['page.html'], stop: [] });
+
+  await cluster.sleep(1000);
+  t.deepEqual(events, []);
+  t.deepEqual(await cluster.node('n1').log(), before);
+});
+
+test.serial('every function of electorate/lab refuses a mistyped call, and measures nothing', async (t) => {
+  const cases = [{ engine: 'simulation', elections: 2 }] as const;
+  const measured = await lab.runExperiment('bench', cases);
+  const result = new Data(measured);
+  const never = (): void => t.fail('an experiment has begun');
+  const run = { onTurn: never, onElection: never, onProgress: never, onCluster: never, onResult: never };
+  const preset = [{ seed: 1 }, { ...run, signal: limits.signal }];
+  await expectRefusals(t, lab, {
+    burn: [0],
+    writeReport: [result, { html: 'a.html', svg: 'charts', csv: 'a.csv', json: 'a.json', force: false }],
+    record: [new Data(null)],
+    checkResult: [result, 'p50=1s'],
+    compare: [result, result, 0.1],
+    compareTurns: [[measured], [measured], 0.1],
+    explain: [new Data(measured.cells[0]?.elections[0]), new Data(measured.cells[0])],
+    ablate: preset,
+    adviseTimeouts: preset,
+    measureFigure16: preset,
+    measureDynatune: preset,
+    measureWideArea: preset,
+    stress: [{ runs: 1 }, run],
+    readResult: ['result.json'],
+    runExperiment: ['bench', cases, run],
+  });
+});
+
+test.serial('a refusal suggests the likely form', async (t) => {
+  await using cluster = await Cluster.start({ engine: 'simulation', nodes: 3 });
   const stop = new AbortController();
+  const fault = await cluster.isolate('n1');
   for (const [method, values, expected] of [
-    ['waitForLeader', [{ after: 1 }], 'did you mean `afterTerm`'],
+    ['waitForLeader', [{ after: 1 }], 'There is no option `after` (did you mean `afterTerm`?)'],
     ['waitForLeader', [{ timeout: 1 }], 'did you mean `timeoutMs`'],
     ['waitForLeader', [500], '`{ afterTerm }` or `{ timeoutMs }`'],
+    ['waitForLeader', [null], 'to be an object of options'],
     ['waitForLeader', [{ timeoutMs: '5s' }], "number of milliseconds, at least 0, got '5s'"],
+    ['waitForLeader', [{ afterTerm: { term: 1 } }], 'to be a term'],
+    ['waitForLeader', [{ afterTerm: -1 }], 'to be a term'],
     ['propose', [1, { timeoutMs: -1 }], 'number of milliseconds, at least 0, got -1'],
     ['propose', [1, stop.signal], 'did you mean `{ signal }`?'],
+    ['propose', [1, stop], 'to be an object of options'],
     ['propose', [1, { signal: stop }], 'to be an AbortSignal'],
-    ['read', [1, { consistency: 'local' }], 'cluster.node(id).read'],
+    ['read', [1, { consistency: 'local' }], 'There is no option `consistency` (for a local read, call'],
     ['changeMembers', [{ voters: ['n1'], learner: ['n2'] }], 'did you mean `learners`'],
     ['changeMembers', [{ voters: ['n1'], timeoutMs: 5 }], 'to be passed in argument 2'],
     ['addNode', ['n2', { learner: 'yes' }], 'true or false'],
-    ['status', [{ tls: { key: 'secret' } }], 'got an object with { key }.'],
-    ['waitForLeader', [{ afterTerm: { term: 1 } }], 'to be a term'],
+    ['status', [{ timeoutMs: { key: 'secret' } }], 'got an object with { key }.'],
     ['cut', ['n1', 'n2', true], 'did you mean `{ oneWay }`'],
     ['stallDisk', ['n1', { ms: 5 }], 'did you mean `forMs`'],
     ['hang', ['n1', { forMs: 5 }], 'cluster.resume(id)'],
+    ['stop', ['n2'], 'to stop one, call `cluster.crash(id)`'],
+    ['stop', ['SIGTERM', 15], 'pass `() => cluster.stop()`'],
+    ['heal', ['N1'], "to be the id of a node (n1, n2, n3), got 'N1'"],
+    ['heal', [{ ...fault }], 'the awaited result of a fault method'],
+    ['heal', [Promise.resolve(fault)], 'the awaited result of a fault method'],
+    ['isolate', ['n1', 'outgoing'], "to be 'in', 'out' or 'both', got 'outgoing'"],
+    ['setLink', ['n1', 'n2', { reordering: { share: 0.5 } }], 'to have both fields'],
+    ['setLink', ['n1', 'n2', { reordering: { withinMs: 5 } }], 'to have both fields'],
   ] as const) {
-    await Promise.allSettled([1, 2].map(() => Reflect.apply(cluster[method], cluster, values)));
-    await setImmediate();
-    t.is(warnings.length, 1, expected);
-    t.true(warnings.pop()?.includes(expected), expected);
+    const error = await t.throwsAsync<Error>(Reflect.apply(cluster[method], cluster, values), invalidOption);
+    t.true(error.message.includes(expected), error.message);
   }
 });
 
-test.serial('regression: null in the place of options causes a warning, and no TypeError', async (t) => {
-  await using cluster = await Cluster.start({ engine: 'simulation', nodes: 3 });
-  const warnings = collectWarnings(t);
-  const calls = [
-    ['waitForLeader'],
-    ['propose', 1],
-    ['addNode', 'n4'],
-    ['slowDisk', 'n1', 1],
-    ['cut', 'n1', 'n2'],
-    ['isolate', 'n1'],
-  ] as const;
-  for (const [method, ...values] of calls) await Reflect.apply(cluster[method], cluster, [...values, null]);
-  await setImmediate();
-  t.is(warnings.length, calls.length);
-  await t.throwsAsync(cluster.changeMembers(null as never), { code: 'invalidOption' });
-});
-
-test.serial('a wrong value of `paced` causes a warning', async (t) => {
+test.serial('without a state machine, a read is refused', async (t) => {
   await using cluster = await Cluster.start({ engine: 'simulation', nodes: 1 });
-  await cluster.settle();
-  const warnings = collectWarnings(t);
-  await cluster.node('n1').propose(1, { paced: 'yes' as never });
-  await setImmediate();
-  t.regex(warnings.join(), /Expected `paced` to be true or false, got 'yes'/u);
+  const refusal = { ...invalidOption, message: /`stateMachine`/u };
+  await t.throwsAsync(cluster.read(null as never), refusal);
+  for (const consistency of ['linearizable', 'local'] as const)
+    await t.throwsAsync(cluster.node('n1').read(null as never, { consistency }), refusal);
 });
-
-for (const value of ['n2', ['n2'], { node: 'n2' }])
-  test.serial(`regression: stop(${JSON.stringify(value)}) warns that it stops every node`, async (t) => {
-    const cluster = await Cluster.start({ engine: 'simulation', nodes: 3 });
-    const warnings = collectWarnings(t);
-    await Reflect.apply(cluster.stop, cluster, [value]);
-    await setImmediate();
-    t.regex(warnings.join(), /stops every node.*cluster\.crash\(id\).*cluster\.shutDown\(id\)/u);
-    await t.throwsAsync(cluster.propose(1), { message: /stopped/u });
-  });

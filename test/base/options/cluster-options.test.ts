@@ -178,7 +178,7 @@ test('adaptive timeout bounds that contradict each other or a fixed timeout are 
   );
   t.regex(
     adaptive({ adaptiveTimeout: { least: 1 } }),
-    /^Expected `adaptiveTimeout\.least` to be the name of an option/u,
+    /^There is no option `adaptiveTimeout\.least`/u,
   );
   t.regex(adaptive({ adaptiveTimeout: 15 }), /^Expected `adaptiveTimeout` to be an object/u);
   t.is(

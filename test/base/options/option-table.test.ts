@@ -49,14 +49,14 @@ test('omitted options take their defaults, and those without a default stay abse
 for (const [given, message] of [
   [
     { heartbeat: 10 },
-    'Expected `heartbeat` to be the name of an option (did you mean `heartbeatMs`?), got 10',
+    'There is no option `heartbeat` (did you mean `heartbeatMs`?)',
   ],
-  [{ Nodes: 3 }, 'Expected `Nodes` to be the name of an option (did you mean `nodes`?), got 3'],
-  [{ colour: 1 }, 'Expected `colour` to be the name of an option, got 1'],
-  [{ toString: 1 }, 'Expected `toString` to be the name of an option, got 1'],
+  [{ Nodes: 3 }, 'There is no option `Nodes` (did you mean `nodes`?)'],
+  [{ colour: 1 }, 'There is no option `colour`'],
+  [{ toString: 1 }, 'There is no option `toString`'],
   [
     { restart: { backoff: 1 } },
-    'Expected `restart.backoff` to be the name of an option (did you mean `backoffMs`?), got 1',
+    'There is no option `restart.backoff` (did you mean `backoffMs`?)',
   ],
   [{ restart: true }, 'Expected `restart` to be an object, got true'],
   [{ heartbeatMs: 0.5 }, 'Expected `heartbeatMs` to be from 1 to 2147483647, got 0.5'],

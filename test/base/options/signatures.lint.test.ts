@@ -1,23 +1,17 @@
 /** Every public function checks its arguments, and accepts exactly those that its declaration has. */
-import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { Project, ts, type Symbol as Declared } from 'ts-morph';
 import * as electorate from '../../../src/index.js';
 import * as lab from '../../../src/lab.js';
-import { collectWarnings } from '../../cluster/warnings.js';
 
 const { Cluster, Replica } = electorate;
-
-/** These refuse a wrong argument. All others only warn. */
-const refusing =
-  /^(?:cluster\.(?:now|waitFor|settle|sleep|campaign)|checkResult|writeReport|record|recording\.\w+)$/u;
 
 /** These parameters are data, or options that an option table has always validated. */
 const validatedElsewhere =
   /^(?:Cluster\.start [01]|cluster\.setLink 2|(?:Replica\.start|ablate|adviseTimeouts|measure\w+|stress) 0)$/u;
 
-test.serial('every public signature reports a surplus argument and an unknown option', async (t) => {
+test.serial('every public signature refuses a surplus argument and an unknown option', async (t) => {
   const project = new Project({
     compilerOptions: { module: ts.ModuleKind.NodeNext, strict: true, lib: ['lib.es2023.d.ts'], types: [] },
   });
@@ -33,7 +27,6 @@ test.serial('every public signature reports a surplus argument and an unknown op
   const node = cluster.node('n1');
   const recording = lab.record(cluster);
   await cluster.stop();
-  const warnings = collectWarnings(t);
   const holders = { electorate, lab, Cluster, cluster, node, Replica, replica: Replica.prototype, recording };
   let walked = 0;
   for (const [holderName, holder] of Object.entries(holders)) {
@@ -46,23 +39,11 @@ test.serial('every public signature reports a surplus argument and an unknown op
       if (parameters === undefined || typeof method !== 'function') continue;
       walked += 1;
       const name = `${holderName}.${member.getName()}`.replace('lab.', '');
-      // `ablate` reads a number as the default options, and would run all of its cases.
-      const invalid = name === 'ablate' ? { elections: -1 } : -1;
-      /** Calls with this value at one position. The invalid values before it keep the call from doing any work. */
+      /** Calls with this value at one position, and returns the message of the refusal. */
       const complaintOf = async (position: number, value: unknown): Promise<string> => {
-        const before = parameters
-          .slice(0, position)
-          .map((each) => (optionsOf(each).length > 0 && refusing.test(name) ? undefined : invalid));
+        const before = Array.from({ length: position });
         const call = async (): Promise<unknown> => Reflect.apply(method, holder, [...before, value]);
-        const error = await call().then(
-          () => null,
-          (thrown: electorate.ElectorateError) => thrown,
-        );
-        await setImmediate();
-        const warned = warnings.splice(0).join('\n');
-        if (refusing.test(name)) return error?.code === 'invalidOption' ? error.message : '';
-        t.notRegex(error?.message ?? '', /Usage/u, name);
-        return warned;
+        return (await t.throwsAsync(call, { code: 'invalidOption' }, name)).message;
       };
       const surplus = await complaintOf(parameters.length, 'surplus');
       t.regex(surplus, /to be omitted(?: \(this call stops .*\))?, got 'surplus'/u, name);
@@ -72,7 +53,7 @@ test.serial('every public signature reports a surplus argument and an unknown op
         const options = optionsOf(parameter);
         if (options.length === 0 || validatedElsewhere.test(`${name} ${position}`)) continue;
         t.deepEqual(usage[position]?.match(/\w+/gu)?.toSorted(), options.toSorted(), name);
-        t.regex(await complaintOf(position, { bogus: 1 }), /`bogus` to be the name of an option/u, name);
+        t.regex(await complaintOf(position, { bogus: 1 }), /^There is no option `bogus`/u, name);
       }
     }
   }

@@ -1,6 +1,7 @@
 /** The calls that wait, and their time limits. */
 import test from 'ava';
 import { Cluster, type CallOptions, type ClusterEvent, type ClusterOptions } from '../../../src/index.js';
+import { inert } from '../../state-machines/inert.js';
 
 export function testWaits(options: ClusterOptions): void {
   test.serial('now reads the clock of faults and of sleep, also after the stop', async (t) => {
@@ -86,6 +87,7 @@ export function testWaits(options: ClusterOptions): void {
   test.serial('timeoutMs ends every call of a cluster that waits, with a diagnosis', async (t) => {
     await using cluster = await Cluster.start({
       ...options,
+      stateMachine: inert,
       electionTimeoutMs: 60_000,
       rules: { promptStart: false },
     });

@@ -2,18 +2,9 @@
 import test from 'ava';
 import { Cluster } from '../../../src/index.js';
 import { simulated, Watch } from '../support.js';
-import { collectWarnings } from '../warnings.js';
 
-test.serial('a wrong argument causes a warning or is refused', async (t) => {
+test.serial('a policy with wrong `messages` is refused', async (t) => {
   await using cluster = await Cluster.start(simulated);
-  const watch = new Watch(cluster);
-  const warnings = collectWarnings(t);
-  await cluster.isolate('n1').then(structuredClone).then(cluster.heal.bind(cluster));
-  await cluster.heal('n9');
-  t.is(watch.all('healed').length, 2);
-  await cluster.isolate('n1', 'outgoing' as never);
-  await cluster.setLink('n1', 'n2', { reordering: { share: 0.5 } });
-  t.regex(warnings.join('\n'), /^heal.*atMs.*\nheal.*'n9'.*\nisolate.*'outgoing'.*\nsetLink.*withinMs.*$/);
   for (const [policy, message] of [
     [{ messages: ['vote' as never], loss: 1 }, /one of 'preVoteRequest', .*got 'vote'/],
     [{ messages: [], loss: 1 }, /at least one kind/],

@@ -1,6 +1,7 @@
 /** A leader that survives periodic stalls serves a refused call in the same rest, if that outlasts a few round trips. */
 import test from 'ava';
 import { Cluster } from '../../../src/index.js';
+import { inert } from '../../state-machines/inert.js';
 
 const calls = {
   propose: (cluster: Cluster) => cluster.propose(null),
@@ -20,6 +21,7 @@ for (const [name, call] of Object.entries(calls))
           engine: 'simulation',
           seed: 1,
           electionTimeoutMs: 100,
+          stateMachine: inert,
         });
         const { id } = await cluster.settle();
         await cluster.burden(id, { type: 'hog', forMs, everyMs });

@@ -21,7 +21,7 @@ for (const [burden, message] of [
     'Expected `burden.everyMs` to be greater than 0 and at most 60000, got 60001',
   ],
   [{ ...hog, random: 'yes' }, "Expected `burden.random` to be true or false, got 'yes'"],
-  [{ ...hog, fill: 1 }, 'Expected `burden.fill` to be the name of an option, got 1'],
+  [{ ...hog, fill: 1 }, 'There is no option `burden.fill`'],
   [
     { type: 'memory', megabytesPerSecond: 1001 },
     'Expected `burden.megabytesPerSecond` to be greater than 0 and at most 1000, got 1001',
