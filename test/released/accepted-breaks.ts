@@ -56,4 +56,8 @@ export const acceptedBreaks: readonly AcceptedBreak[] = [
     changelog: '`ReplicaOptions`',
     declarations: [/(?:ReplicaOptions|Replica\.start\(\w+\))\.engine is gone$/u],
   },
+  {
+    changelog: 'refuses an argument that it cannot use',
+    behavior: [/(?:heal\(unknown\)|isolate\(unknown direction\)|propose\(unknown option\))/u],
+  },
 ];

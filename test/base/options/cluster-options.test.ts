@@ -309,7 +309,7 @@ for (const [why, option, options] of refused) {
   test(`refused: ${why}`, (t) => {
     const error = refusal(t, options);
     t.is(error.details['option'], option);
-    t.true(error.message.startsWith(`Expected \`${option}\` `), error.message);
+    t.is(/^(?:Expected|There is no option) `(.*?)`/u.exec(error.message)?.[1], option);
   });
 }
 

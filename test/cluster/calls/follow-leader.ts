@@ -3,6 +3,7 @@ import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import type { ClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { followersOf } from '../support.js';
+import { fakeRealLimits } from '../fake-limits.js';
 import { inert } from '../../state-machines/inert.js';
 
 const calls: Record<string, (cluster: Cluster, follower: string) => Promise<unknown>> = {
@@ -21,6 +22,7 @@ export function testFollowing(
 ): void {
   for (const fault of faults)
     test.serial(`regression: calls follow the next leader after ${fault} (${setup})`, async (t) => {
+      if (options.engine === 'simulation') fakeRealLimits(t);
       await using cluster = await Cluster.start({ ...options, nodes: 4, stateMachine: inert });
       const voters = cluster.nodeIds;
       for (const [name, call] of Object.entries(calls)) {

@@ -41,14 +41,14 @@ export function testErrors(options: ClusterOptions): void {
     await using cluster = await Cluster.start({ ...options, nodes: 1, stateMachine, snapshotAfter: 1 });
     const recording = record(cluster);
     await Promise.all([cluster.waitFor('snapshotFailed'), cluster.propose(text)]);
-    await cluster.status({ [text]: 1 });
     await setImmediate();
     const refusals = await Promise.all([
       t.throwsAsync(cluster.crash(text)),
+      t.throwsAsync(cluster.status({ [text]: 1 })),
       t.throwsAsync(Cluster.start({ [text]: text })),
     ]);
     const quoting = warnings.filter((warning) => warning.includes('xxx'));
-    t.is(quoting.length, 2);
+    t.is(quoting.length, 1);
     for (const shown of [...quoting, await recording.log(), ...refusals.map(({ message }) => message)]) {
       t.regex(shown, /␛\[2Jstart.*omitted.*end/su);
       t.true(shown.length < 3_000 && !shown.includes('\u001B'));

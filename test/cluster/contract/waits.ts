@@ -1,6 +1,7 @@
 /** The calls that wait, and their time limits. */
 import test from 'ava';
 import { Cluster, type CallOptions, type ClusterEvent, type ClusterOptions } from '../../../src/index.js';
+import { fakeRealLimits } from '../fake-limits.js';
 import { inert } from '../../state-machines/inert.js';
 
 export function testWaits(options: ClusterOptions): void {
@@ -85,6 +86,7 @@ export function testWaits(options: ClusterOptions): void {
   );
 
   test.serial('timeoutMs ends every call of a cluster that waits, with a diagnosis', async (t) => {
+    if (options.engine === 'simulation') fakeRealLimits(t);
     await using cluster = await Cluster.start({
       ...options,
       stateMachine: inert,

@@ -1,6 +1,7 @@
 /** A leader that survives periodic stalls serves a refused call in the same rest, if that outlasts a few round trips. */
 import test from 'ava';
 import { Cluster } from '../../../src/index.js';
+import { fakeRealLimits } from '../fake-limits.js';
 import { inert } from '../../state-machines/inert.js';
 
 const calls = {
@@ -14,7 +15,8 @@ for (const [name, call] of Object.entries(calls))
     [96, 100],
     [95, 110],
   ] as const)
-    test(`a retry of ${name} does not keep step with stalls of ${forMs} ms every ${everyMs} ms`, async (t) => {
+    test.serial(`a retry of ${name} does not keep step with stalls of ${forMs} ms every ${everyMs} ms`, async (t) => {
+      fakeRealLimits(t);
       for (const phaseMs of [0, 5, 9]) {
         await using cluster = await Cluster.start({
           nodes: 3,

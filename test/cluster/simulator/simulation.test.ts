@@ -35,7 +35,7 @@ for (const [name, call] of Object.entries<(cluster: Cluster<Machine>) => Promise
   addNode: (cluster) => cluster.addNode('n4'),
   'node().status': (cluster) => cluster.node('n1').status(),
 }))
-  test(`${name} that cannot finish rejects after a virtual minute, with the diagnosis and the seed`, async (t) => {
+  test.serial(`${name} that cannot finish rejects after a virtual minute, with the diagnosis and the seed`, async (t) => {
     const cluster = await start(t, { electionTimeoutMs: 300, stateMachine });
     for (const id of cluster.nodeIds) await cluster.hang(id);
     await t.throwsAsync(call(cluster), {
