@@ -7,6 +7,7 @@ import { checkMethods, isSignal, isTimeoutMs } from '../base/options/arguments.j
 import type { ClusterOptions, ResolvedClusterOptions } from '../base/options/cluster-options.js';
 import { checkNames, checkValue, refuseOption } from '../base/options/option-table.js';
 import type { NodeId } from '../raft/brands.js';
+import { refuseRead } from '../runtime/client/call-errors.js';
 import type { CallOptions } from '../runtime/client/call-options.js';
 import type { ClusterEvent } from '../runtime/supervision/events.js';
 import type { Leader } from '../runtime/supervision/leader-view.js';
@@ -378,6 +379,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * @throws {ElectorateError} `mailboxFull` if too many reads are pending. Retry later.
    */
   async read(query: QueryOf<M>, options: CallOptions = {}): Promise<AnswerOf<M>> {
+    if (this.options.stateMachine === null) refuseRead();
     return this.#client.explained('The read had no result yet.', options, (limit) =>
       this.#client.nodes.toLeader.query(query, limit),
     ) as Promise<AnswerOf<M>>;

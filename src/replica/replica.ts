@@ -5,7 +5,7 @@ import { onAbort } from '../base/pending-calls.js';
 import { retryPause } from '../base/time/retry-pause.js';
 import { checkMethods } from '../base/options/arguments.js';
 import { checkValue } from '../base/options/option-table.js';
-import { notLeader, transferFailed } from '../runtime/client/call-errors.js';
+import { notLeader, refuseRead, transferFailed } from '../runtime/client/call-errors.js';
 import { limits, type CallOptions } from '../runtime/client/call-options.js';
 import type { Applied } from '../runtime/client/call-results.js';
 import type { ClusterEvent } from '../runtime/supervision/events.js';
@@ -300,6 +300,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * @throws {ElectorateError} `mailboxFull` if too many reads are pending. Retry later.
    */
   async read(query: QueryOf<M>, options: CallOptions = {}): Promise<AnswerOf<M>> {
+    if (this.#client.nodes.options.stateMachine === null) refuseRead();
     return limitedCall(
       options,
       (limit) => this.#client.nodes.toLeader.query(query, limit) as Promise<AnswerOf<M>>,

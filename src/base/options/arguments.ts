@@ -185,7 +185,8 @@ function placeRule(value: unknown, known: readonly string[] | undefined, signatu
     return typeof value === 'number' || !name.endsWith('Ms');
   });
   const forms = fitting.map((name) => `\`{ ${name} }\``).join(' or ');
-  return `to be an object of options${forms === '' ? '' : ` (did you mean ${forms}?)`}`;
+  const shorthand = signature.shorthand === undefined ? '' : `a ${signature.shorthand} or `;
+  return `to be ${shorthand}an object of options${forms === '' ? '' : ` (did you mean ${forms}?)`}`;
 }
 
 function hintFor(options: readonly string[], { hints = {} }: Signature): string | null {

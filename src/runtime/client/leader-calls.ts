@@ -12,7 +12,7 @@ import type { Proposal } from '../../raft/log.js';
 import { longestTimeout } from '../../raft/options.js';
 import { Admission } from './admission.js';
 import { Backoff } from './backoff.js';
-import { outcomeUnknown, refuseRead } from './call-errors.js';
+import { outcomeUnknown } from './call-errors.js';
 import type { Applied } from './call-results.js';
 import { ResultWindow } from './result-window.js';
 import { SessionClient } from './session-client.js';
@@ -92,7 +92,6 @@ export class LeaderCalls {
 
   /** Runs a linearizable query on the leader's state machine. */
   query(query: unknown, options: CallOptions): Promise<unknown> {
-    if (this.#nodes.options.stateMachine === null) refuseRead();
     if (this.#reads.isFull) return this.#reads.refuse(options.signal);
     const json = toJson(query, this.#nodes.options.maxValueBytes);
     return this.#reads.run(

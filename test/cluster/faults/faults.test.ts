@@ -81,7 +81,7 @@ test.serial(
     await t.throwsAsync(cluster.stallDisk(leader.id, '500' as never), {
       code: 'invalidOption',
       message:
-        "Expected `options` to be a number of milliseconds, or an object such as { forMs: 500 }, got '500'",
+        "Expected `argument 2` to be a number or an object of options, got '500'. Usage: cluster.stallDisk(id, { forMs })",
     });
     await t.throwsAsync(cluster.isolate(leader as never), {
       code: 'unknownNode',

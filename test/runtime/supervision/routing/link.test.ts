@@ -104,7 +104,7 @@ for (const [option, policy] of refused) {
   test(`refused: ${option} of ${JSON.stringify(policy)}`, (t) => {
     t.throws(() => resolveLinkPolicy(policy as LinkPolicy), {
       code: 'invalidOption',
-      message: new RegExp(`^Expected \`${option}\` `, 'u'),
+      message: new RegExp(`^(?:Expected|There is no option) \`${option}\``, 'u'),
     });
   });
 }
