@@ -76,7 +76,10 @@ export class Replica<M = undefined> implements AsyncDisposable {
       changeMembers: { parameters: ['members', limits] },
       status: { parameters: [limits] },
       subscribe: { parameters: ['listener'], isSynchronous: true },
-      stop: { parameters: [], surplusHint: 'this call stops this replica, and no other; as a callback, pass `() => replica.stop()`' },
+      stop: {
+        parameters: [],
+        surplusHint: 'this call stops this replica, and no other; as a callback, pass `() => replica.stop()`',
+      },
     });
   }
 

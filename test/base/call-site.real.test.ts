@@ -63,7 +63,7 @@ for (const engine of ['simulation', 'threads'] as const) {
     ];
     await cluster.stop();
     t.deepEqual(await Promise.all(pending), [true, true]);
-    t.deepEqual(await walk(t, cluster, ...lists), ['stop']);
+    t.deepEqual(await walk(t, cluster, ...lists), []);
     t.deepEqual(await walk(t, recording, [1]), []);
     const missing = new URL('missing.js', import.meta.url);
     t.true(await fails(t, 'start', () => Cluster.start({ ...patient, engine, stateMachine: missing })));
@@ -86,7 +86,7 @@ test.serial(
     const [replica] = replicas as [Replica];
     t.true(await fails(t, 'leadership', () => replica.leadership({ signal: AbortSignal.abort() })));
     await replica.stop();
-    t.deepEqual(await walk(t, replica, ...lists), ['leadership', 'stop']);
+    t.deepEqual(await walk(t, replica, ...lists), []);
     t.deepEqual(await walk(t, Replica, [{}]), []);
   },
 );

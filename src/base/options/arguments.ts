@@ -155,7 +155,9 @@ function brokenRule(option: string, value: unknown): string | null {
     case 'signal':
       return isSignal(value) ? null : 'to be an AbortSignal';
     case 'afterTerm':
-      return Number.isSafeInteger(value) && Number(value) >= 0 ? null : 'to be a term, which is a whole number';
+      return Number.isSafeInteger(value) && Number(value) >= 0
+        ? null
+        : 'to be a term, which is a whole number';
     case 'learner':
     case 'paced':
     case 'force':

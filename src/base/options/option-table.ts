@@ -280,7 +280,8 @@ function refuseName(option: string, name: string, value: unknown, known: readonl
   if (rule !== undefined) {
     const example = `{ rules: { ${rule}: … } }`;
     if (known.includes('rules')) refuseOption(option, value, `to be inside \`rules\`, as in ${example}`);
-    if (known.includes('cluster')) refuseOption(option, value, `to be inside \`cluster.rules\`, as in { cluster: ${example} }`);
+    if (known.includes('cluster'))
+      refuseOption(option, value, `to be inside \`cluster.rules\`, as in { cluster: ${example} }`);
   }
   const nearest = nearestName(name, known);
   const hint = nearest === undefined ? '' : ` (did you mean \`${nearest}\`?)`;

@@ -57,8 +57,18 @@ export function explain(
   election: Election,
   cellResult: Pick<CellResult, 'costs'> & Partial<Pick<CellResult, 'summary' | 'cell'>>,
 ): Explanation {
-  checkOption('election', election, election?.timeline !== undefined, 'to be one of the `elections` of a case');
-  checkOption('cellResult', cellResult, cellResult?.costs !== undefined, 'to be one of the `cells` of a result');
+  checkOption(
+    'election',
+    election,
+    election?.timeline !== undefined,
+    'to be one of the `elections` of a case',
+  );
+  checkOption(
+    'cellResult',
+    cellResult,
+    cellResult?.costs !== undefined,
+    'to be one of the `cells` of a result',
+  );
   const { costs, summary, cell } = cellResult;
   const { timeline } = election;
   const hasDetails = timeline !== null && isWon(election);

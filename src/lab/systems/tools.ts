@@ -17,7 +17,8 @@ export function toolsOf(
       checkValue('name', { type: 'text' }, name);
       checkValue('program', { type: 'text' }, program);
       checkOption('args', args, args === undefined || Array.isArray(args), 'to be a list');
-      const isFlat = typeof env === 'object' && Object.values({ ...env }).every((value) => Object(value) !== value);
+      const isFlat =
+        typeof env === 'object' && Object.values({ ...env }).every((value) => Object(value) !== value);
       // The values may be secret, so the error shows only the type.
       checkOption('env', typeof env, isFlat, 'to map names to strings');
       await processes.run(name, { program, args, env });

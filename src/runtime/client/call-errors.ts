@@ -104,5 +104,9 @@ function refusal(
 
 /** @throws {ElectorateError} `invalidOption`, always: only a state machine can answer a read. */
 export function refuseRead(): never {
-  refuseOption('stateMachine', undefined, 'to be among the options of `start`, because `read` queries the state machine');
+  refuseOption(
+    'stateMachine',
+    undefined,
+    'to be among the options of `start`, because `read` queries the state machine',
+  );
 }

@@ -34,5 +34,8 @@ test.serial('every method of a replica refuses a mistyped call, and changes noth
 test.serial('without a state machine, the read of a replica is refused', async (t) => {
   await using group = await Group.create(steady);
   const replica = await group.start('a', { stateMachine: undefined });
-  await t.throwsAsync(replica.read(null as never, { timeoutMs: 5000 }), { code: 'invalidOption', message: /`stateMachine`/u });
+  await t.throwsAsync(replica.read(null as never, { timeoutMs: 5000 }), {
+    code: 'invalidOption',
+    message: /`stateMachine`/u,
+  });
 });

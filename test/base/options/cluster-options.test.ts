@@ -176,10 +176,7 @@ test('adaptive timeout bounds that contradict each other or a fixed timeout are 
     adaptive({ adaptiveTimeout: { halfLifeMs: 0 } }),
     /`adaptiveTimeout\.halfLifeMs` to be greater than 0/u,
   );
-  t.regex(
-    adaptive({ adaptiveTimeout: { least: 1 } }),
-    /^There is no option `adaptiveTimeout\.least`/u,
-  );
+  t.regex(adaptive({ adaptiveTimeout: { least: 1 } }), /^There is no option `adaptiveTimeout\.least`/u);
   t.regex(adaptive({ adaptiveTimeout: 15 }), /^Expected `adaptiveTimeout` to be an object/u);
   t.is(
     refusal(t, { electionTimeoutMs: 'adapting' }).message,

@@ -47,17 +47,11 @@ test('omitted options take their defaults, and those without a default stay abse
 });
 
 for (const [given, message] of [
-  [
-    { heartbeat: 10 },
-    'There is no option `heartbeat` (did you mean `heartbeatMs`?)',
-  ],
+  [{ heartbeat: 10 }, 'There is no option `heartbeat` (did you mean `heartbeatMs`?)'],
   [{ Nodes: 3 }, 'There is no option `Nodes` (did you mean `nodes`?)'],
   [{ colour: 1 }, 'There is no option `colour`'],
   [{ toString: 1 }, 'There is no option `toString`'],
-  [
-    { restart: { backoff: 1 } },
-    'There is no option `restart.backoff` (did you mean `backoffMs`?)',
-  ],
+  [{ restart: { backoff: 1 } }, 'There is no option `restart.backoff` (did you mean `backoffMs`?)'],
   [{ restart: true }, 'Expected `restart` to be an object, got true'],
   [{ heartbeatMs: 0.5 }, 'Expected `heartbeatMs` to be from 1 to 2147483647, got 0.5'],
   [{ heartbeatMs: null }, 'Expected `heartbeatMs` to be a finite number, got null'],

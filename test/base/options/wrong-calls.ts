@@ -28,8 +28,11 @@ export async function expectRefusals(t: ExecutionContext, holder: object, calls:
       const expected = synchronous.test(method) ? 'throws' : 'rejects';
       // A value in the place of a node's id is no member.
       const isId = right.some((value, at) => /^n\d$/u.test(String(value)) && values[at] !== value);
-      if (outcome === `${expected} invalidOption` || (isId && outcome === `${expected} unknownNode`)) continue;
-      notRefused.push(`${method} ${inspect(values, { depth: 1, breakLength: Infinity }).slice(0, 200)} ${outcome}`);
+      if (outcome === `${expected} invalidOption` || (isId && outcome === `${expected} unknownNode`))
+        continue;
+      notRefused.push(
+        `${method} ${inspect(values, { depth: 1, breakLength: Infinity }).slice(0, 200)} ${outcome}`,
+      );
     }
   t.deepEqual(notRefused, []);
 }

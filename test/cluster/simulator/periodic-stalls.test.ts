@@ -15,30 +15,33 @@ for (const [name, call] of Object.entries(calls))
     [96, 100],
     [95, 110],
   ] as const)
-    test.serial(`a retry of ${name} does not keep step with stalls of ${forMs} ms every ${everyMs} ms`, async (t) => {
-      fakeRealLimits(t);
-      for (const phaseMs of [0, 5, 9]) {
-        await using cluster = await Cluster.start({
-          nodes: 3,
-          engine: 'simulation',
-          seed: 1,
-          electionTimeoutMs: 100,
-          stateMachine: inert,
-        });
-        const { id } = await cluster.settle();
-        await cluster.burden(id, { type: 'hog', forMs, everyMs });
-        await cluster.sleep(phaseMs);
-        const latenciesMs: Promise<number>[] = [];
-        for (let count = 0; count < 60; count += 1) {
-          const sentMs = cluster.now();
-          latenciesMs.push(call(cluster).then(() => cluster.now() - sentMs));
-          await cluster.sleep(10);
+    test.serial(
+      `a retry of ${name} does not keep step with stalls of ${forMs} ms every ${everyMs} ms`,
+      async (t) => {
+        fakeRealLimits(t);
+        for (const phaseMs of [0, 5, 9]) {
+          await using cluster = await Cluster.start({
+            nodes: 3,
+            engine: 'simulation',
+            seed: 1,
+            electionTimeoutMs: 100,
+            stateMachine: inert,
+          });
+          const { id } = await cluster.settle();
+          await cluster.burden(id, { type: 'hog', forMs, everyMs });
+          await cluster.sleep(phaseMs);
+          const latenciesMs: Promise<number>[] = [];
+          for (let count = 0; count < 60; count += 1) {
+            const sentMs = cluster.now();
+            latenciesMs.push(call(cluster).then(() => cluster.now() - sentMs));
+            await cluster.sleep(10);
+          }
+          await cluster.sleep(everyMs + 10);
+          await cluster.burden(id, null);
+          t.true(Math.max(...(await Promise.all(latenciesMs))) < everyMs + 10, `phase ${phaseMs} ms`);
         }
-        await cluster.sleep(everyMs + 10);
-        await cluster.burden(id, null);
-        t.true(Math.max(...(await Promise.all(latenciesMs))) < everyMs + 10, `phase ${phaseMs} ms`);
-      }
-    });
+      },
+    );
 
 // The leader is confirmed only between a round trip after each pause and the next pause.
 for (const [pauseMs, restMs, delay, maxPauses] of [

@@ -35,14 +35,18 @@ for (const [name, call] of Object.entries<(cluster: Cluster<Machine>) => Promise
   addNode: (cluster) => cluster.addNode('n4'),
   'node().status': (cluster) => cluster.node('n1').status(),
 }))
-  test.serial(`${name} that cannot finish rejects after a virtual minute, with the diagnosis and the seed`, async (t) => {
-    const cluster = await start(t, { electionTimeoutMs: 300, stateMachine });
-    for (const id of cluster.nodeIds) await cluster.hang(id);
-    await t.throwsAsync(call(cluster), {
-      code: 'timedOut',
-      message: /^Timed out after 60000 ms\.[^]*n1: hung[^]*\nThe cluster ran in virtual time with seed 7\.$/u,
-    });
-  });
+  test.serial(
+    `${name} that cannot finish rejects after a virtual minute, with the diagnosis and the seed`,
+    async (t) => {
+      const cluster = await start(t, { electionTimeoutMs: 300, stateMachine });
+      for (const id of cluster.nodeIds) await cluster.hang(id);
+      await t.throwsAsync(call(cluster), {
+        code: 'timedOut',
+        message:
+          /^Timed out after 60000 ms\.[^]*n1: hung[^]*\nThe cluster ran in virtual time with seed 7\.$/u,
+      });
+    },
+  );
 
 test('a sleep and a given timeout may be longer than the default limit', async (t) => {
   const cluster = await start(t, { nodes: 1, electionTimeoutMs: 300 });
