@@ -1,4 +1,4 @@
 import { testVerdict } from '../contract/verdict.js';
 import { patient } from '../support.js';
 
-testVerdict({ ...patient, placement: 'processes' });
+testVerdict({ ...patient, placement: 'processes', store: 'disk' });
