@@ -59,7 +59,7 @@ async function timeCatchUp(one: DelayCase): Promise<number> {
   const catchUp = await leaveFollowerBehind(cluster, one);
   for (const { kind, minMs, maxMs } of one.delays) {
     const delay = { type: 'uniform', minMs, maxMs } as const;
-    await cluster.setLink('*', '*', { messages: kind, delay }, { mode: 'add' });
+    await cluster.setLink('*', '*', { messages: kind, delay });
   }
   const startMs = cluster.now();
   await (one.isBusy ? writeDuring(cluster, catchUp()) : catchUp());

@@ -8,13 +8,19 @@ import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '../../raft/brands.js';
 import { invariant } from '../../raft/invariant.js';
 import type { Direction, SupervisorObservation } from '../../runtime/supervision/events.js';
-import { isPerfect, perfectLink, type ResolvedLinkPolicy } from '../../runtime/supervision/routing/link.js';
+import {
+  isPerfect,
+  type LinkChange,
+  type ResolvedLinkPolicy,
+} from '../../runtime/supervision/routing/link.js';
 import type { Router } from '../../runtime/supervision/routing/router.js';
+import { combine, cutsLink, settingsOf, withSettings, type LinkSetting } from './link-settings.js';
 
 /** One node, or `'*'` for every node. */
 export type LinkEnd = NodeId | '*';
 
-/** What a call does to the earlier faults of its links. {@link Cluster.setLink} describes the modes. */
+/** What a call does to the earlier faults of its links. {@link Cluster.setLink} describes the modes. A partition
+ * with `'update'` replaces only earlier partitions. */
 export type LinkMode = 'add' | 'update' | 'replace';
 
 interface Partition {
@@ -31,9 +37,7 @@ type Cause = { readonly type: 'cut' } | { readonly type: 'isolation'; readonly n
 interface Link<End = LinkEnd> {
   readonly from: End;
   readonly to: End;
-  /** The policy that the next `setLink` replaces. No policy here has `cut` set. */
-  base: { readonly fault: number; readonly policy: ResolvedLinkPolicy } | null;
-  readonly added: Map<number, ResolvedLinkPolicy>;
+  settings: readonly LinkSetting[];
   readonly cuts: Map<number, Cause>;
   /** Whether the link has had a fault since it was last healed, so that listeners may take it for faulty. */
   wasFaulty: boolean;
@@ -51,7 +55,7 @@ export class LinkFaults {
   readonly #deps: LinkFaultsDeps;
   readonly #ends: LinkEnd[] = ['*'];
   readonly #links = new Map<string, Link>([
-    ['* *', { from: '*', to: '*', base: null, added: new Map(), cuts: new Map(), wasFaulty: false }],
+    ['* *', { from: '*', to: '*', settings: [], cuts: new Map(), wasFaulty: false }],
   ]);
   /** The partitions in force that listed every member, so that a new node needs a side. */
   readonly #fullPartitions = new Map<number, Partition>();
@@ -61,16 +65,16 @@ export class LinkFaults {
     for (const id of deps.router.ids) this.#createLinks(id);
   }
 
-  set(fault: number, from: LinkEnd, to: LinkEnd, given: ResolvedLinkPolicy, mode: LinkMode): string[] {
+  /** A `change` of null stands for `{}`, which ends the policies of the links unless the mode is `'add'`. */
+  set(fault: number, from: LinkEnd, to: LinkEnd, change: LinkChange | null, mode: LinkMode): string[] {
     if (mode === 'replace' && from === '*' && to === '*') this.#fullPartitions.clear();
     const links = this.#select(from, to);
     const ended = mode === 'replace' ? this.#describeCuts(links) : [];
-    const policy = { ...given, cut: false };
+    const settings = change === null ? [] : settingsOf(fault, change, mode === 'add');
     this.#change(links, (link) => {
       if (mode === 'replace') clear(link);
-      if (mode === 'add') link.added.set(fault, policy);
-      else link.base = { fault, policy };
-      if (given.cut) link.cuts.set(fault, { type: 'cut' });
+      if (mode === 'update' && change === null) link.settings = [];
+      link.settings = withSettings(link.settings, settings);
     });
     for (const link of this.#ofMembers(links)) this.#reportPolicy(link);
     return ended;
@@ -90,30 +94,47 @@ export class LinkFaults {
   /** Replaces an earlier isolation of the node, and reports the links that this restores. */
   isolate(fault: number, id: NodeId, direction: Direction): void {
     const links = this.#linksOf(id);
-    const wereCut = links.filter(({ cuts }) => cuts.size > 0);
+    const wereCut = links.filter(isCut);
     this.#change(links, (link) => {
       for (const [earlier, cause] of link.cuts)
         if (cause.type === 'isolation' && cause.node === id) link.cuts.delete(earlier);
       if (direction !== (link.from === id ? 'in' : 'out'))
         link.cuts.set(fault, { type: 'isolation', node: id });
     });
-    for (const link of this.#ofMembers(wereCut)) if (link.cuts.size === 0) this.#reportPolicy(link);
+    for (const link of this.#ofMembers(wereCut)) if (!isCut(link)) this.#reportPolicy(link);
   }
 
-  /** The nodes that are not listed form one more group. With `'replace'`, all earlier cuts end. */
-  partition(fault: number, groups: readonly (readonly NodeId[])[], mode: 'add' | 'replace'): string[] {
+  /**
+   * The nodes that are not listed form one more group. `'replace'` ends all earlier cuts, and `'update'` only the
+   * earlier partitions.
+   *
+   * @returns With `keepsCuts`, listeners must not take the links within a group for open, so this method has reported
+   * those that it has opened.
+   */
+  partition(
+    fault: number,
+    groups: readonly (readonly NodeId[])[],
+    mode: LinkMode,
+  ): { ended: string[]; keepsCuts: boolean } {
     const sides = new Map<LinkEnd, number>(groups.flatMap((group, side) => group.map((id) => [id, side])));
     const partition: Partition = { type: 'partition', groups, sides };
     const links = this.#select('*', '*');
-    const ended = mode === 'replace' ? this.#describeCuts(links) : [];
-    if (mode === 'replace') this.#fullPartitions.clear();
+    const ends = (cause: Cause): boolean =>
+      mode === 'replace' || (mode === 'update' && cause.type === 'partition');
+    const ended = this.#describeCuts(links, (cause) => !ends(cause));
+    const within = this.#ofMembers(links).filter((link) => !crosses(link, partition));
+    const wereCut = within.filter(isCut);
+    if (mode !== 'add') this.#fullPartitions.clear();
     if (this.#ends.every((id) => sides.has(id) || !this.#isMember(id)))
       this.#fullPartitions.set(fault, partition);
     this.#change(links, (link) => {
-      if (mode === 'replace') link.cuts.clear();
+      for (const [earlier, cause] of link.cuts) if (ends(cause)) link.cuts.delete(earlier);
+      if (mode === 'replace') link.settings = link.settings.filter((setting) => !cutsLink(setting));
       if (crosses(link, partition)) link.cuts.set(fault, partition);
     });
-    return ended;
+    const keepsCuts = mode === 'add' || within.some(isCut);
+    if (keepsCuts) for (const link of wereCut) if (!isCut(link)) this.#reportPolicy(link);
+    return { ended, keepsCuts };
   }
 
   /** Removes the faults of the links from and to a node. */
@@ -145,8 +166,7 @@ export class LinkFaults {
     const links = this.#linksWith(fault);
     const before = new Map(links.map((link) => [link, policyOf(link)]));
     this.#change(links, (link) => {
-      if (link.base?.fault === fault) link.base = null;
-      link.added.delete(fault);
+      link.settings = link.settings.filter((setting) => setting.fault !== fault);
       link.cuts.delete(fault);
     });
     for (const link of this.#ofMembers(links))
@@ -179,21 +199,20 @@ export class LinkFaults {
   /** Emits the faults of added nodes, because listeners know only the links that existed at each fault. */
   report(added: readonly NodeId[]): void {
     for (const link of this.#ofMembers(this.#select('*', '*'))) {
-      const { from, to, cuts, wasFaulty } = link;
+      const { from, to, wasFaulty } = link;
       if (!added.includes(from) && !added.includes(to)) continue;
-      if (cuts.size > 0 && isPerfect({ ...policyOf(link), cut: false }))
+      if (isCut(link) && isPerfect({ ...policyOf(link), cut: false }))
         this.#deps.emit({ type: 'linkCut', from, to, oneWay: true });
       else if (wasFaulty) this.#reportPolicy(link);
     }
   }
 
   #createLinks(id: NodeId): void {
-    const copy = (from: LinkEnd, to: LinkEnd, { base, added, cuts }: Link): void => {
+    const copy = (from: LinkEnd, to: LinkEnd, { settings, cuts }: Link): void => {
       this.#links.set(`${from} ${to}`, {
         from,
         to,
-        base,
-        added: new Map(added),
+        settings,
         cuts: new Map(cuts),
         wasFaulty: false,
       });
@@ -215,15 +234,15 @@ export class LinkFaults {
     }
   }
 
-  /** Describes the partitions and isolations that cut these links, apart from those that the call has named. */
+  /** Describes the partitions and isolations that cut these links, apart from those that `isOmitted` selects. */
   #describeCuts(
     links: readonly Link[],
-    isNamed: (cause: Exclude<Cause, { type: 'cut' }>) => boolean = () => false,
+    isOmitted: (cause: Exclude<Cause, { type: 'cut' }>) => boolean = () => false,
   ): string[] {
     const causes = new Map<number, string>();
     for (const link of this.#ofMembers(links))
       for (const [fault, cause] of link.cuts) {
-        if (cause.type === 'cut' || causes.has(fault) || isNamed(cause)) continue;
+        if (cause.type === 'cut' || causes.has(fault) || isOmitted(cause)) continue;
         causes.set(
           fault,
           cause.type === 'isolation'
@@ -236,7 +255,7 @@ export class LinkFaults {
 
   #linksWith(fault: number): Link[] {
     return this.#select('*', '*').filter(
-      ({ base, added, cuts }) => base?.fault === fault || added.has(fault) || cuts.has(fault),
+      ({ settings, cuts }) => cuts.has(fault) || settings.some((setting) => setting.fault === fault),
     );
   }
 
@@ -268,17 +287,16 @@ export class LinkFaults {
   }
 }
 
-function policyOf({ base, added, cuts }: Link): ResolvedLinkPolicy {
-  return {
-    ...(base?.policy ?? perfectLink),
-    cut: cuts.size > 0,
-    ...(added.size === 0 ? {} : { added: [...added.values()] }),
-  };
+function policyOf({ settings, cuts }: Link): ResolvedLinkPolicy {
+  return combine(settings, cuts.size > 0);
+}
+
+function isCut({ settings, cuts }: Link): boolean {
+  return cuts.size > 0 || settings.some(cutsLink);
 }
 
 function clear(link: Link): void {
-  link.base = null;
-  link.added.clear();
+  link.settings = [];
   link.cuts.clear();
 }
 

@@ -9,7 +9,7 @@ import { drawBetween, type RandomState } from '../../raft/random.js';
 import { Commands } from '../client/commands.js';
 import type { SimulatedNode } from '../core-simulator/node.js';
 import type { World } from '../core-simulator/world.js';
-import type { InjectedSettings } from './injected-settings.js';
+import type { Fault } from '../../cluster/fault-methods.js';
 import { statusOf, type Settled } from './settle.js';
 import { pause, within } from '../watch/waiting.js';
 import { longestTimeout, type CoreOptions } from '../../raft/options.js';
@@ -23,9 +23,7 @@ function replicationLimitMs(options: CoreOptions): number {
 
 /**
  * Proposes entries one at a time, each reaching one follower fewer. Heartbeats still reach all followers.
- * The caller restores the leader's links afterwards.
- * @param settings The link policies to keep while the links drop entries.
- * @returns False if the leader was replaced meanwhile.
+ * @returns A function that lets the leader's links carry entries again, or null if the leader was replaced meanwhile.
  */
 export async function divergeLogs(
   cluster: Cluster,
@@ -33,14 +31,13 @@ export async function divergeLogs(
   random: RandomState,
   signal: AbortSignal,
   commands: Commands,
-  settings?: InjectedSettings,
-): Promise<boolean> {
+): Promise<(() => Promise<void>) | null> {
   const followers = shuffle(
     cluster.options.voters.filter((id) => id !== leader),
     random,
   );
   const [before] = await statusOf(cluster, [leader], signal);
-  if (before === undefined) return false;
+  if (before === undefined) return null;
   const hasDiverged = async (entries: number, until: AbortSignal): Promise<boolean> => {
     for (;;) {
       const statuses = await statusOf(cluster, followers, until);
@@ -53,23 +50,22 @@ export async function divergeLogs(
       await pause(1, until);
     }
   };
+  const faults: Fault[] = [];
+  const restoreLinks = async (): Promise<void> => {
+    await Promise.all(faults.map((fault) => cluster.heal(fault)));
+  };
   for (const [at, behind] of followers.slice(0, -1).entries()) {
-    await cluster.setLink(
-      leader,
-      behind,
-      { ...settings?.link(leader, behind), entriesLost: true },
-      { mode: 'update' },
-    );
+    faults.push(await cluster.setLink(leader, behind, { entriesLost: true }, { mode: 'add' }));
     // The last entry reaches no quorum, so its proposal never commits and must not be awaited.
     const proposed = commands.commit((command) => cluster.node(leader).propose(command, { signal }), at);
     proposed.catch(() => {});
-    if (
-      (await within(replicationLimitMs(cluster.options), signal, (until) => hasDiverged(at + 1, until))) !==
-      true
-    )
-      return false;
+    const limitMs = replicationLimitMs(cluster.options);
+    if ((await within(limitMs, signal, (until) => hasDiverged(at + 1, until))) !== true) {
+      await restoreLinks();
+      return null;
+    }
   }
-  return true;
+  return restoreLinks;
 }
 
 /** Like {@link divergeLogs}, in virtual time. */

@@ -5,7 +5,6 @@
 import { realImmediate } from '../../base/time/real-timers.js';
 import { ActiveFaults, healableFaults } from '../../runtime/client/active-faults.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import type { LinkPolicy } from '../../runtime/supervision/routing/link.js';
 import type { NodeId } from '../../raft/brands.js';
 import { isOfNode } from '../watch/recorder.js';
 import type { Cell } from '../model/cell.js';
@@ -32,12 +31,6 @@ export class InjectedSettings implements Disposable {
     });
   }
 
-  /** Returns the current policy of one direction of a link, without the cuts and added policies that `'update'` keeps. */
-  link(from: NodeId, to: NodeId): LinkPolicy {
-    const { added: _, ...policy } = this.#faults.policy(from, to);
-    return { ...policy, cut: false };
-  }
-
   /** Injects the network and the write delay of a case. Settings that the case does not mention remain. */
   async addCase(cell: Cell): Promise<void> {
     const cluster = this.#cluster;
@@ -55,31 +48,15 @@ export class InjectedSettings implements Disposable {
       pairsOf(cluster.nodeIds).map(async ([from, to]) => {
         const delay = delayBetween(cell, from, to);
         if (delay === null && linkLoss === 0) return;
-        await cluster.setLink(
-          from,
-          to,
-          {
-            ...this.link(from, to),
-            ...(delay === null ? {} : { delay }),
-            ...(linkLoss === 0 ? {} : { loss: linkLoss }),
-            ...(outlivesSender ? { outlivesSender } : {}),
-          },
-          { mode: 'update' },
-        );
+        // An undefined field keeps what a script has set.
+        await cluster.setLink(from, to, {
+          delay: delay ?? undefined,
+          loss: linkLoss === 0 ? undefined : linkLoss,
+          outlivesSender: outlivesSender ? true : undefined,
+        });
       }),
     );
     await this.#catchUp();
-  }
-
-  /** Returns a function that gives the links from and to a node the policies that they have now. */
-  saveLinks(id: NodeId): () => Promise<void> {
-    const saved = pairsOf(this.#cluster.nodeIds)
-      .filter((pair) => pair.includes(id))
-      .map(([from, to]) => [from, to, this.link(from, to)] as const);
-    return async () => {
-      await Promise.all(saved.map((link) => this.#cluster.setLink(...link, { mode: 'update' })));
-      await this.#eventsSoFar();
-    };
   }
 
   /** Gives a node that was removed and added again its slow disk and its load. Its links were kept. */

@@ -206,11 +206,10 @@ async function loseLeader(
   const firstWrite = async (limit: AbortSignal): Promise<unknown> => clients?.first(0, 0, limit);
   await within(electionLimitMs(cluster.options), signal, firstWrite);
   const hasDivergentLogs = cell.logs === 'different' && clients === null;
-  const restoreLinks = settings.saveLinks(first.id);
-  if (hasDivergentLogs && !(await divergeLogs(cluster, settled, random, signal, commands, settings))) {
-    await restoreLinks();
-    return first;
-  }
+  const restoreLinks = hasDivergentLogs
+    ? await divergeLogs(cluster, settled, random, signal, commands)
+    : null;
+  if (hasDivergentLogs && restoreLinks === null) return first;
   // With divergent logs, followers that got the last entries heard from the leader later than the others.
   // Wait for one more heartbeat, which reaches all of them.
   await waitForHeartbeatPhase(heartbeatPhase, cluster, followers, {
@@ -227,7 +226,7 @@ async function loseLeader(
   const target =
     context.load === undefined ? first : targetOf(cluster, first, moments.followsLeader && !hasDivergentLogs);
   if (target === null) {
-    if (hasDivergentLogs) await restoreLinks();
+    await restoreLinks?.();
     return first;
   }
   if (target !== first) {
@@ -266,7 +265,7 @@ async function loseLeader(
   );
   const observer = ownLateness();
   await end();
-  if (hasDivergentLogs) await restoreLinks();
+  await restoreLinks?.();
   if (analysis.wasTooLate) return target;
   deliver(analysis, recorder.since(sinceMs), task, {
     run: task.run,

@@ -55,7 +55,6 @@ export class ActiveFaults {
     nodeIds: readonly NodeId[],
   ): { links: Link[]; nodes: NodeChange[] } {
     const links = this.#linkChanges(event, nodeIds).filter(({ from, to }) => from !== to);
-    // A harmless policy stays until it is healed, because a benchmark builds on fields such as `outlivesSender`.
     for (const { from, to, policy } of links) {
       const old = this.#links.get(`${from}>${to}`);
       // A cut keeps its origin when a delay is added, and a delay does when a partition leaves its link alone.

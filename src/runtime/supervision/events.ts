@@ -184,17 +184,20 @@ export type SupervisorObservation =
       /** Which links of the node were cut. */
       readonly direction: Direction;
     }
-  /** `partition()` was called: links between different groups are cut, and links within a group are not. */
+  /** `partition()` was called: links between different groups are cut. Without `added`, links within a group are not. */
   | {
       readonly type: 'partitioned';
       /** The groups as passed to `partition()`. Unlisted nodes form one more group. */
       readonly groups: readonly (readonly NodeId[])[];
-      /** Present if the call had `mode: 'add'`, so that links within a group stay as they were. */
+      /**
+       * Present if links within a group stay as earlier events have reported them, because the call had `mode: 'add'`
+       * or another fault cuts one of them.
+       */
       readonly added?: true;
     }
   /**
-   * One direction of a link has a new fault policy: `setLink()` was called, `heal(fault)` or a second
-   * `isolate()` has changed the link, or an added node has inherited the policy. Each link has its own event.
+   * One direction of a link has a new fault policy: `setLink()` was called, `heal(fault)`, a second
+   * `isolate()` or a second `partition()` has changed the link, or an added node has inherited the policy. Each link has its own event.
    */
   | {
       readonly type: 'linkSet';

@@ -6,8 +6,8 @@ import { Conditions } from '../../../src/runtime/client/conditions.js';
 import type { Direction, SupervisorObservation } from '../../../src/runtime/supervision/events.js';
 import {
   dropsAll,
-  resolveLinkPolicy,
-  type ResolvedLinkPolicy,
+  resolveLinkChange,
+  type LinkPolicyInput,
 } from '../../../src/runtime/supervision/routing/link.js';
 
 const a = asNodeId('a');
@@ -15,7 +15,7 @@ const b = asNodeId('b');
 const c = asNodeId('c');
 const d = asNodeId('d');
 const e = asNodeId('e');
-const lossy = resolveLinkPolicy({ loss: 1 });
+const lossy = { loss: 1 };
 
 class Bench {
   members = [a, b, c];
@@ -41,8 +41,8 @@ class Bench {
     return this;
   }
 
-  set(from: LinkEnd, to: LinkEnd, policy: ResolvedLinkPolicy, mode: LinkMode = 'replace'): this {
-    this.links.set(++this.faults, from, to, policy, mode);
+  set(from: LinkEnd, to: LinkEnd, policy: LinkPolicyInput, mode: LinkMode = 'update'): this {
+    this.links.set(++this.faults, from, to, resolveLinkChange(policy), mode);
     return this;
   }
 
@@ -56,14 +56,14 @@ class Bench {
     return this.emit({ type: 'isolated', direction }, id);
   }
 
-  partition(...groups: NodeId[][]): this {
-    this.links.partition(++this.faults, groups, 'replace');
-    return this.emit({ type: 'partitioned', groups });
+  partitionWith(mode: LinkMode, ...groups: NodeId[][]): this {
+    const { keepsCuts } = this.links.partition(++this.faults, groups, mode);
+    const event = { type: 'partitioned', groups } as const;
+    return this.emit(keepsCuts ? { ...event, added: true } : event);
   }
 
-  addPartition(...groups: NodeId[][]): this {
-    this.links.partition(++this.faults, groups, 'add');
-    return this.emit({ type: 'partitioned', groups, added: true });
+  partition(...groups: NodeId[][]): this {
+    return this.partitionWith('update', ...groups);
   }
 
   end(fault: number): this {
@@ -97,6 +97,73 @@ class Bench {
 
 const cases: [title: string, act: (bench: Bench) => Bench, blocked: string][] = [
   ['the end of an isolation keeps another', (on) => on.isolate(b).isolate(a).end(2), 'ab ba bc cb'],
+  ['a delay keeps a loss', (on) => on.set(a, b, lossy).set('*', '*', { delay: 5 }), 'ab'],
+  ['a delay keeps the cut of a policy', (on) => on.set(a, b, { cut: true }).set(a, b, { delay: 5 }), 'ab'],
+  [
+    'an update ends the cut of a policy',
+    (on) => on.set(a, '*', { cut: true }).set(a, b, { cut: false }),
+    'ac',
+  ],
+  ['an undefined field changes nothing', (on) => on.set(a, b, lossy).set(a, b, { loss: undefined }), 'ab'],
+  [
+    'the end of a delay keeps an earlier loss',
+    (on) => on.set(a, b, lossy).set(a, b, { delay: 5 }).end(2),
+    'ab',
+  ],
+  ['a loss can end after a delay', (on) => on.set(a, b, lossy).set(a, b, { delay: 5 }).end(1), ''],
+  ['a replaced loss stays ended', (on) => on.set(a, b, lossy).set(a, b, { loss: 0.1 }).end(2), ''],
+  [
+    'a policy for some messages and one for all keep each other',
+    (on) =>
+      on
+        .set(a, b, lossy)
+        .set(a, '*', { messages: 'heartbeat', loss: 1 })
+        .set(a, b, { messages: 'heartbeat', loss: 0 })
+        .set(a, c, { loss: 0 }),
+    'ab ac',
+  ],
+  [
+    'two spellings of the same messages name one policy',
+    (on) =>
+      on
+        .set(a, '*', { messages: 'appendEntries', loss: 1 })
+        .set(a, b, { messages: ['entries', 'heartbeat'], loss: 0 }),
+    'ac',
+  ],
+  [
+    'a loss keeps the cut of the same messages',
+    (on) =>
+      on.set(a, b, { messages: 'heartbeat', cut: true }).set(a, b, { messages: 'heartbeat', loss: 0.1 }),
+    'ab',
+  ],
+  [
+    'an empty policy ends all policies, and no cut',
+    (on) =>
+      on
+        .set(a, b, { cut: true })
+        .set(a, c, lossy, 'add')
+        .set(b, a, { messages: 'heartbeat', loss: 1 })
+        .cut(b, c, true)
+        .set('*', '*', {}),
+    'bc',
+  ],
+  ['an empty added policy ends nothing', (on) => on.set(a, b, lossy).set(a, b, {}, 'add'), 'ab'],
+  [
+    'a new node inherits the fields of two calls',
+    (on) => on.set('*', a, lossy).set('*', '*', { delay: 5 }).add(d),
+    'ba ca da',
+  ],
+  ['a partition replaces a partition', (on) => on.partition([a]).partition([c]), 'ac bc ca cb'],
+  [
+    'a partition keeps a cut while it replaces a partition',
+    (on) => on.cut(a, b, true).partition([a]).partition([c]),
+    'ab ac bc ca cb',
+  ],
+  [
+    'a new node meets an isolation that a partition has kept',
+    (on) => on.isolate(a).partition([c]).end(2).add(d),
+    'ab ac ad ba ca da',
+  ],
   ['the end of a cut keeps an equal one', (on) => on.cut(a, b, true).cut(a, b, true).end(2), 'ab'],
   [
     'the end of a replaced policy keeps its successor',
@@ -111,22 +178,14 @@ const cases: [title: string, act: (bench: Bench) => Bench, blocked: string][] = 
   [
     'an update keeps cuts and added policies',
     (on) =>
-      on
-        .set(c, a, lossy)
-        .isolate(a, 'out')
-        .set(b, c, lossy, 'add')
-        .set('*', '*', resolveLinkPolicy({}), 'update'),
+      on.set(c, a, lossy).isolate(a, 'out').set(b, c, lossy, 'add').set('*', '*', { loss: 0, cut: false }),
     'ab ac bc',
   ],
-  [
-    'a replacement ends added policies',
-    (on) => on.set(a, '*', lossy, 'add').set(a, b, resolveLinkPolicy({})),
-    'ac',
-  ],
-  ['an added partition keeps a cut', (on) => on.cut(a, b, true).addPartition([c]), 'ab ac bc ca cb'],
+  ['a replacement ends added policies', (on) => on.set(a, '*', lossy, 'add').set(a, b, {}, 'replace'), 'ac'],
+  ['an added partition keeps a cut', (on) => on.cut(a, b, true).partitionWith('add', [c]), 'ab ac bc ca cb'],
   [
     'a new node takes a side in each partition',
-    (on) => on.partition([a], [b, c]).addPartition([b], [a, c]).add(d).end(2),
+    (on) => on.partition([a], [b, c]).partitionWith('add', [b], [a, c]).add(d).end(2),
     'ab ac ad ba ca da',
   ],
   ['a new node inherits an added policy', (on) => on.set('*', a, lossy, 'add').add(d), 'ba ca da'],
@@ -145,13 +204,13 @@ const cases: [title: string, act: (bench: Bench) => Bench, blocked: string][] = 
     'ab ba ca cb',
   ],
   [
-    'a partition replaces cuts and keeps loss',
-    (on) => on.set(a, b, lossy).isolate(a).partition([c]),
+    'a replacing partition ends cuts and keeps loss',
+    (on) => on.set(a, b, lossy).set(b, a, { cut: true }).isolate(a).partitionWith('replace', [c]),
     'ab ac bc ca cb',
   ],
   [
     'an isolation cuts the kinds that a policy spares',
-    (on) => on.set(a, b, resolveLinkPolicy({ messages: 'voteReply', cut: true })).isolate(a, 'out'),
+    (on) => on.set(a, b, { messages: 'voteReply', cut: true }).isolate(a, 'out'),
     'ab ac',
   ],
   ['a wildcard sender includes a later node', (on) => on.set('*', a, lossy).add(d), 'ba ca da'],
@@ -183,7 +242,7 @@ const cases: [title: string, act: (bench: Bench) => Bench, blocked: string][] = 
   ],
   [
     'a wildcard restores the links of a removed node',
-    (on) => on.isolate(c).remove(c).set('*', '*', resolveLinkPolicy({})).add(c),
+    (on) => on.isolate(c).remove(c).set('*', '*', {}, 'replace').add(c),
     '',
   ],
 ];
@@ -213,7 +272,7 @@ test('a link blocks replication only if it drops all of a kind that replication 
     [{ messages: 'heartbeat', cut: true }, true, false],
     [{ messages: 'appendEntriesReply', loss: 1 }, false, true],
   ] as const) {
-    const { conditions } = new Bench().set(a, b, resolveLinkPolicy(policy));
+    const { conditions } = new Bench().set(a, b, policy);
     t.deepEqual(
       [
         conditions.blocks(a, b, 'requests'),
@@ -226,18 +285,14 @@ test('a link blocks replication only if it drops all of a kind that replication 
 });
 
 test('the diagnosis names lost vote replies as the reason why there is no leader', (t) => {
-  const { conditions, members } = new Bench().set(
-    '*',
-    '*',
-    resolveLinkPolicy({ messages: 'voteReply', loss: 1 }),
-  );
+  const { conditions, members } = new Bench().set('*', '*', { messages: 'voteReply', loss: 1 });
   const text = conditions.describe({ nodeIds: members, voters: members, leader: null, statuses: null });
   t.regex(text, /injected loss keeps every running voter from getting that many votes/);
   t.regex(text, /a: injected total loss of voteReply messages towards b and c/);
 });
 
 test('regression: the diagnosis does not call a quorum connected whose entries get lost', (t) => {
-  const { conditions, members } = new Bench().set('*', '*', resolveLinkPolicy({ entriesLost: true }));
+  const { conditions, members } = new Bench().set('*', '*', { entriesLost: true });
   const text = conditions.describe({ nodeIds: members, voters: members, leader: null, statuses: null });
   t.regex(text, /a winner whose entries get lost cannot commit/);
 });

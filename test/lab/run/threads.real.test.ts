@@ -51,7 +51,7 @@ test.serial('different logs: of four survivors each has one entry more than the 
   });
   const { signal } = new AbortController();
   const { leader, term, statuses } = await settle(cluster, signal);
-  t.true(await divergeLogs(cluster, { leader, term }, createRandom(1), signal, new Commands()));
+  t.truthy(await divergeLogs(cluster, { leader, term }, createRandom(1), signal, new Commands()));
   const followers = cluster.nodeIds.filter((id) => id !== leader);
   const lengths = (await statusOf(cluster, followers, signal)).map(({ lastLogIndex }) => lastLogIndex);
   const before = statuses[0]?.lastLogIndex ?? 0;

@@ -127,7 +127,7 @@ inBrowser.serial('dragging between nodes cuts a link, and drawing a loop around 
     for (const [dx, dy] of loop) await page.mouse.move(x + dx, y + dy);
     await page.mouse.up();
     await page.locator('#scene .broken').nth(3).waitFor();
-    await page.locator('#script', { hasText: "partition([ [ 'n4' ] ], { mode: 'replace' })" }).waitFor();
+    await page.locator('#script', { hasText: "partition([ [ 'n4' ] ])" }).waitFor();
   }),
 );
 

@@ -21,7 +21,7 @@ export function attachControls(scene: SVGSVGElement, places: () => readonly Node
   attachGestures(scene, places, {
     onSelect: (id) => (selectedId = id),
     onCut: (from, to) => void call('cut', from, to),
-    onPartition: (ids) => void call('partition', [ids], { mode: 'replace' }),
+    onPartition: (ids) => void call('partition', [ids]),
   });
   document.addEventListener('click', ({ target }) => {
     const key = (target as Element).closest('[data-key]')?.getAttribute('data-key');
@@ -101,7 +101,7 @@ function press(key: string): boolean {
   } else if (key === 'm' && id !== null) {
     if (!marked.delete(id)) marked.add(id);
   } else if (key === 'k' && id !== null && other !== undefined) void call('cut', id, other);
-  else if (key === 'g' && marked.size > 0) void call('partition', [[...marked]], { mode: 'replace' });
+  else if (key === 'g' && marked.size > 0) void call('partition', [[...marked]]);
   else if (key === ' ' && clock.mode === 'paused') play();
   else if (key === ' ') clock.pause();
   else if (key === 'ArrowLeft') step(-1);

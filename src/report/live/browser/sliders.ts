@@ -3,8 +3,8 @@ import type { Call } from './actions.js';
 
 /** The cluster call for each slider. One `*` means every node, and two mean every link. */
 const sliderCalls: Readonly<Record<string, (valueOf: (name: string) => number) => Call>> = {
-  delay: (valueOf) => ['setLink', '*', '*', linkOf(valueOf), { mode: 'update' }],
-  loss: (valueOf) => ['setLink', '*', '*', linkOf(valueOf), { mode: 'update' }],
+  delay: (valueOf) => ['setLink', '*', '*', { delay: { type: 'fixed', ms: valueOf('delay') } }],
+  loss: (valueOf) => ['setLink', '*', '*', { loss: valueOf('loss') / 100 }],
   disk: (valueOf) => ['slowDisk', '*', { type: 'fixed', ms: valueOf('disk') }],
   busy: (valueOf) => {
     const forMs = valueOf('busy');
@@ -12,10 +12,6 @@ const sliderCalls: Readonly<Record<string, (valueOf: (name: string) => number) =
   },
   burn: (valueOf) => ['burn', valueOf('burn')],
 };
-
-function linkOf(valueOf: (name: string) => number): object {
-  return { delay: { type: 'fixed', ms: valueOf('delay') }, loss: valueOf('loss') / 100 };
-}
 
 /**
  * Connects the sliders to the cluster, and removes those whose method is not allowed.

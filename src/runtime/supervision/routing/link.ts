@@ -82,8 +82,8 @@ const policyTable = {
 } as const;
 
 /**
- * The faults to inject into one direction of a link with {@link Cluster.setLink}. Every field is optional,
- * and `{}` is a fault-free link.
+ * The faults to inject into one direction of a link with {@link Cluster.setLink}. Every field is optional.
+ * A field that is left out keeps the value that the link has, which at first is the default.
  *
  * @example
  * ```js
@@ -119,7 +119,10 @@ export interface LinkPolicyInput extends Omit<LinkPolicy, 'delay'> {
 export interface ResolvedLinkPolicy extends ResolvedOptions<typeof policyTable> {
   /** The kinds of message that the faults apply to, or absent for every kind. `cut` always drops every kind. */
   readonly messages?: readonly MessageKind[];
-  /** The policies that `setLink` has added with `mode: 'add'`, if any. They apply as well, each to its own `messages`. */
+  /**
+   * The link's further policies, if any: those for other `messages`, and those that were set with `mode: 'add'`. They
+   * apply as well, each to its own `messages`.
+   */
   readonly added?: readonly ResolvedLinkPolicy[];
 }
 
@@ -158,6 +161,31 @@ export function resolveLinkPolicy(given: LinkPolicyInput): ResolvedLinkPolicy {
     refuseOption('policy.messages', kinds, "to include 'entries' or 'snapshotPart' if `entriesLost` is set");
   // Listeners read `cut` as "nothing passes".
   return Object.freeze({ ...policy, delay, messages, cut: false, loss: policy.cut ? 1 : policy.loss });
+}
+
+/** The fields that one call of `setLink` names, and the messages that they are for. */
+export interface LinkChange {
+  readonly messages: readonly MessageKind[] | undefined;
+  readonly fields: Partial<ResolvedOptions<typeof policyTable>>;
+}
+
+/**
+ * Validates a policy, and returns only what it names, or null for `{}`.
+ *
+ * @throws {ElectorateError} `invalidOption`
+ */
+export function resolveLinkChange(given: LinkPolicyInput): LinkChange | null {
+  const resolved = resolveLinkPolicy(given);
+  // A resolved policy expresses a cut of some kinds as a loss, but each of the two can be changed alone.
+  const values = { ...resolved, cut: given.cut, loss: given.loss };
+  const names = (Object.keys(policyTable) as (keyof typeof policyTable)[]).filter(
+    (name) => given[name] !== undefined,
+  );
+  if (names.length === 0 && Object.keys(given).length === 0) return null;
+  return {
+    messages: resolved.messages,
+    fields: Object.fromEntries(names.map((name) => [name, values[name]])),
+  };
 }
 
 /** The kinds of message that `entriesLost` drops. */

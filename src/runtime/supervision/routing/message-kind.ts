@@ -59,3 +59,9 @@ export function kindOf(message: FlatMessage): MessageKind {
 export function includesKind(kinds: readonly MessageKind[], kind: MessageKind): boolean {
   return kinds.some((other) => other === kind || other === widerKinds[kind]);
 }
+
+/** Returns a text that is the same for all lists that select the same messages. */
+export function selectionOf(kinds: readonly MessageKind[]): string {
+  const wider = Object.values(widerKinds);
+  return messageKinds.filter((kind) => !wider.includes(kind) && includesKind(kinds, kind)).join();
+}
