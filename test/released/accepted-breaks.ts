@@ -53,6 +53,22 @@ export const acceptedBreaks: readonly AcceptedBreak[] = [
     declarations: [/\.(?:hasOlderHosts|hostsWithoutBackdating) is gone$/u],
   },
   {
+    changelog: 'send no exit notice',
+    behavior: [/^api\.event\.exitNoticed is gone$/u],
+  },
+  {
+    changelog: 'changes only the fields that it names',
+    behavior: [
+      /^(?:isolate|partition|cut|setLink)\b.*, then setLink\(all\): /u,
+      /^(?:isolate|cut), then partition\(other\): /u,
+    ],
+  },
+  {
+    changelog: '`dropped.line`',
+    declarations: [/\.dropped\.line is gone$/u],
+    behavior: [/\.dropped\.line is gone$/u],
+  },
+  {
     changelog: '`ReplicaOptions`',
     declarations: [/(?:ReplicaOptions|Replica\.start\(\w+\))\.engine is gone$/u],
   },

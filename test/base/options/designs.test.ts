@@ -81,3 +81,11 @@ test('a replica has neither the designs nor their rules', (t) => {
     t.throws(() => resolveReplicaOptions({ ...replica, ...options }), { code: 'invalidOption' });
   t.notThrows(() => resolveReplicaOptions({ ...replica, rules: resolveClusterOptions().rules }));
 });
+
+test('exit notices are on by default for a replica, and off for a cluster', (t) => {
+  const replica = { id: 'a', group: 'g', members: { a: '127.0.0.1:7001' }, dataDir: 'data' };
+  t.true(resolveReplicaOptions(replica).node.rules.exitNotice);
+  t.false(resolveReplicaOptions({ ...replica, rules: { exitNotice: false } }).node.rules.exitNotice);
+  t.false(resolveClusterOptions().rules.exitNotice);
+  t.true(resolveClusterOptions({ rules: { exitNotice: true } }).rules.exitNotice);
+});

@@ -46,9 +46,11 @@ async function play(
     conflicts: [],
     stuckCalls: [],
   });
+  // The named regressions were found with these rules.
+  const rules = { exitNotice: options.profile !== 'vanilla' };
   // The warnings tell the planned defects from other failures, so `stop()` must not reject with either.
   const started = await startWith(
-    { ...options, engine: 'simulation', stateMachine, stateMachineTimeoutMs: 100 },
+    { rules, ...options, engine: 'simulation', stateMachine, stateMachineTimeoutMs: 100 },
     {},
   );
   await using cluster = started as unknown as Cluster<List>;

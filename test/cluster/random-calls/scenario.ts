@@ -48,7 +48,7 @@ const options = fc
     mailbox: weighted([{}, 5], [{ control: 8, data: 4 }, 1]),
   })
   .map(({ priorities, ...rest }): ClusterOptions =>
-    rest.profile === 'vanilla' ? rest : { ...rest, priorities },
+    rest.profile === 'vanilla' ? rest : { ...rest, priorities, rules: { exitNotice: rest.seed % 2 === 0 } },
   );
 
 const afterMs = weighted([0, 8], [0.2, 2], [0.5, 2], [1, 2], [3, 2], [10, 2], [50, 1], [170, 1], [400, 1]);

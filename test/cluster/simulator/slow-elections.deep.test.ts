@@ -98,7 +98,7 @@ const weaknesses: Record<string, (cluster: Cluster) => Promise<unknown>> = {
 for (const [what, inject] of Object.entries(weaknesses)) {
   for (const fault of ['shutDown', 'crash'] as const) {
     test(`regression: after the leader’s ${fault}, a follower that ${what} is passed over`, async (t) => {
-      const { cluster, all } = await start(t);
+      const { cluster, all } = await start(t, { rules: { exitNotice: true } });
       await inject(cluster);
       await cluster.sleep(T / 2);
       await Promise.all([cluster.waitFor('ready'), cluster[fault]('n1')]);
@@ -137,7 +137,7 @@ test('regression: an adaptive cluster elects soon after a restart has restored i
 
 for (const afterMs of [0, 10]) {
   test(`regression: no node waits for a target that exits ${afterMs} ms into the transfer`, async (t) => {
-    const { cluster } = await start(t);
+    const { cluster } = await start(t, { rules: { exitNotice: true } });
     await cluster.setLink('*', 'n2', { delay: 7 });
     const ready = cluster.waitFor('ready');
     const transfer = t.throwsAsync(cluster.transferLeadership('n2'));

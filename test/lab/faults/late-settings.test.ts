@@ -21,10 +21,11 @@ test('regression: a case waits for a script whose next call is just behind each 
       const [from, to] = (calls % 2 === 0 ? script.shift() : undefined) ?? [];
       if (from !== undefined) listener?.({ type: 'linkSet', from, to, policy: { duplication: 0.01 } });
     },
-    setLink: async (_from: string, _to: string, policy: unknown) => void policies.push(policy),
+    setLink: async (_from: string, _to: string, { loss }: { loss: number }) =>
+      void policies.push({ loss, laterCalls: script.length }),
   };
   using settings = new InjectedSettings(cluster as never);
   await settings.addCase(resolveCell({ linkLoss: 0.1 }));
-  const both = { duplication: 0.01, loss: 0.1, cut: false };
-  t.deepEqual(policies, [both, both]);
+  const last = { loss: 0.1, laterCalls: 0 };
+  t.deepEqual(policies, [last, last]);
 });
