@@ -3,7 +3,7 @@
  * example `README stress`. All sessions and pictures are simulated, so they are the same on every machine.
  */
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -91,6 +91,7 @@ for (const page of pages) {
   const folder = mkdtempSync(join(tmpdir(), 'electorate-docs-'));
   try {
     copyFileSync(new URL('../examples/gc.log', docs), join(folder, 'gc.log'));
+    symlinkSync(fileURLToPath(new URL('../examples', docs)), join(folder, 'examples'));
     const filled = Object.entries(tables).reduce(
       (text, [table, rows]) => putTable(text, table, rows),
       before,

@@ -1,4 +1,5 @@
 /** The scripts in the README and the guides, and one example, run unchanged and print the documented output. */
+import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { runExample } from './program.js';
 import { codeBlock, runScript } from './readme.js';
@@ -33,6 +34,14 @@ test.serial('the first test of docs/scripts.md passes', async (t) => {
 
 test.serial('the script of docs/simulation.md prints exactly what the page shows', async (t) => {
   t.is(await runScript(codeBlock('simulation')), codeBlock('simulation output'));
+});
+
+test.serial('the example of the mailbox prints exactly the table of the page on architecture', async (t) => {
+  const example = new URL('../../../examples/mailbox.js', import.meta.url);
+  const table = await runScript(readFileSync(example, 'utf8'));
+  t.is(`$ node examples/mailbox.js\n${table}`, codeBlock('mailbox'));
+  t.regex(table, /voteRequest.* granted\n.*voteRequest.* refused: votedForAnother\n.*election timer/u);
+  t.true(table.split('\n').every((line) => line.length <= 80));
 });
 
 test.serial('the counter counts every acknowledged increment exactly once', async (t) => {

@@ -12,6 +12,7 @@ const readme = [
   'docs/simulation.md',
   'docs/stress.md',
   'docs/reference/clusters.md',
+  'docs/internals/architecture.md',
 ]
   .map((page) => readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8'))
   .join('');

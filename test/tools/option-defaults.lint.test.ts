@@ -184,7 +184,7 @@ function withoutSeeds(resolved: object): unknown {
 }
 
 function ofCluster(cluster: ResolvedClusterOptions): object {
-  const { voters, learners, engine = 'threads', audit = false, quorumCheckMs = 0 } = cluster;
+  const { voters, learners, engine = 'threads', audit = false, trace = false, quorumCheckMs = 0 } = cluster;
   return {
     ...cluster,
     nodes: voters.length,
@@ -192,6 +192,7 @@ function ofCluster(cluster: ResolvedClusterOptions): object {
     design: designOf(cluster),
     engine,
     audit,
+    trace,
     quorumCheckMs,
   };
 }

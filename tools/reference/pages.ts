@@ -132,7 +132,7 @@ function placesSection(): Section {
     ];
   });
   const introduction = paragraphs([
-    'Clusters and cases always accept the default value. Only `Cluster.start` takes the cluster options `engine` and `audit`. Options without a row apply everywhere.',
+    'Clusters and cases always accept the default value. Only `Cluster.start` takes the cluster options `engine`, `audit` and `trace`. Options without a row apply everywhere.',
     table(['Option', 'Replica', 'With `hosts`', 'Simulated cluster', 'Simulated benchmark case'], rows),
   ]);
   return { page: 'options.md', title: 'Where cluster options apply', introduction, items: [] };

@@ -48,7 +48,7 @@ const table: typeof memberTable & typeof coreTable & typeof clusterTable = {
   ...clusterTable,
 };
 
-/** The cluster options that commands, benchmark cases and replicas share: all but `engine` and `audit`. */
+/** The cluster options that commands, benchmark cases and replicas share: all but `engine`, `audit` and `trace`. */
 export const clusterOptionTable: Readonly<Record<string, ClusterOptionSpec>> = table;
 
 /** The names of the cluster options that a replica refuses. */
@@ -84,6 +84,8 @@ export interface ResolvedClusterOptions
   readonly engine?: 'threads' | 'simulation';
   /** Present if the state machine is audited. */
   readonly audit?: true;
+  /** Present if the nodes emit an event for each turn. */
+  readonly trace?: true;
   /** Ids of the voters with which the cluster was started. */
   readonly voters: readonly NodeId[];
   /** Ids of the learners with which the cluster was started. */
@@ -110,7 +112,7 @@ export function resolveClusterOptions(
 ): ResolvedClusterOptions {
   checkProfile(options);
   const all = resolveOptions({ ...table, ...engineTable }, options);
-  const { nodes, learners: learning, engine, audit, ...given } = all;
+  const { nodes, learners: learning, engine, audit, trace, ...given } = all;
   if (engine === 'simulation') checkPlace('simulation', all);
   else if (audit)
     refuseOption('audit', audit, "to be left out unless `Cluster.start` gets `engine: 'simulation'`");
@@ -162,8 +164,10 @@ export function resolveClusterOptions(
       stateMachine,
       'to be a module that does not start its own nodes, because each node imports it (move the class to a file of its own that does not import the script)',
     );
+  const tracing: { trace?: true } = trace ? { trace } : {};
   return deepFreeze({
     ...given,
+    ...tracing,
     ...core,
     profile,
     placement,

@@ -1,4 +1,4 @@
-/** The options `engine` and `audit` of `Cluster.start`. Replicas and benchmark cases refuse them. */
+/** The options `engine`, `audit` and `trace` of `Cluster.start`. Replicas and benchmark cases refuse them. */
 
 export const engineTable = {
   /**
@@ -22,4 +22,11 @@ export const engineTable = {
    * @default false
    */
   audit: { type: 'switch', default: false, about: 'check the state machine of a simulated cluster' },
+  /**
+   * Makes each node emit an event `turn` for each turn of its mailbox loop, with the input, the times, and what the turn
+   * has changed, sent and stored. The events hold none of your values. A simulated run is the same with and without them.
+   *
+   * @default false
+   */
+  trace: { type: 'switch', default: false, about: "emit an event for each turn of a node's mailbox loop" },
 } as const;

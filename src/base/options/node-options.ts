@@ -16,11 +16,17 @@ type Passed = Pick<ResolvedClusterOptions, (typeof passed)[number]>;
 export interface NodeOptions extends Passed {
   readonly options: CoreOptions;
   readonly scalesSnapshots?: boolean;
+  readonly trace?: boolean;
 }
 
 export function nodeOptions(cluster: ResolvedClusterOptions): NodeOptions {
   const scalesSnapshots = cluster.isSnapshotAfterGiven !== true;
-  return { options: coreOptions(cluster), ...passedOf(cluster), scalesSnapshots };
+  return {
+    options: coreOptions(cluster),
+    ...passedOf(cluster),
+    scalesSnapshots,
+    trace: cluster.trace === true,
+  };
 }
 
 function passedOf(options: Passed): Passed {
@@ -34,12 +40,13 @@ function passedOf(options: Passed): Passed {
  * @throws {ElectorateError} `invalidOption`
  */
 export function resolveNodeOptions(given: NodeOptions): NodeOptions {
-  const { options, snapshotAfter, scalesSnapshots } = given;
+  const { options, snapshotAfter, scalesSnapshots, trace } = given;
   const isAdaptive = options.adaptiveTimeout !== null;
   const voters = Object.keys(options.priorities);
   const cluster = {
     ...checkNames('options', options, Object.keys(coreTable)),
     ...passedOf(given),
+    trace,
     snapshotAfter: scalesSnapshots === true ? undefined : snapshotAfter,
     electionTimeoutMs: isAdaptive ? 'adaptive' : options.electionTimeoutMs,
     nodes: voters.length === 0 ? 1 : voters,

@@ -41,6 +41,8 @@ export function resolveCell(
   const pauseFiles = contention === null ? [] : reader.filesOf(contention);
   const placed = placedFor(contention === null || isSimulated ? [] : [contention], given.cluster);
   const cluster = resolveClusterOptions(withNodesOfRegions(placed, given.regions));
+  if (cluster.trace)
+    refuseOption('trace', true, 'to be omitted in a benchmark, because only `Cluster.start` takes it');
   const writes = given.writes
     ? {
         clients: given.clients ?? caseDefaults.writes.clients,

@@ -1,9 +1,10 @@
 /** Turns the events of a finished period into a short log. No side effects. */
+import type { EventOf } from '../../cluster/wait-for.js';
 import type { WatchedElection } from '../../lab/analysis/election-history.js';
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import type { Leader } from '../../runtime/supervision/leader-view.js';
-import { inMs, listed, refusalClause } from '../../base/text/format.js';
+import { counted, inMs, listed, refusalClause } from '../../base/text/format.js';
 import { describeLatency, eventDescriber, hasText } from './event-text.js';
 import { failureOf } from './heading.js';
 import { describeLinks, isLinkChange, knownCutFilter } from './link-text.js';
@@ -28,6 +29,9 @@ export class RecordedLog {
   readonly #opening: { readonly atMs: number; text: string };
   readonly #events: ClusterEvent[] = [];
   #ended: LogLine[] = [];
+  /** Turns have their own limit, so that they never displace a fault or an election. */
+  readonly #turns: EventOf<'turn'>[] = [];
+  #droppedTurns = 0;
 
   constructor(leader: Leader | null, startMs: number) {
     const text = leader === null ? 'there is no leader' : `${leader.id} is the leader of term ${leader.term}`;
@@ -35,12 +39,31 @@ export class RecordedLog {
   }
 
   see(event: ClusterEvent): void {
+    if (event.type === 'turn') return this.#seeTurn(event);
     this.failure ??= failureOf(event);
     if (!isLogged(event) || this.#events.push(event) <= maxLogged) return;
     this.#events.splice(0, maxLogged / 2);
     this.#ended = this.#ended.filter(({ atMs }) => atMs >= (this.#events[0]?.atMs ?? 0));
     this.#opening.text = 'earlier lines were dropped to bound memory';
     this.hasDropped = true;
+  }
+
+  #seeTurn(turn: EventOf<'turn'>): void {
+    if (this.#turns.push(turn) <= maxLogged) return;
+    for (const { omitted } of this.#turns.splice(0, maxLogged / 2)) this.#droppedTurns += 1 + omitted;
+    this.hasDropped = true;
+  }
+
+  /** Returns one line for each turn, at its beginning, so that it precedes the lines of its events. */
+  #turnLines(): LogLine[] {
+    const describe = eventDescriber();
+    const lines = this.#turns.map((turn) => ({ atMs: turn.beganMs, text: describe(turn) ?? '' }));
+    if (this.#droppedTurns === 0) return lines;
+    const atMs = lines.reduce((firstMs, line) => Math.min(firstMs, line.atMs), Infinity);
+    return [
+      { atMs, text: `${counted(this.#droppedTurns, 'earlier turn')} were dropped to bound memory` },
+      ...lines,
+    ];
   }
 
   /** Adds a line for a call that has ended partitions or isolations. */
@@ -50,10 +73,12 @@ export class RecordedLog {
 
   /** Returns the lines in time order. One from before the start says how old it was then. */
   lines(elections: readonly WatchedElection[]): LogLine[] {
-    const lines = [...condensedLog(this.#events, elections), ...this.#ended].map((line) => {
-      const ageMs = this.#opening.atMs - line.atMs;
-      return ageMs < 1 ? line : { ...line, text: `${line.text} (${inMs(ageMs)} earlier)` };
-    });
+    const lines = [...this.#turnLines(), ...condensedLog(this.#events, elections), ...this.#ended].map(
+      (line) => {
+        const ageMs = this.#opening.atMs - line.atMs;
+        return ageMs < 1 ? line : { ...line, text: `${line.text} (${inMs(ageMs)} earlier)` };
+      },
+    );
     return [this.#opening, ...lines.toSorted((a, b) => a.atMs - b.atMs)];
   }
 }

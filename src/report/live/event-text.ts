@@ -8,6 +8,7 @@ import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import { inMs, listed } from '../../base/text/format.js';
 import { briefText } from '../../base/text/plain-text.js';
 import { describeDelay } from './link-text.js';
+import { describeTurn } from './turn-text.js';
 import type { EventOf } from '../../cluster/wait-for.js';
 import { describeUnfitness } from '../../base/text/unfitness.js';
 
@@ -158,4 +159,5 @@ const formatters: { readonly [K in ClusterEvent['type']]?: (event: EventOf<K>) =
   configurationInForce: ({ configuration }) => describeConfiguration(configuration),
   snapshotInstalled: describeEvent,
   snapshotReplaced: describeEvent,
+  turn: describeTurn,
 };

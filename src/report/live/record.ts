@@ -23,7 +23,8 @@ export interface Recording extends AsyncDisposable {
   elections(): Promise<RecordedElection[]>;
   /**
    * Returns the faults and elections as text of at most 80 columns, with the seconds since the recording began. It
-   * names the design, the engine and the seed, and begins with the first failure, if any.
+   * names the design, the engine and the seed, and begins with the first failure, if any. With the cluster's option
+   * `trace`, it also shows each turn.
    */
   log(): Promise<string>;
   /**
@@ -78,7 +79,11 @@ export function record<M>(cluster: Cluster<M>): Recording {
   const scene = followScene(client, startMs, (event) => isRecording && timeline.add(event));
   for (const event of [...recallPast(client, history), ...recallUnfit(client)])
     for (const part of [scene, log]) part.see(event);
-  const unsubscribe = nodes.observe((event) => [history, scene, log].forEach((part) => part.see(event)));
+  const unsubscribe = nodes.observe((event) => {
+    // The elections and the page's picture are the same with and without a trace.
+    if (event.type === 'turn') log.see(event);
+    else for (const part of [history, scene, log]) part.see(event);
+  });
   client.onFaultsEnded.add(log.addEnded);
 
   /** Waits for events that are on their way: the winner's arrive before those of its voters. */

@@ -50,6 +50,7 @@ import { lastTurnOf, statusAt, type LastTurn } from './status.js';
 import { Throttle } from './throttle.js';
 import { Timers } from './timers.js';
 import { Transport } from './transport/transport.js';
+import { TurnTrace } from './turn-trace.js';
 
 /**
  * Runs a node on this thread. Resolves after the supervisor has closed the Raft port and all resources are
@@ -115,6 +116,8 @@ class Actor {
   readonly #comparison: OutcomeComparison | null;
   readonly #divergence: DivergenceHalt;
   readonly #injector: LoadInjector;
+  /** Null without the option `trace`. */
+  readonly #trace: TurnTrace | null;
   #lastTurn: LastTurn;
   readonly #gaps = new HeartbeatGaps();
   /** The configuration that was last checked for reporting to the supervisor, or null before the first turn. */
@@ -134,6 +137,7 @@ class Actor {
     this.#resources = resources;
     this.#setRoster(init.roster);
     this.#state = createState({ ...init, ...resources.store.initial });
+    this.#trace = init.trace === true ? new TurnTrace(this.#state, resources.reporter) : null;
     this.#mailbox = new Mailbox(init.mailbox, this.#peers, rules);
     this.#injector = this.#createInjector(init, runtime, resources);
     this.#stallReporter = new StallReporter(loop, runtime.monitorGc(), this.#injector, (event, atMs) =>
@@ -278,6 +282,7 @@ class Actor {
       clock: this.#clock,
       timers: this.#timers,
       eventLoop: loop,
+      trace: this.#trace,
       drain: () => this.#drain(),
       hangGate: new Int32Array(init.hangGate),
       yieldToScript: loop.at === undefined ? null : () => resources.reporter.yieldToScript(),
@@ -296,6 +301,7 @@ class Actor {
         commitIndex: this.#lastTurn.commitIndex,
       }),
       forgetFailures: () => this.#forgetFailures(),
+      acknowledgeTurns: () => this.#trace?.acknowledge(),
       query: (...query) => this.#applier.query(...query),
       enqueue: (request) => {
         const refusal = this.#refusalOf(request);
@@ -333,6 +339,7 @@ class Actor {
       // An injected disk stall would hold up that write.
       this.#injector.close();
       await lastWrite;
+      this.#trace?.flush();
       this.#applier.close();
       this.#control.close();
       // A real thread finishes its call first. Nobody must hear from the node meanwhile, or wait for it. The store

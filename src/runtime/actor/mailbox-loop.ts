@@ -24,6 +24,7 @@ import type { Interpreter } from './interpreter.js';
 import type { Expiry, Mail } from './mail.js';
 import type { Mailbox } from './mailbox.js';
 import { isPrecise, type Timers } from './timers.js';
+import type { TurnTrace } from './turn-trace.js';
 import { isTimerRepeating } from '../../raft/extensions/failure-detection.js';
 
 interface MailboxLoopDeps {
@@ -36,6 +37,8 @@ interface MailboxLoopDeps {
   readonly clock: NodeClock;
   readonly timers: Pick<Timers, 'pauseDuring'>;
   readonly eventLoop: EventLoop;
+  /** Null without the option `trace`. */
+  readonly trace: TurnTrace | null;
   /** Moves the messages that wait in the node's ports to the mailbox. */
   drain(): void;
   /** Holds 1 for as long as a `hang` fault lasts. */
@@ -122,13 +125,14 @@ export class MailboxLoop {
 
   /** Runs one turn. Returns a promise if the turn writes to the store, and null if it has already completed. */
   #turn(mail: Mail): Promise<unknown> | null {
-    const { mailbox, state, interpreter, applier, gaps, clock } = this.#deps;
+    const { mailbox, state, interpreter, applier, gaps, clock, trace, eventLoop } = this.#deps;
     const time = clock.read();
     this.#maxAgeMs = Math.max(this.#maxAgeMs, time.nowMs - mail.arrived.nowMs);
     const cause = this.nextCause(mail, time.nowMs);
     const input = mailbox.inputOf(mail, cause.id, state);
     applier.reportLag(state, time);
     const effects = this.#deps.step(state, input, time);
+    trace?.begin(mail, cause, effects);
     gaps.observe(state);
     // A repeating timer that has found its leader alive is no timeout.
     const fired = mail.type === 'timer' && !isTimerRepeating(state) ? timerFired(mail.expiry) : null;
@@ -140,14 +144,16 @@ export class MailboxLoop {
       return written.then((failure) => this.#finishWrite(effects, failure));
     }
     this.#deps.onTurnEnd();
+    trace?.end(eventLoop.nowMs(), null);
     applier.advance(state, time);
     return null;
   }
 
   #finishWrite(effects: readonly Effect[], failure: Failure | null): Promise<unknown> | null {
-    const { state, interpreter, applier, clock, onStoreFailed } = this.#deps;
+    const { state, interpreter, applier, clock, trace, onStoreFailed } = this.#deps;
     recordWriteLatency(state, state.id, interpreter.lastWriteMs);
     const now = clock.read();
+    trace?.end(now.nowMs, failure === null ? 'durable' : 'failed');
     this.#deps.onTurnEnd();
     if (failure === null) applier.advance(state, now);
     if (!state.participating && effects.some(isLoss))
@@ -172,14 +178,17 @@ export class MailboxLoop {
   #takeWhileWriting(mail: Mail): boolean {
     const writingMs = this.#deps.interpreter.writingEntriesMs;
     if (writingMs === null || this.#isStopping) return false;
-    const { mailbox, state, interpreter, gaps, clock } = this.#deps;
+    const { mailbox, state, interpreter, gaps, clock, trace, eventLoop } = this.#deps;
     const time = clock.read();
     const input = mailbox.inputOf(mail, this.#lastInputId + 1, state);
     const effects = stepWhileWriting(state, input, time, writingMs);
     if (effects === null) return false;
+    const cause = this.nextCause(mail, time.nowMs);
+    trace?.begin(mail, cause, effects);
     gaps.observe(state);
     // These effects include no write, so `execute` completes synchronously.
-    void interpreter.execute(effects, this.nextCause(mail, time.nowMs), time.nowMs);
+    void interpreter.execute(effects, cause, time.nowMs);
+    trace?.end(eventLoop.nowMs(), null);
     return true;
   }
 

@@ -4,9 +4,11 @@ import type { CoreEvent } from '../../raft/events.js';
 import type { TimerName } from '../../raft/inputs.js';
 import type { Difference } from '../machine/outcomes.js';
 import type { Cause } from './cause.js';
+import type { TurnEvent } from './turn-event.js';
 
 /** Events about a node's thread, store, mailbox and state machine, as opposed to Raft protocol events. */
 export type ActorEvent =
+  | TurnEvent
   /** A write to the node's store has been flushed. */
   | {
       readonly type: 'written';
@@ -138,7 +140,7 @@ export type ActorEvent =
 
 /** The fields that every node event has. */
 export interface EventStamp {
-  /** The sequence number among this incarnation's events, starting at 1. */
+  /** The sequence number among this incarnation's events, starting at 1. It is 0 for `turn`, which has its own `number`. */
   readonly id: number;
   /** The input that caused the event. */
   readonly cause: Cause;

@@ -59,6 +59,8 @@ export interface NodeInit {
   readonly scalesSnapshots?: boolean;
   readonly stateMachineTimeoutMs: number;
   readonly mailbox: MailboxBounds;
+  /** Whether the node emits an event for each turn. */
+  readonly trace?: boolean;
   /** The path of the vote log, or null if it is disabled. */
   readonly voteLog: string | null;
   /** After a `hang` message, the thread blocks while the first Int32 in this buffer is 1. */

@@ -30,6 +30,7 @@ const deferrable: ReadonlySet<string> = new Set<NodeEvent['type']>([
   'voteRefused',
   'termAdopted',
   'written',
+  'turn',
 ]);
 
 /** Events that a listener gets without delay, but that would otherwise wake two threads during a failover or a stall. */
@@ -71,14 +72,16 @@ export class Reporter {
   }
 
   add(event: CoreEvent | ActorEvent, cause: Cause, atMs: number): void {
-    this.#lastId += 1;
+    // A trace must not change the run, so a turn takes no id and does not make the node wait for the script.
+    const isTurn = event.type === 'turn';
+    if (!isTurn) this.#lastId += 1;
     const isVirtual = this.#loop.at !== undefined;
-    if (isVirtual) this.#unseenMs = this.#loop.nowMs();
+    if (isVirtual && !isTurn) this.#unseenMs = this.#loop.nowMs();
     const isCandidacy = event.type === 'roundOpened' && event.phase === 'vote';
     const isUrgent = !deferrable.has(event.type) || (isCandidacy && this.#isReplica);
     if (!this.hasListeners && (!isUrgent || onlyForListeners.has(event.type))) return;
     this.#waiting.push({
-      id: this.#lastId,
+      id: isTurn ? 0 : this.#lastId,
       cause,
       node: this.#node,
       incarnation: this.#incarnation,

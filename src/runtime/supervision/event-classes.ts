@@ -217,6 +217,7 @@ export const eventClasses: {
   transferBegun: 'routine',
   transferFailed: 'routine',
   transferPlanned: 'routine',
+  turn: 'routine',
   unfitWait: 'routine',
   voteGranted: 'routine',
   voteRefused: 'routine',
