@@ -188,7 +188,8 @@ test.serial('any request body gets a result or a clear error, and the server kee
       await using served = await servePage(cluster, told, html);
       for (const sent of requests) {
         const { code, body } = await ask(`${served.address}call`, {}, sent);
-        const isClear = /JSON|^Expected|^Unknown|^Another membership change|seed 1|\bn\d\b/u.test(body);
+        const isClear =
+          /JSON|^Expected|^There is no option|^Unknown|^Another membership change|seed 1|\bn\d\b/u.test(body);
         t.true(code === 204 || (code === 400 && isClear), `${code} ${body}`);
       }
       told.emit({ text: 'still here' });
