@@ -130,7 +130,8 @@ test.serial('on threads a link keeps its delay while it loses entries to make th
     {
       onCluster: (cluster) =>
         cluster.subscribe((event) => {
-          if (event.type === 'linkSet' && event.policy.entriesLost) delays.push(event.policy.delay);
+          if (event.type === 'linkSet' && event.policy.added?.some(({ entriesLost }) => entriesLost))
+            delays.push(event.policy.delay);
         }),
     },
   );
