@@ -91,8 +91,9 @@ export function onAbort(signal: AbortSignal | undefined, end: () => void): () =>
  */
 export function timeLimit(ms: number, loop: EventLoop = callerEventLoop): AbortSignal {
   const limit = new AbortController();
-  loop.after(Math.min(Math.ceil(ms), maxDurationMs), () =>
-    limit.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')),
-  );
+  const abort = (): void =>
+    limit.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
+  // After a stall, Node.js runs an expired timer before the messages that arrived in time. A virtual clock has no stalls.
+  loop.after(Math.min(Math.ceil(ms), maxDurationMs), loop.at === undefined ? () => loop.soon(abort) : abort);
   return limit.signal;
 }

@@ -20,7 +20,7 @@ import { clusterSignatures } from './signatures.js';
 import { startClient, type StartOptions } from './start.js';
 import { transfer } from './transfer.js';
 import { waitFor, type EventOf, type WaitForOptions } from './wait-for.js';
-import { settle, sleep, withDefaultTimeout } from './waits.js';
+import { settle, sleep, withDefaultTimeout, waitForLeader } from './waits.js';
 
 /** Options of {@link Cluster.propose}. */
 export interface ProposeOptions extends CallOptions {
@@ -197,12 +197,12 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
   }
 
   /**
-   * Resolves with the leader of the highest known term, once that leader is running and has committed an
-   * entry of its own term. Without `timeoutMs`, only a simulation has a time limit. The error of a timeout
+   * Resolves with the leader of the highest known term, once that leader is running, has committed an
+   * entry of its own term, and can still reach a quorum. Without `timeoutMs`, only a simulation has a time limit. The error of a timeout
    * says what each node was doing.
    *
-   * An isolated leader still counts until it steps down or another node is elected. After `isolate` or
-   * `partition`, pass `afterTerm` to wait for its successor.
+   * A leader does not count while cut links, total loss, or nodes that are down or hung leave it without a quorum. The
+   * call makes no node send a message, so it does not disturb a staged election.
    *
    * @throws {ElectorateError} `storeFailed` if so many stores have failed that no leader can be elected.
    * @example
@@ -226,7 +226,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
     const { afterTerm = 0 } = options;
     const what = `No leader${afterTerm === 0 ? '' : ` of a term after ${afterTerm}`} was found in time.`;
     return await this.#client.diagnosed(what, options, (limit) =>
-      this.#client.nodes.wait({ ...limit, afterTerm }),
+      waitForLeader(this.#client, afterTerm, limit),
     );
   }
 

@@ -197,7 +197,7 @@ export class Membership {
   async #adopt(members: Members): Promise<void> {
     const kept = idsOf(members).filter((id) => this.#nodeIds.includes(id));
     const removed = this.#nodeIds.filter((id) => !kept.includes(id));
-    this.#nodes.failures.setMembers({ ...members, oldVoters: null });
+    this.#nodes.setMembers({ ...members, oldVoters: null });
     try {
       if (removed.length > 0) await this.#call((supervisor) => supervisor.removeNodes(removed));
     } finally {

@@ -1,5 +1,6 @@
-/** The waits of a script for a time and for a settled cluster. */
+/** The waits of a script for a time, for a leader and for a settled cluster. */
 import { ElectorateError } from '../base/errors.js';
+import { isQuorum } from '../raft/ballot.js';
 import type { NodeId } from '../raft/brands.js';
 import { otherMembers } from '../raft/configuration.js';
 import { settlingOf } from '../raft/settled.js';
@@ -24,6 +25,24 @@ export async function sleep({ nodes }: ClusterClient, ms: number, limit: CallOpt
   } finally {
     cancel?.();
   }
+}
+
+/**
+ * Resolves with a ready leader of a term after `afterTerm` that no fault separates from a quorum. It decides from the
+ * faults in force and contacts no node, because a heartbeat would disturb a staged election.
+ */
+export async function waitForLeader(
+  { nodes, conditions, members }: ClusterClient,
+  afterTerm: number,
+  limit: CallOptions,
+): Promise<Leader> {
+  return await nodes.findLeader(() => {
+    const leader = nodes.view.current(afterTerm);
+    if (leader === null) return null;
+    const connected = members.nodeIds.filter((id) => id === leader.id || conditions.connects(leader.id, id));
+    const isWhole = connected.length === members.nodeIds.length;
+    return isWhole || isQuorum(nodes.failures.members, connected) ? leader : null;
+  }, limit);
 }
 
 /**

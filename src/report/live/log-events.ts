@@ -1,5 +1,5 @@
 /** Logs the notable events of a running cluster as they happen. */
-import type { Cluster } from '../../cluster/cluster.js';
+import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import type { WatchedElection } from '../../lab/analysis/election-history.js';
 import type { Leader } from '../../runtime/supervision/leader-view.js';
 import { describeLatency, eventDescriber, timeColumn } from './event-text.js';
@@ -41,7 +41,9 @@ export function logEvents(
     if (!isOver && term > newestTerm) emitLine(clock.nowMs(), `${id} is elected in term ${term}`);
   };
   // The first election may have finished before this function subscribed.
-  void cluster.waitForLeader().then(logLeader, () => {});
+  void clientOf(cluster)
+    .nodes.wait()
+    .then(logLeader, () => {});
   const stops = [
     cluster.subscribe((event) => {
       if (event.type === 'elected') newestTerm = Math.max(newestTerm, event.term);

@@ -20,11 +20,13 @@ const settleMs = 50;
 export function watchElections(cluster: Cluster, onElection: (watched: WatchedElection) => void): () => void {
   const clock = clockOf(cluster);
   const history = new ElectionHistory(cluster, clock.nowMs());
-  void cluster.waitForLeader().then(
-    (leader) => history.assumeLeader(leader),
-    // The cluster has stopped, so there will be no more elections.
-    () => {},
-  );
+  void clientOf(cluster)
+    .nodes.wait()
+    .then(
+      (leader) => history.assumeLeader(leader),
+      // The cluster has stopped, so there will be no more elections.
+      () => {},
+    );
   const timers = new Set<Cancel>();
   const reportSoon = (term: Term): void => {
     const cancel = clock.after(settleMs, () => {

@@ -53,6 +53,13 @@ export class Conditions {
     return this.isRunning(id) && !this.blocks(leader, id, 'requests') && !this.blocks(id, leader, 'replies');
   }
 
+  /** Whether a node runs, and at least one of heartbeats and entries passes from this leader to it, with its reply. */
+  connects(leader: NodeId, id: NodeId): boolean {
+    const passes = (request: MessageKind, reply: MessageKind): boolean =>
+      !this.#drops(leader, id, [request]) && !this.#drops(id, leader, [reply]);
+    return this.isRunning(id) && (passes('heartbeat', 'heartbeatReply') || passes('entries', 'entriesReply'));
+  }
+
   /** Whether an injected stall blocks the node's writes now. */
   #isStalled(id: NodeId): boolean {
     const stall = this.faults.eventOf(id, 'stallDisk');

@@ -15,7 +15,8 @@ type Queues = Map<number, Set<Deadline>>;
 
 const queuesByLoop = new WeakMap<EventLoop, Queues>();
 
-/** Calls `run` after at least `delayMs`, without keeping the process alive. Returns a function that cancels it. */
+/** Calls `run` after at least `delayMs`, without keeping the process alive. The events and replies that have
+ * arrived by then come first. Returns a function that cancels it. */
 export function setDeadline(loop: EventLoop, delayMs: number, run: () => void): () => void {
   // Only a virtual clock has timers for fractions of a millisecond.
   const waitMs = loop.at === undefined ? Math.ceil(delayMs) : delayMs;
@@ -29,12 +30,17 @@ export function setDeadline(loop: EventLoop, delayMs: number, run: () => void): 
 
 function openQueue(loop: EventLoop, queues: Queues, delayMs: number): Set<Deadline> {
   const queue = new Set<Deadline>();
-  const wakeAfter = (ms: number): void =>
-    void (loop.at?.(loop.nowMs() + ms, expire) ?? loop.after(Math.min(ms, maxDurationMs), expire));
-  const expire = (): void => {
-    const nowMs = loop.nowMs();
+  const wakeAfter = (ms: number): void => {
+    if (loop.at !== undefined) return void loop.at(loop.nowMs() + ms, () => expire(loop.nowMs()));
+    loop.after(Math.min(ms, maxDurationMs), () => {
+      // After a stall, Node.js runs an expired timer before the messages that arrived in time.
+      const firedMs = loop.nowMs();
+      loop.soon(() => expire(firedMs));
+    });
+  };
+  const expire = (untilMs: number): void => {
     for (const deadline of queue) {
-      if (deadline.atMs > nowMs) return wakeAfter(deadline.atMs - nowMs);
+      if (deadline.atMs > untilMs) return wakeAfter(Math.max(0, deadline.atMs - loop.nowMs()));
       queue.delete(deadline);
       deadline.run();
     }

@@ -84,6 +84,14 @@ export class Failures {
     if (failure !== null) void this.#weighNewFailure();
   }
 
+  /** The latest membership that a node has reported, or else the one with which the nodes have started. */
+  get members(): Configuration {
+    const { started, learners } = this.#deps;
+    return (
+      this.#members ?? { voters: started().filter((id) => !learners.includes(id)), oldVoters: null, learners }
+    );
+  }
+
   /** Records a new membership. It can end an outage, because a change that was under way may remove failed voters. */
   setMembers(members: Configuration): void {
     this.#members = members;
@@ -117,10 +125,8 @@ export class Failures {
   }
 
   #weighFailures(): void {
-    const { started, learners, onWeighed } = this.#deps;
-    const voters = started().filter((id) => !learners.includes(id));
-    this.outage = this.#outageOf(this.#members ?? { voters, oldVoters: null, learners });
-    onWeighed(this.outage);
+    this.outage = this.#outageOf(this.members);
+    this.#deps.onWeighed(this.outage);
   }
 
   /** Returns null as long as the nodes without a failure can elect a leader. */

@@ -4,6 +4,7 @@ import { callerPlatform, type Platform } from '../../base/platform.js';
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import { refuseOption } from '../../base/options/option-table.js';
 import type { NodeId } from '../../raft/brands.js';
+import type { Configuration } from '../../raft/configuration.js';
 import type { NodeEvent } from '../actor/node-events.js';
 import type { NodeStatus } from '../actor/node-status.js';
 import type { ClusterEvent, SupervisorEvent } from '../supervision/events.js';
@@ -167,6 +168,12 @@ export class Nodes {
       for (const [id, remote] of this.#remotes) if (id !== leader.id) remote.depose();
     }
     for (const check of this.#waiting.values()) check();
+  }
+
+  /** Records a committed membership that no event has reported, as after a start from a data folder. */
+  setMembers(members: Configuration): void {
+    this.failures.setMembers(members);
+    for (const recheck of this.#waiting.values()) recheck();
   }
 
   /**

@@ -1,0 +1,83 @@
+/** Which leaders `waitForLeader` accepts, in virtual time. */
+import test from 'ava';
+import { Cluster } from '../../../src/index.js';
+
+type Inject = (cluster: Cluster, leader: string, followers: string[]) => Promise<unknown>;
+
+const options = { engine: 'simulation', seed: 1, nodes: 3 } as const;
+const each = (ids: string[], inject: (id: string) => Promise<unknown>) => Promise.all(ids.map(inject));
+
+async function faulty(cluster: Cluster, inject: Inject) {
+  const leader = await cluster.settle();
+  const voters = cluster.nodeIds.filter((id) => id.startsWith('n') && id !== leader.id);
+  await inject(cluster, leader.id, voters);
+  return leader;
+}
+
+const withoutQuorum: Record<string, Inject> = {
+  'every link is cut': (cluster) => cluster.partition(cluster.nodeIds.map((id) => [id])),
+  'every message is lost': (cluster) => cluster.setLink('*', '*', { loss: 1 }),
+  'its followers have crashed': (cluster, _, followers) => each(followers, (id) => cluster.crash(id)),
+  'its followers hang': (cluster, _, followers) => each(followers, (id) => cluster.hang(id)),
+  'its followers cannot send': (cluster, _, followers) => each(followers, (id) => cluster.isolate(id, 'out')),
+  'only learners are left': async (cluster, _, followers) => {
+    for (const id of ['l1', 'l2', 'l3']) await cluster.addNode(id, { learner: true });
+    await each(followers, (id) => cluster.crash(id));
+  },
+};
+
+for (const design of ['standard', 'vanilla'] as const)
+  for (const [what, inject] of Object.entries(withoutQuorum))
+    test.serial(`${design}: waitForLeader finds no leader if ${what}`, async (t) => {
+      await using cluster = await Cluster.start({ ...options, design });
+      await faulty(cluster, inject);
+      await t.throwsAsync(cluster.waitForLeader({ timeoutMs: 2000 }), { code: 'timedOut' });
+    });
+
+const withQuorum: Record<string, Inject> = {
+  'one follower has crashed': (cluster, _, [follower = '']) => cluster.crash(follower),
+  'its entries are lost': (cluster, id) => cluster.setLink(id, '*', { messages: 'entries', loss: 1 }),
+  'its heartbeats are lost': (cluster, id) => cluster.setLink(id, '*', { messages: 'heartbeat', loss: 1 }),
+  'three learners have crashed': async (cluster) => {
+    for (const id of ['l1', 'l2', 'l3']) await cluster.addNode(id, { learner: true });
+    await each(['l1', 'l2', 'l3'], (id) => cluster.crash(id));
+  },
+};
+
+for (const [what, inject] of Object.entries(withQuorum))
+  test.serial(`waitForLeader returns the leader at once if ${what}`, async (t) => {
+    await using cluster = await Cluster.start(options);
+    const leader = await faulty(cluster, inject);
+    const beforeMs = cluster.now();
+    t.deepEqual([await cluster.waitForLeader(), cluster.now()], [leader, beforeMs]);
+  });
+
+test.serial('waitForLeader skips an isolated leader, and returns its successor', async (t) => {
+  await using cluster = await Cluster.start(options);
+  const old = await faulty(cluster, (_, id) => cluster.isolate(id));
+  t.true((await cluster.waitForLeader()).term > old.term);
+});
+
+test.serial('a pending waitForLeader returns the old leader as soon as its links heal', async (t) => {
+  await using cluster = await Cluster.start(options);
+  const old = await faulty(cluster, (_, id) => cluster.isolate(id));
+  const found = cluster.waitForLeader();
+  await cluster.heal();
+  t.deepEqual(await found, old);
+});
+
+test.serial('waitForLeader leaves a seeded run as it is', async (t) => {
+  const runs = [];
+  for (const waits of [false, true]) {
+    await using cluster = await Cluster.start(options);
+    await faulty(cluster, (_, __, [follower = '']) => cluster.crash(follower));
+    const events: string[] = [];
+    cluster.subscribe(({ atMs, node, type }) => events.push(`${atMs} ${node} ${type}`));
+    if (waits) await cluster.waitForLeader();
+    await cluster.propose(1);
+    await cluster.sleep(100);
+    runs.push([...events]);
+  }
+  t.not(runs[0]?.length, 0);
+  t.deepEqual(runs[1], runs[0]);
+});
