@@ -36,7 +36,7 @@ async function toldOf(
   await new Promise<void>((resolve) => {
     const members = {
       nodeIds: ['n1', 'n2', 'n3'],
-      ...(first === undefined ? {} : { waitForLeader: () => Promise.resolve(first) }),
+      firstLeader: first,
       subscribe: (listener: (event: object) => void) => {
         setImmediate(() => events.forEach((each) => listener(each)));
         return () => {};
