@@ -26,6 +26,8 @@ export async function checkEnding(
   await using trace = await createTrace();
   await using cluster = await Cluster.start<Traced>({
     ...patient,
+    // The failover must end within the time that a running call gets, which is less than this election timeout.
+    rules: { exitNotice: true },
     ...options,
     stateMachine: trace.stateMachine,
   });
