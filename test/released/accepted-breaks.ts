@@ -76,4 +76,8 @@ export const acceptedBreaks: readonly AcceptedBreak[] = [
     changelog: 'refuses an argument that it cannot use',
     behavior: [/(?:heal\(unknown\)|isolate\(unknown direction\)|propose\(unknown option\))/u],
   },
+  {
+    changelog: 'separated from its quorum',
+    behavior: [/^waitForLeader when no quorum: "resolves" is now "timedOut"$/u],
+  },
 ];
