@@ -147,7 +147,8 @@ test.serial('a run of a week reports its progress, and keeps its count after an 
         durationMs: 604_800_000,
       },
     ],
-    { signal: stop.signal, onProgress: ({ share }) => share > 1e-5 && stop.abort() },
+    // The one election is half of the progress.
+    { signal: stop.signal, onProgress: ({ share }) => share > 0.5 + 1e-5 && stop.abort() },
   );
   const { durationMs = 0, falseElections = 0 } = cells[0]?.stability ?? {};
   t.false(complete);
