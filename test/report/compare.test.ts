@@ -39,12 +39,12 @@ test('differences in conditions, machine, version and disturbance are listed', (
       benchOf({ cluster: { nodes: 3 }, linkDelay: { type: 'fixed', ms: 5 } }),
       benchOf(
         { fault: 'cut-in', cluster: { rules: { preVote: false } } },
-        { version: '2.0.0', complete: false, machine: { ...machine, cores: 64, busy: 0.5 } },
+        { version: '2.1.0', complete: false, machine: { ...machine, cores: 64, busy: 0.5 } },
         30,
       ),
     ),
     [
-      ['electorate version', '1.4.0', '2.0.0'],
+      ['electorate version', '2.0.0', '2.1.0'],
       ['ended early', 'no', 'yes'],
       ['cores', '2', '64'],
       ['CPU used by other programs', '0 %', '50 %'],

@@ -18,6 +18,7 @@ import {
 } from '../../raft/effects.js';
 import { invariant, unreachable } from '../../raft/invariant.js';
 import { baseAt, entryAt, type Snapshot } from '../../raft/log.js';
+import { hasFullQuorumCheck } from '../../raft/options.js';
 import type { SnapshotPart } from '../../raft/messages.js';
 import { mayTakeSnapshot } from '../../raft/replication/snapshots.js';
 import { step, stepWhileWriting } from '../../raft/step.js';
@@ -46,6 +47,12 @@ const partBytes = 40;
 
 /** For a peer that is catching up, a leader retains at most this many snapshot intervals of entries. */
 const maxKept = 4;
+
+/**
+ * The quorum check counts from the sending of a heartbeat, so by default it is due together with the fifth one after
+ * that. A real timer fires late, which makes each heartbeat leave after its beat and so puts the check second.
+ */
+const quorumCheckLateNs = 2;
 
 export class Driver {
   readonly #world: WorldContext;
@@ -400,7 +407,8 @@ export class Driver {
    */
   #arm(node: SimulatedNode, timer: SetTimerEffect): void {
     const slot = node.timers[timer.timer];
-    const atNs = Math.max(dueNs(node, timer), this.#timeline.nowNs + 1);
+    const isLate = timer.timer === 'quorumCheck' && hasFullQuorumCheck(node.state.options);
+    const atNs = Math.max(dueNs(node, timer) + (isLate ? quorumCheckLateNs : 0), this.#timeline.nowNs + 1);
     if (atNs === Infinity || (slot.queuedNs >= 0 && slot.queuedNs <= atNs)) return;
     slot.queuedNs = atNs;
     this.#timeline.schedule(atNs, 'timer', node, null, null, 0, timer.timer);

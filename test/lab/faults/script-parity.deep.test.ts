@@ -7,12 +7,6 @@ import { createRandom, drawBetween } from '../../../src/raft/random.js';
 
 const elections = 200;
 
-/**
- * With the default heartbeat interval, the quorum check that ends a `cut-in` is due together with a heartbeat. The core
- * simulator then steps down first and a cluster sends first, which costs one interval more. This one avoids the tie.
- */
-const untiedHeartbeatMs = 28;
-
 /** Injects a fault, and returns when it began and how to undo it. */
 type Script = (
   cluster: Cluster,
@@ -77,7 +71,7 @@ async function meanFailoverMs(script: Script, options: ClusterOptions): Promise<
 
 for (const [fault, script] of Object.entries(scripts))
   test.serial(`the mean failover after ${fault} is the same in a script and in bench`, async (t) => {
-    const options = { nodes: 3, seed: 1, heartbeatMs: fault === 'cut-in' ? untiedHeartbeatMs : undefined };
+    const options = { nodes: 3, seed: 1 };
     const { cells } = await runExperiment('bench', [
       { engine: 'simulation', fault: fault as FaultName, elections, cluster: options },
     ]);
