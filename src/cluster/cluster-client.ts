@@ -46,6 +46,8 @@ export interface Internals {
 
 /** How long `stop` waits at most for the leader to compare the latest results with its followers, in ms. */
 const finalComparisonMs = 250;
+/** That comparison takes three round trips. `stop` allows for twice as many over the slowest link. */
+const finalComparisonHops = 12;
 
 let codeCache: CodeCache | undefined;
 
@@ -218,7 +220,8 @@ export class ClusterClient {
       this.options.stateMachine === null || this.#waits.ended !== null ? null : this.nodes.current;
     const remote = leader && this.nodes.remote(leader.id);
     this.#end(new ElectorateError('clusterStopped', 'The cluster was stopped'));
-    if (remote !== null) await remote.compareOutcomes(finalComparisonMs);
+    const delaysMs = finalComparisonHops * this.conditions.slowestLinkMs(this.members.nodeIds);
+    if (remote !== null) await remote.compareOutcomes(finalComparisonMs + delaysMs);
     await this.#thread.stop();
     this.nodes.close();
     if (this.#dataDir !== null) await removeTemporary(this.#dataDir);

@@ -224,7 +224,11 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
   ): Promise<Leader> {
     this.#client.nodes.checkRunning();
     const { afterTerm = 0 } = options;
-    const what = `No leader${afterTerm === 0 ? '' : ` of a term after ${afterTerm}`} was found in time.`;
+    const missed = `No leader${afterTerm === 0 ? '' : ` of a term after ${afterTerm}`} was found in time.`;
+    const what = (): string =>
+      this.#client.nodes.view.current(afterTerm) === null
+        ? missed
+        : `${missed} The leader reaches no quorum.`;
     return await this.#client.diagnosed(what, options, (limit) =>
       waitForLeader(this.#client, afterTerm, limit),
     );

@@ -169,7 +169,7 @@ export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHand
     read: async (query, options = {}) => {
       if (client.options.stateMachine === null) refuseRead();
       const { consistency = 'linearizable' } = options;
-      const json = toJson(query, client.options.maxValueBytes);
+      const json = toJson(query, client.options.maxValueBytes, 'query');
       checkValue('consistency', { type: 'choice', of: ['linearizable', 'local'] }, consistency);
       return await client.explained(what, options, async (limit) => {
         const index = consistency === 'local' ? asLogIndex(0) : await readIndex(limit);

@@ -55,6 +55,8 @@ async function nextEvent(
   options: WaitForOptions,
 ): Promise<ClusterEvent> {
   const matches = predicateOf(match, options);
+  if (match === 'turn' && client.options.trace !== true)
+    refuseOption('trace', false, "to be true in `Cluster.start` for a wait for 'turn'");
   const { node, where } = options;
   // On threads, earlier events may still be on their way.
   const sinceMs = client.engine.platform.nowMs();

@@ -162,3 +162,8 @@ test('only `Cluster.start` takes `trace`, and only as a boolean', async (t) => {
     t.false('trace' in resolveCell({ engine, cluster: { trace: false } }).cluster);
   }
 });
+
+test.serial('a wait for a turn is refused without `trace`', async (t) => {
+  await using cluster = await Cluster.start(untraced);
+  await t.throwsAsync(cluster.waitFor('turn'), { code: 'invalidOption', message: /`trace`/u });
+});

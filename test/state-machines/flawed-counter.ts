@@ -1,11 +1,11 @@
-/** A counter whose `snapshot` or `restore` has the flaw that the query of its URL names. */
+/** A counter with the flaw that the query of its URL names. */
 const flaw = new URL(import.meta.url).search.slice(1);
 
 export default class FlawedCounter {
   #total = 0;
 
   apply(add: number): number {
-    return (this.#total += add);
+    return (this.#total += flaw === 'random' ? Math.random() : add);
   }
 
   snapshot(): unknown {

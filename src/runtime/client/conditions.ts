@@ -1,4 +1,5 @@
 /** Says what the current faults mean for a cluster: which nodes run, which messages pass, and why there is no leader. */
+import { medianDelayMs } from '../../base/options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
 import { counted, listed, named } from '../../base/text/format.js';
 import type { NodeStatus } from '../actor/node-status.js';
@@ -58,6 +59,12 @@ export class Conditions {
     const passes = (request: MessageKind, reply: MessageKind): boolean =>
       !this.#drops(leader, id, [request]) && !this.#drops(id, leader, [reply]);
     return this.isRunning(id) && (passes('heartbeat', 'heartbeatReply') || passes('entries', 'entriesReply'));
+  }
+
+  /** Returns the median of the injected delay on the slowest link between these nodes. */
+  slowestLinkMs(nodeIds: readonly NodeId[]): number {
+    const policies = nodeIds.flatMap((from) => nodeIds.map((to) => this.faults.policy(from, to)));
+    return Math.max(0, ...policies.map(totalDelayMs));
   }
 
   /** Whether an injected stall blocks the node's writes now. */
@@ -170,6 +177,10 @@ export function describeStatus(status: NodeStatus | undefined): string {
   ];
   const state = `${learner ? 'learner' : role} in term ${term}${facts.length === 0 ? '' : `, ${listed(facts)}`}`;
   return unfit === undefined ? state : `${state}; ${describeUnfitness(unfit)}`;
+}
+
+function totalDelayMs(policy: ResolvedLinkPolicy): number {
+  return layersOf(policy).reduce((sum, { delay }) => sum + (delay === null ? 0 : medianDelayMs(delay)), 0);
 }
 
 function describePolicy(policy: ResolvedLinkPolicy): string {

@@ -93,7 +93,7 @@ export class LeaderCalls {
   /** Runs a linearizable query on the leader's state machine. */
   query(query: unknown, options: CallOptions): Promise<unknown> {
     if (this.#reads.isFull) return this.#reads.refuse(options.signal);
-    const json = toJson(query, this.#nodes.options.maxValueBytes);
+    const json = toJson(query, this.#nodes.options.maxValueBytes, 'query');
     return this.#reads.run(
       0,
       options.signal,

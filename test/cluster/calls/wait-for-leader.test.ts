@@ -81,3 +81,11 @@ test.serial('waitForLeader leaves a seeded run as it is', async (t) => {
   t.not(runs[0]?.length, 0);
   t.deepEqual(runs[1], runs[0]);
 });
+
+test.serial('regression: the timeout says that the leader reaches no quorum', async (t) => {
+  await using cluster = await Cluster.start(options);
+  await faulty(cluster, (_, id) => cluster.isolate(id));
+  await t.throwsAsync(cluster.waitForLeader({ timeoutMs: 10 }), {
+    message: /No leader was found in time\. The leader reaches no quorum\./u,
+  });
+});

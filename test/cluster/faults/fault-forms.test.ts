@@ -9,6 +9,8 @@ test.serial('a policy with wrong `messages` is refused', async (t) => {
     [{ messages: ['vote' as never], loss: 1 }, /one of 'preVoteRequest', .*got 'vote'/],
     [{ messages: [], loss: 1 }, /at least one kind/],
     [{ messages: 'voteReply' }, /to name a fault/],
+    [{ messages: 'voteReply', loss: undefined }, /to name a fault/],
+    [{ delay: undefined }, /to name a fault/],
     [{ messages: 'voteReply', entriesLost: true }, /to include 'entries'/],
   ] as const)
     await t.throwsAsync(cluster.setLink('n1', 'n2', policy), { code: 'invalidOption', message });

@@ -155,8 +155,6 @@ export function resolveLinkPolicy(given: LinkPolicyInput): ResolvedLinkPolicy {
   const delay = policy.delay === null ? null : resolveDelay('policy.delay', policy.delay);
   if (kinds === undefined) return Object.freeze({ ...policy, delay });
   const messages = resolveKinds('policy.messages', kinds);
-  if (Object.keys(given).length === 1)
-    refuseOption('policy', given, 'to name a fault for its `messages`, such as `loss: 1`');
   if (policy.entriesLost && !dataKinds.some((kind) => includesKind(messages, kind)))
     refuseOption('policy.messages', kinds, "to include 'entries' or 'snapshotPart' if `entriesLost` is set");
   // Listeners read `cut` as "nothing passes".
@@ -181,7 +179,8 @@ export function resolveLinkChange(given: LinkPolicyInput): LinkChange | null {
   const names = (Object.keys(policyTable) as (keyof typeof policyTable)[]).filter(
     (name) => given[name] !== undefined,
   );
-  if (names.length === 0 && Object.keys(given).length === 0) return null;
+  if (Object.keys(given).length === 0) return null;
+  if (names.length === 0) refuseOption('policy', given, 'to name a fault, such as `loss: 1`');
   return {
     messages: resolved.messages,
     fields: Object.fromEntries(names.map((name) => [name, values[name]])),
