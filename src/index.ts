@@ -28,7 +28,6 @@
  */
 export type { Burden, BurdenInput, WriteDelay } from './runtime/actor/burden.js';
 export type { NodeEvent } from './runtime/actor/node-events.js';
-export type { TurnEvent, TurnInput, TurnMessage, TurnWrite } from './runtime/actor/turn-event.js';
 export type { NodeStatus } from './runtime/actor/node-status.js';
 export { Cluster, type ProposeOptions } from './cluster/cluster.js';
 export type { LogOptions, NodeHandle, NodeProposeOptions, ReadOptions } from './cluster/node-handle.js';

@@ -56,7 +56,11 @@ async function nextEvent(
 ): Promise<ClusterEvent> {
   const matches = predicateOf(match, options);
   if (match === 'turn' && client.options.trace !== true)
-    refuseOption('trace', false, "to be true in `Cluster.start` for a wait for 'turn'");
+    refuseOption(
+      'trace',
+      false,
+      'to be true among the options of `start`, or no node emits the event `turn`',
+    );
   const { node, where } = options;
   // On threads, earlier events may still be on their way.
   const sinceMs = client.engine.platform.nowMs();

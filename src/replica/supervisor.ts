@@ -224,6 +224,7 @@ export class ReplicaSupervisor {
       status: () => this.status(),
       nodeStatus: () => this.#ports.nodeStatus(),
       isLeading: () => this.#leaseManager.isActing,
+      isHalted: () => this.#haltReason() !== null,
       work: () => (this.#isHostSilent() ? whileBlocked(this.#work) : this.#work),
     });
   }

@@ -3,6 +3,7 @@
  * an options object. JavaScript ignores all of these, so a script would run another scenario than it describes. Each
  * function validates its values itself.
  */
+import { constants } from 'node:os';
 import { inspect, types } from 'node:util';
 import { rateLimitedSites, siteOf, traced, tracedOnce, withCaller } from '../call-site.js';
 import { ElectorateError } from '../errors.js';
@@ -53,7 +54,7 @@ export function checked<F extends AnyFunction>(
   // A function that takes a signal has it among the options in its last parameter.
   const signalAt = signature.parameters.length - 1;
   function call(this: object | undefined, ...given: unknown[]): unknown {
-    const values = isIteration(given) ? given.slice(0, Math.min(1, signature.parameters.length)) : given;
+    const values = ownArguments(given, signature);
     const mistake = mistakeIn(values, signature);
     if (mistake !== null) {
       const text = `${mistake.message}. Usage: ${usageOf(name, signature)}`;
@@ -100,6 +101,25 @@ export function isSignal(value: unknown): value is AbortSignal {
   return typeof (value as Partial<AbortSignal> | null | undefined)?.aborted === 'boolean';
 }
 
+/** Drops the arguments that a function gets only because it serves as a callback. The program has not written those. */
+function ownArguments(given: unknown[], { parameters }: Signature): unknown[] {
+  if (parameters.length === 0 && isOccasion(given[0])) return [];
+  return isIteration(given) ? given.slice(0, Math.min(1, parameters.length)) : given;
+}
+
+/**
+ * Whether the value only tells a handler or a hook why it runs: the name of a signal, or an instance of a class such as
+ * an event, an error or a test's context. It cannot be meant as a node, an option or a limit, so `stop` must not refuse it.
+ */
+function isOccasion(value: unknown): boolean {
+  if (typeof value === 'string') return Object.hasOwn(constants.signals, value);
+  if (typeof value !== 'object' || value === null) return false;
+  if (Symbol.iterator in value || 'then' in value || isSignal(value)) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  // A plain object of another realm, as under Jest, has another `Object.prototype`.
+  return prototype !== null && Object.getPrototypeOf(prototype) !== null;
+}
+
 /** Whether `map`, `forEach` or the like has made the call, and added a key and the collection to the one argument. */
 function isIteration(values: readonly unknown[]): boolean {
   if (values.length !== 3) return false;
@@ -115,6 +135,9 @@ function isIteration(values: readonly unknown[]): boolean {
 function mistakeIn(values: readonly unknown[], signature: Signature): Mistake | null {
   for (const [position, value] of values.entries()) {
     const parameter = signature.parameters[position];
+    // A function may copy its options before it validates them, and the copy of a promise or a `Map` is empty.
+    if (parameter === 'options' && value !== undefined && !isOptions(value))
+      return mistakeOf(parameter, value, 'to be an object');
     if (value === undefined || typeof parameter === 'string') continue;
     if (parameter !== undefined && isOptions(value)) {
       for (const [option, given] of Object.entries(value)) {
@@ -141,7 +164,7 @@ function isOptions(value: unknown): value is Readonly<Record<string, unknown>> {
     typeof value === 'object' &&
     value !== null &&
     // A list, a `Map` or an `AbortController` has no keys that a check could refuse.
-    Object.prototype.toString.call(value) === '[object Object]' &&
+    (Object.prototype.toString.call(value) === '[object Object]' || types.isModuleNamespaceObject(value)) &&
     !isSignal(value) &&
     !('then' in value)
   );

@@ -136,7 +136,9 @@ export function resolveOptions<T extends OptionTable>(
  * @throws {ElectorateError} `invalidOption`
  */
 export function checkNames(path: string, given: unknown, known: readonly string[]): Record<string, unknown> {
-  const isObject = typeof given === 'object' && given !== null && !Array.isArray(given);
+  // A promise or a `Map` has no keys, so it would pass for the defaults.
+  const isObject =
+    typeof given === 'object' && given !== null && !(Symbol.iterator in given) && !types.isPromise(given);
   if (!isObject) refuseOption(path === '' ? 'options' : path, given, 'to be an object');
   const entries = givenEntries(given);
   for (const [name, value] of entries) {

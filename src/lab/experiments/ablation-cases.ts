@@ -102,8 +102,6 @@ const simulatedDefaults: CellOptions = {
  * @throws {ElectorateError} `invalidOption`
  */
 export function ablationCells(options: AblateOptions): Cell[] {
-  if (typeof options !== 'object' || options === null || Array.isArray(options))
-    refuseOption('options', options, 'to be an object');
   const { engine = 'simulation', cluster: given = {} } = options;
   if (given.rules?.exitNotice === true) {
     refuseOption('rules.exitNotice', true, 'to be off in an ablation, which enables it in a case of its own');

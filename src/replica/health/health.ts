@@ -40,6 +40,8 @@ export interface ReplicaHealth {
   readonly otherGroup?: string | undefined;
   /** Whether `problem` is a failure of the node. */
   readonly isFailing?: boolean;
+  /** Whether the state machine has halted. */
+  readonly isHalted?: boolean;
   /** Present if the peers should not wait for this replica's node. */
   readonly failure?: NodeFailure;
   readonly certificate: CertificateStatus | null;
@@ -83,6 +85,7 @@ interface Sources {
   status(): ProcessStatus;
   nodeStatus(): Promise<NodeStatus | null>;
   isLeading(): boolean;
+  isHalted(): boolean;
   work(): WorkStatus;
 }
 
@@ -114,6 +117,7 @@ export async function gatherHealth(sources: Sources): Promise<ReplicaHealth> {
     problem: supervised.failure?.message ?? (waitsFor === null ? unresponsive : `it waits for ${waitsFor}`),
     otherGroup,
     isFailing,
+    isHalted: sources.isHalted(),
     certificate,
     node: node && {
       role: node.learner ? nonVoter : node.role,

@@ -31,6 +31,13 @@ test.serial('every method of a replica refuses a mistyped call, and changes noth
   t.like(await replica.propose(2), { term, index: index + 1 });
 });
 
+test.serial('a bound `stop` of a replica works as a signal handler', async (t) => {
+  await using group = await Group.create(steady);
+  const replica = await group.start('a');
+  await Reflect.apply(replica.stop, replica, ['SIGTERM', 15]);
+  await t.throwsAsync(replica.propose(1), { code: 'clusterStopped' });
+});
+
 test.serial('without a state machine, the read of a replica is refused', async (t) => {
   await using group = await Group.create(steady);
   const replica = await group.start('a', { stateMachine: undefined });

@@ -1,4 +1,5 @@
 /** A cluster and `electorate/lab` refuse every argument that they cannot use. */
+import { runInNewContext } from 'node:vm';
 import test from 'ava';
 import { Cluster, type ClusterEvent } from '../../../src/index.js';
 import * as lab from '../../../src/lab.js';
@@ -118,7 +119,16 @@ test.serial('a refusal suggests the likely form', async (t) => {
     ['stallDisk', ['n1', { ms: 5 }], 'did you mean `forMs`'],
     ['hang', ['n1', { forMs: 5 }], 'cluster.resume(id)'],
     ['stop', ['n2'], 'to stop one, call `cluster.crash(id)`'],
-    ['stop', ['SIGTERM', 15], 'pass `() => cluster.stop()`'],
+    ['stop', [0], 'pass `() => cluster.stop()`'],
+    ['stop', [{ timeoutMs: 5 }], 'to be omitted'],
+    ['stop', [runInNewContext('({ id: "n2" })')], 'to be omitted'],
+    ['stop', [cluster.node('n2')], 'to be omitted'],
+    ['stop', [new Set(['n2'])], 'to be omitted'],
+    ['stop', [Promise.resolve('n2')], 'to be omitted'],
+    ['stop', [stop.signal], 'to be omitted'],
+    ['stop', [() => {}], 'to be omitted'],
+    ['waitFor', ['turn'], 'Expected `trace` to be true'],
+    ['setLink', ['n1', 'n2', new Map([['loss', 1]])], 'Expected `policy` to be an object'],
     ['heal', ['N1'], "to be the id of a node (n1, n2, n3), got 'N1'"],
     ['heal', [{ ...fault }], 'the awaited result of a fault method'],
     ['heal', [Promise.resolve(fault)], 'the awaited result of a fault method'],
@@ -128,6 +138,37 @@ test.serial('a refusal suggests the likely form', async (t) => {
   ] as const) {
     const error = await t.throwsAsync<Error>(Reflect.apply(cluster[method], cluster, values), invalidOption);
     t.true(error.message.includes(expected), error.message);
+  }
+});
+
+test.serial('a promise or a map does not pass for the default options', async (t) => {
+  const { ablate, adviseTimeouts, measureDynatune, measureFigure16, measureWideArea, stress } = lab;
+  const presets = [ablate, adviseTimeouts, measureDynatune, measureFigure16, measureWideArea, stress];
+  for (const wrong of [Promise.resolve({ nodes: 1 }), new Map([['nodes', 1]])] as never[]) {
+    const refusal = { ...invalidOption, message: /to be an object/u };
+    await t.throwsAsync(Cluster.start(wrong), refusal);
+    await t.throwsAsync(Cluster.start({ engine: 'simulation', rules: wrong }), refusal);
+    for (const preset of presets) await t.throwsAsync(preset(wrong), refusal);
+  }
+});
+
+test.serial('the exports of a module can be the options', async (t) => {
+  const config = 'data:text/javascript,export const engine = "simulation", nodes = 1';
+  await using cluster = await Cluster.start(await import(config));
+  t.is(cluster.nodeIds.length, 1);
+});
+
+test.serial('a bound `stop` works as a handler or a hook', async (t) => {
+  for (const values of [
+    ['SIGTERM', 15],
+    ['SIGINT'],
+    [t],
+    [new Event('abort')],
+    [new Error('a bug'), 'origin'],
+  ]) {
+    await using cluster = await Cluster.start({ engine: 'simulation', nodes: 1 });
+    await Reflect.apply(cluster.stop, cluster, values);
+    await t.throwsAsync(cluster.propose(1), { code: 'clusterStopped' });
   }
 });
 

@@ -117,6 +117,18 @@ export function testVerdict(options: ClusterOptions): void {
     await t.notThrowsAsync(cluster.stop());
   });
 
+  test.serial(
+    'stop does not repeat the failure with which the healing of a crash has rejected',
+    async (t) => {
+      collectWarnings(t);
+      if (options.engine === 'simulation') fakeRealLimits(t);
+      await using cluster = await Cluster.start({ ...options, ...unrestorable });
+      const fault = await cluster.crash(await snapshotAtFollower(cluster));
+      await t.throwsAsync(cluster.heal(fault), { code: 'stateMachineFailed' });
+      await t.notThrowsAsync(cluster.stop());
+    },
+  );
+
   test.serial('injected faults do not make stop reject', async (t) => {
     await using cluster = await Cluster.start({ ...options, nodes: 5, store: 'disk' });
     await cluster.propose(1);

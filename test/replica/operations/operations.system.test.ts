@@ -2,6 +2,7 @@
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
+import { fetchGroupStatus } from '../../../src/replica/health/group-status.js';
 import { makeAuthority, makeCredentials } from '../../../src/runtime/network/tls/certificates.js';
 import type { Credentials } from '../../../src/runtime/network/tls/credentials.js';
 import type { ClusterEvent } from '../../../src/runtime/supervision/events.js';
@@ -61,6 +62,12 @@ test.serial(
     await a.stop();
     for (let count = 2; count <= 16; count += 1) t.is(await resultOf(c, 'add'), count);
     t.like(await c.status(), { waitsFor, node: { waitsFor, appliedIndex: index - 1 } });
+    const { members } = await fetchGroupStatus(group.members['b'] ?? '', null);
+    t.deepEqual(Object.fromEntries(members.map(({ id, isHalted }) => [id, isHalted])), {
+      a: null,
+      b: false,
+      c: true,
+    });
     t.deepEqual(watch.all('outcomesDiffer'), []);
 
     const upgraded = await deploy(group, 'c', 'new');

@@ -126,6 +126,7 @@ export const waits: Readonly<Record<string, Wait>> = {
           status: () => ({ waitsFor: null, links: [], node: { failure: null } }),
           failure: () => null,
           isLeading: () => false,
+          isHalted: () => false,
           work: ignore,
         }),
       ),
