@@ -136,10 +136,12 @@ export function resolveOptions<T extends OptionTable>(
  * @throws {ElectorateError} `invalidOption`
  */
 export function checkNames(path: string, given: unknown, known: readonly string[]): Record<string, unknown> {
-  // A promise or a `Map` has no keys, so it would pass for the defaults.
-  const isObject =
-    typeof given === 'object' && given !== null && !(Symbol.iterator in given) && !types.isPromise(given);
-  if (!isObject) refuseOption(path === '' ? 'options' : path, given, 'to be an object');
+  const option = path === '' ? 'options' : path;
+  // These have no keys, so they would pass for the defaults. The error shows no content, which may be a private key.
+  if (types.isPromise(given) || types.isMap(given) || types.isSet(given))
+    refuseOption(option, Object.prototype.toString.call(given), 'to be an object');
+  const isObject = typeof given === 'object' && given !== null && !Array.isArray(given);
+  if (!isObject) refuseOption(option, given, 'to be an object');
   const entries = givenEntries(given);
   for (const [name, value] of entries) {
     if (!known.includes(name)) refuseName(within(path, name), name, value, known);

@@ -3,6 +3,7 @@ import { runInNewContext } from 'node:vm';
 import test from 'ava';
 import { Cluster, type ClusterEvent } from '../../../src/index.js';
 import * as lab from '../../../src/lab.js';
+import { resolveReplicaOptions } from '../../../src/replica/options.js';
 import { fakeRealLimits } from '../../cluster/fake-limits.js';
 import { inert } from '../../state-machines/inert.js';
 import { Data, expectRefusals } from './wrong-calls.js';
@@ -149,6 +150,14 @@ test.serial('a promise or a map does not pass for the default options', async (t
     await t.throwsAsync(Cluster.start(wrong), refusal);
     await t.throwsAsync(Cluster.start({ engine: 'simulation', rules: wrong }), refusal);
     for (const preset of presets) await t.throwsAsync(preset(wrong), refusal);
+  }
+});
+
+test.serial('the refusal of a promise or a map as `tls` does not show the key', (t) => {
+  const replica = { id: 'a', group: 'g', members: { a: '127.0.0.1:7001' }, dataDir: 'a' };
+  for (const tls of [Promise.resolve({ key: 'secret' }), new Map([['key', 'secret']])] as never[]) {
+    const error = t.throws(() => resolveReplicaOptions({ ...replica, tls }), invalidOption);
+    t.regex(error.message, /^Expected `tls` to be an object, got '\[object \w+\]'$/u);
   }
 });
 
