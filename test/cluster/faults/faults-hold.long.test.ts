@@ -53,8 +53,9 @@ const actions: Record<string, (cluster: Cluster, fault: Fault) => Promise<unknow
   'other faults that are undone one by one': async (cluster) => {
     await cluster.hang('n2');
     await cluster.resume('n2');
-    await cluster.cut('n1', 'n2');
-    await Promise.all([cluster.setLink('n1', 'n2', {}), cluster.setLink('n2', 'n1', {})]);
+    await cluster.heal(await cluster.cut('n1', 'n2'));
+    await cluster.setLink('n1', 'n2', { loss: 1 });
+    await cluster.setLink('n1', 'n2', {});
     await cluster.burden('n3', null);
   },
   'a transfer to the node': (cluster) => cluster.transferLeadership('n3').catch(() => {}),
