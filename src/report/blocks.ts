@@ -22,8 +22,8 @@ export interface Report {
   readonly result?: Result;
 }
 
-/** One element of a report. A terminal omits blocks with `pageOnly`, and with `needsRoom` if its screen is full. */
-export type Block = { readonly pageOnly?: boolean; readonly needsRoom?: true } & (
+/** One element of a report. A terminal omits blocks with `pageOnly`. */
+export type Block = { readonly pageOnly?: boolean } & (
   | { readonly type: 'heading'; readonly text: string }
   | {
       readonly type: 'sentence';
@@ -239,11 +239,6 @@ export function say(
 /** Marks blocks as HTML-only, so that terminal output omits them. */
 export function onPage(...blocks: readonly Block[]): Block[] {
   return blocks.map((block) => ({ ...block, pageOnly: true }));
-}
-
-/** Marks blocks that a terminal shows only if its screen has room for them. */
-export function ifRoom(...blocks: readonly Block[]): Block[] {
-  return blocks.map((block) => ({ ...block, needsRoom: true }));
 }
 
 /** Marks the charts among these blocks as showing only some cases, unless a chart names its own. */

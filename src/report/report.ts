@@ -15,7 +15,6 @@ import { memberExits } from './findings/member-exits.js';
 import { modelCaveat } from './setup/model-caveat.js';
 import { describeOlderHosts } from './setup/older-hosts.js';
 import { simulationLimits } from './setup/simulation-limits.js';
-import { fitToScreen } from './screen.js';
 import { markSharedLoad } from './shared-load.js';
 import { stressReport } from './stress/stress.js';
 import { sweepReport } from './sweep/sweep.js';
@@ -48,7 +47,7 @@ export function reportOf(given: Result): Report {
     ...blocks.toSpliced(setup === -1 ? blocks.length : setup, 0, ...findingNotes(result), ...limits),
     ...memberExits(result),
   ]);
-  return { title, cells, result, blocks: fitToScreen(markSharedLoad(all, cells), cells) };
+  return { title, cells, result, blocks: markSharedLoad(all, cells) };
 }
 
 /** Reports the cases that have data. Those of another kind than the rest get a section of their own. */

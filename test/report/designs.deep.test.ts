@@ -12,7 +12,6 @@ import { runExperiment } from '../../src/lab/run/experiment.js';
 import { hasFinding } from '../../src/lab/verdict/findings.js';
 import { withoutModelRules } from '../../src/raft/options.js';
 import { setupDifferences } from '../../src/report/compare/setup-differences.js';
-import { isAlert } from '../../src/report/findings/findings.js';
 import { reportOf } from '../../src/report/report.js';
 import { cellOf, electionOf, resultOf, runOf, simulatedBench } from './fixture.js';
 import { gap, throttled } from './stress-cases.js';
@@ -54,15 +53,6 @@ test('regression: a headline names no tail that its slowest case exceeds', (t) =
     cellOf({ name: 'abc'.charAt(at), engine: 'simulation' }, elections),
   );
   t.regex(textOf(resultOf('bench', cells)), /^Election latency: (?!.*tail).*\n[^]*longer tail/u);
-});
-
-test('regression: a sweep of the jitter says that ranked successors ignore it', async (t) => {
-  const jitters = [{ electionJitterMs: 50 }, { electionJitterMs: 150 }];
-  const ranked = await simulated(jitters);
-  t.regex(textOf(ranked), /Ranked successors decided these elections.*`--design vanilla`/u);
-  t.false(reportOf(ranked).blocks.some(isAlert));
-  t.notRegex(textOf(await simulated(jitters, { fault: 'start' })), /Ranked/u);
-  t.notRegex(textOf(await simulated(jitters.map((each) => ({ ...each, design: 'etcd' })))), /Ranked/u);
 });
 
 const setupOf = (options: CellOptions): string | undefined =>

@@ -127,13 +127,12 @@ for (const [kind, cells] of Object.entries(kinds))
     t.true((renderText({ blocks }).match(/^─+$/gmu)?.length ?? 0) <= (isLong ? 2 : 1));
   });
 
-test('a full screen keeps the threshold and the timeout to use, and the page has what the terminal omits', async (t) => {
-  t.regex(renderText(reportOf(resultOf('stress', ladder))), /^Main cause/mu);
+test('the terminal has the threshold and the timeout to use, and the page has the details', async (t) => {
   const report = reportOf(resultOf('stress', withCommands(ladder)));
   const text = renderText(report, { columns: 1000 });
   const page = await renderPage(report);
   t.regex(text, /^The 150 ms timeout held up to stop:100.* failed under stop:400.* timeout of 750 ms/mu);
-  for (const words of ['Main cause', 'write max', 'no leader', 'below 9 per minute', '1 per hour'])
+  for (const words of ['write max', 'no leader', 'below 9 per minute', '1 per hour'])
     t.deepEqual([text.includes(words), page.includes(words)], [false, true], words);
 });
 

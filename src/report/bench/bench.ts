@@ -20,7 +20,7 @@ import { summarize, median } from '../../lab/result/statistics.js';
 import { idealInput } from '../../lab/result/summary.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
 import { inMs } from '../../base/text/format.js';
-import { ifRoom, onPage, say, type Block, type Line, type Report } from '../blocks.js';
+import { onPage, say, type Block, type Line, type Report } from '../blocks.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, describeFault, titleOf, unelectedAlert } from '../setup/conditions.js';
 import { loadWarnings } from '../findings/load-warnings.js';
@@ -78,7 +78,7 @@ export function benchReport(result: Result, measured: CellResult): Report {
         ...(won.length < minHistogramSamples
           ? []
           : [
-              { type: 'histogram', timesMs: won.map(({ electedMs }) => electedMs), needsRoom: true } as const,
+              { type: 'histogram', timesMs: won.map(({ electedMs }) => electedMs) } as const,
             ]),
         ...(expectsIdleMachine(measured) ? excludingStalls(measured) : []),
         ...slowestElection(measured, won),
@@ -110,12 +110,12 @@ function runWithoutFault(measured: Watched): Block {
 /** Words the pauses of benchmarks. A simulation counts false elections under them, so a terminal always gets its own. */
 export function pausesOfBenchmark(cells: readonly CellResult[]): Block[] {
   const blocks = pauseDescriptions(cells);
-  return cells.some(hasRate) ? blocks : ifRoom(...blocks);
+  return cells.some(hasRate) ? blocks : onPage(...blocks);
 }
 
-/** Returns a sentence for the page, which a terminal also gets if it is notable and has room. */
+/** Returns a sentence for the page, which a terminal also gets if it is notable. */
 function remark(text: string, isNotable: boolean): Block[] {
-  return [{ ...say(text), needsRoom: true, pageOnly: !isNotable }];
+  return [{ ...say(text), pageOnly: !isNotable }];
 }
 
 /** Says how much of the latency passes before the campaign, and how much the nodes need for the campaign itself. */

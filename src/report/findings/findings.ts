@@ -55,11 +55,7 @@ function precedesAnswer(block: Block): boolean {
 /** Returns the findings that are notes as plain sentences. */
 export function findingNotes(result: Result): Block[] {
   const notes = findingsOf(result).filter(({ type }) => findingRules[type].isNote);
-  return mergedMessages(result, notes).map(({ text, pageOnly }) => ({
-    ...say(text),
-    pageOnly,
-    needsRoom: true,
-  }));
+  return mergedMessages(result, notes).map(({ text, pageOnly }) => ({ ...say(text), pageOnly }));
 }
 
 interface Message {

@@ -7,7 +7,7 @@ import type { CellResult, Result } from '../../lab/result/result.js';
 import { describeRetries } from '../../lab/verdict/client-findings.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
 import { caseNoun } from '../../lab/verdict/words.js';
-import { aboutCases, ifRoom, onPage, say, type Block, type Report } from '../blocks.js';
+import { aboutCases, onPage, say, type Block, type Report } from '../blocks.js';
 import { caseAlert } from '../findings/alerts.js';
 import { severalLeadersWarnings, stoppedWarnings, untestedWarnings } from '../findings/load-warnings.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
@@ -15,7 +15,6 @@ import { conditions, describeFault, unelectedAlert } from '../setup/conditions.j
 import { pauseDescriptions } from '../setup/pauses.js';
 import { timesTable } from '../shared.js';
 import { sweepGridOf } from '../sweep/grid.js';
-import { jitterNote } from '../sweep/jitter-note.js';
 import { latencyCharts } from '../sweep/latency-charts.js';
 import { electionLatency, latencyHeadline, latencyTable } from '../sweep/latency-summary.js';
 import { compareSweep } from '../sweep/pairs.js';
@@ -61,11 +60,11 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
   // A simulated verdict rests on nothing but its pauses, so it always shows them.
   const isSimulated = result.cells.every(({ cell }) => cell.engine === 'simulation');
   if (isSimulated) blocks.push(...pauses);
-  blocks.push(...loadNotes(measured, advice, result), ...ifRoom(...jitterNote(result.cells)));
+  blocks.push(...loadNotes(measured, advice, result));
   // The table of the election latency counts the false elections too.
-  if (isAboutLatency) blocks.push(...ifRoom(...table));
-  blocks.push(...ifRoom(...causeNote(measured), ...slowLeaderNote(measured), ...retryNotes(faulted)));
-  if (!isSimulated) blocks.push(...ifRoom(...pauses));
+  if (isAboutLatency) blocks.push(...onPage(...table));
+  blocks.push(...causeNote(measured), ...slowLeaderNote(measured), ...retryNotes(faulted));
+  if (!isSimulated) blocks.push(...onPage(...pauses));
 
   blocks.push(...stoppedWarnings(measured), ...untestedWarnings(cases, result.complete));
   if (result.complete) blocks.push(...missingFaultWarning(measured));

@@ -46,7 +46,7 @@ export function simulatedVerdict(
     .slice(-comparisons.length)
     .map((block) => (block.type === 'sentence' ? say(block.pageText ?? block.text) : block));
   const rest = [
-    ...(first === undefined ? [] : [{ ...first, needsRoom: true } as const]),
+    ...(first === undefined ? [] : [first]),
     ...onPage(...others),
   ];
   if (thresholds.length > 0 && ladders[0]?.cases.length === cases.length)

@@ -18,7 +18,6 @@ import { electionLatency, latencyHeadline, latencyTable } from './latency-summar
 import { compareSweep } from './pairs.js';
 import { differencesTable } from './tables.js';
 import { caseColours } from './trends.js';
-import { jitterNote } from './jitter-note.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
 import { hasKeptLeader } from '../../lab/result/kept-leader.js';
 import { tradeCharts } from './trade-chart.js';
@@ -55,7 +54,6 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
       ...table,
       ...pausesOfBenchmark(cells),
       ...tradeHint(sweep),
-      ...jitterNote(cells),
       ...differencesTable(sweep),
       ...(table.length === 0 ? unstableCases(cells) : onPage(...unstableCases(cells))),
       ...onPage(...withOptionColumns(noteOmittedFaults(outages, cells, 'outageMs'), cells, sweep)),
