@@ -124,3 +124,10 @@ export function formatRange(values: readonly number[], format: (value: number) =
 }
 
 export { counted, percent } from '../base/text/format.js';
+
+/** Formats the ratio of two medians, or returns an empty string if it is not finite. */
+export function formatRatio(value: number, base: number): string {
+  const ratio = value / base;
+  if (!Number.isFinite(ratio) || !Number.isFinite(base)) return '';
+  return ratio > 0 && ratio < 0.1 ? ratio.toPrecision(2) : ratio.toFixed(2);
+}

@@ -5,7 +5,7 @@ import type { Election } from '../../src/lab/result/election.js';
 import { drawBetween } from '../../src/raft/random.js';
 import { sweepGridOf } from '../../src/report/sweep/grid.js';
 import { electionLatency, latencyHeadline } from '../../src/report/sweep/latency-summary.js';
-import { compareSweep } from '../../src/report/sweep/pairs.js';
+import { compareSweep } from '../../src/lab/sweep/pairs.js';
 import { electionOf } from './fixture.js';
 import { sweepOver } from './sweep-cases.js';
 

@@ -9,7 +9,7 @@ import { drawUint32 } from '../../src/raft/random.js';
 import { renderText } from '../../src/report/render/text.js';
 import { sweepGridOf } from '../../src/report/sweep/grid.js';
 import { electionLatency, latencyHeadline } from '../../src/report/sweep/latency-summary.js';
-import { compareSweep } from '../../src/report/sweep/pairs.js';
+import { compareSweep } from '../../src/lab/sweep/pairs.js';
 import { measuredOf } from './fixture.js';
 
 const sweeps = 200;

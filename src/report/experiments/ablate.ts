@@ -13,7 +13,7 @@ import { resultAlerts } from '../findings/alerts.js';
 import { onPage, say, type Block, type Report } from '../blocks.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, describeFault, unelectedAlert } from '../setup/conditions.js';
-import { missingQuality } from '../sweep/exclusions.js';
+import { missingQuality } from '../../lab/sweep/exclusions.js';
 import { byTime, unstableCases } from '../shared.js';
 import { counted, formatDifference, digits } from '../words.js';
 import { inTwoLines } from '../../base/text/two-lines.js';

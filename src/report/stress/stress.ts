@@ -17,7 +17,7 @@ import { timesTable } from '../shared.js';
 import { sweepGridOf } from '../sweep/grid.js';
 import { latencyCharts } from '../sweep/latency-charts.js';
 import { electionLatency, latencyHeadline, latencyTable } from '../sweep/latency-summary.js';
-import { compareSweep } from '../sweep/pairs.js';
+import { compareSweep } from '../../lab/sweep/pairs.js';
 import { differencesTable } from '../sweep/tables.js';
 import { counted } from '../words.js';
 import { areSystems, brieflyListed, describeCount, judge, withoutControls, type Contended } from './cases.js';

@@ -8,9 +8,9 @@ import { totalFalseElections, type Contended } from '../stress/cases.js';
 import { timeoutOption } from '../stress/grid.js';
 import { instabilityOf, stableAmong, type Setting } from '../stress/settings.js';
 import { unknownMargin } from '../stress/sweep-verdict.js';
-import { isComparable } from './exclusions.js';
-import { compareMedians } from './medians.js';
-import { pairsLevel, type ComparedSweep } from './pairs.js';
+import { isComparable } from '../../lab/sweep/exclusions.js';
+import { compareMedians } from '../../lab/sweep/medians.js';
+import { pairsLevel, type ComparedSweep } from '../../lab/sweep/pairs.js';
 import { describeOthers } from './swept-options.js';
 import { nameOf } from './trade.js';
 

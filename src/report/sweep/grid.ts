@@ -1,38 +1,15 @@
 /** Decides which cases of a sweep are compared with each other: those that differ in one option. */
 import type { CellResult } from '../../lab/result/result.js';
-import { isComparable } from './exclusions.js';
+import { subjectOptions, type SweepComparison, type SweepGrid, type SweptOption } from '../../lab/sweep/grid.js';
+import { isComparable } from '../../lab/sweep/exclusions.js';
 import {
   countCombinations,
   independentOptions,
   phraseOf,
   sampleOptions,
-  subjectOptions,
   sweptOptions,
   valuesOf,
-  type SweptOption,
 } from './swept-options.js';
-
-/** How the cases of a sweep relate to each other. */
-export interface SweepGrid {
-  /** The independent options, in the order in which they were listed. Cases that form no grid have only their name. */
-  readonly options: readonly SweptOption[];
-  /** The options that follow from those, so that a difference includes their effect. */
-  readonly dependent: readonly SweptOption[];
-  /** One comparison for each option. */
-  readonly comparisons: readonly SweepComparison[];
-}
-
-/** A comparison along one option. */
-export interface SweepComparison {
-  readonly option: SweptOption;
-  readonly isLoad: boolean;
-  /** The value that the others are compared with, as a phrase such as `design=standard`. */
-  readonly reference: string;
-  /** Returns the case that has the reference value and otherwise equal options. That case may lack data. */
-  readonly referenceOf: (measured: CellResult) => CellResult | undefined;
-  /** Words the other options of a case. The text is empty if only one option is swept. */
-  readonly settingOf: (measured: CellResult) => string;
-}
 
 /** Stands for all options of cases that form no grid. */
 const caseName: SweptOption = {

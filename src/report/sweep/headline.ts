@@ -8,8 +8,8 @@ import type { CellResult } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';
 import { lossNoun } from '../../lab/verdict/words.js';
 import { say, type Block } from '../blocks.js';
-import { isComparable, isExcluded } from './exclusions.js';
-import { formatRatio, tieShare } from './medians.js';
+import { isComparable, isExcluded } from '../../lab/sweep/exclusions.js';
+import { tieShare } from '../../lab/sweep/medians.js';
 import {
   effectsOf,
   isOfCampaign,
@@ -20,14 +20,14 @@ import {
   type Effect,
   type Pair,
   type PairedComparison,
-} from './pairs.js';
+} from '../../lab/sweep/pairs.js';
 import { largestGrowth } from './phase-growth.js';
 import { phraseOf, valuesOf } from './swept-options.js';
 import { formatTails } from './tail-figures.js';
 import { isTailExceededBy, type TailDifference } from '../../lab/result/tails.js';
 import { hasKeptLeader } from '../../lab/result/kept-leader.js';
 import { formatRunLengths, hasRate, isUntestedZero } from '../false-election-rate.js';
-import { formatRange } from '../words.js';
+import { formatRange, formatRatio } from '../words.js';
 
 /** Returns the headline for the first comparison of a sweep, and a sentence for each other one. */
 export function sweepHeadline(sweep: ComparedSweep): Block[] {

@@ -1,7 +1,7 @@
 /** Identifies the rows of a table by the swept options. */
 import type { CellResult } from '../../lab/result/result.js';
 import type { Block } from '../blocks.js';
-import type { SweepGrid } from './grid.js';
+import type { SweepGrid } from '../../lab/sweep/grid.js';
 
 /** A column of a table that has one row for each case. */
 export type Column = readonly [head: string, textOf: (measured: CellResult) => string];

@@ -5,7 +5,7 @@ import { campaignPhases, measuredFaults } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';
 import { phaseName } from '../words.js';
-import { pairsLevel, type Effect } from './pairs.js';
+import { pairsLevel, type Effect } from '../../lab/sweep/pairs.js';
 
 /** The phases that add up to the election latency. */
 export const latencyPhases: readonly (keyof Phases)[] = ['detect', ...campaignPhases];

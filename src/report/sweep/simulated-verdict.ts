@@ -14,7 +14,7 @@ import { laddersOf } from '../stress/ladder.js';
 import { describeAdvice, describeConditions, timeoutAdvice } from '../stress/timeout-advice.js';
 import { thresholdLines, verdictBlocks } from '../stress/verdict.js';
 import { fastestStable } from './fastest-stable.js';
-import type { ComparedSweep } from './pairs.js';
+import type { ComparedSweep } from '../../lab/sweep/pairs.js';
 import { describeTrade } from './trade.js';
 
 interface SimulatedVerdict {

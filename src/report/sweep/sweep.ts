@@ -15,7 +15,7 @@ import { sweepGridOf } from './grid.js';
 import { withOptionColumns } from './option-columns.js';
 import { latencyCharts } from './latency-charts.js';
 import { electionLatency, latencyHeadline, latencyTable } from './latency-summary.js';
-import { compareSweep } from './pairs.js';
+import { compareSweep } from '../../lab/sweep/pairs.js';
 import { differencesTable } from './tables.js';
 import { caseColours } from './trends.js';
 import { hasFinding } from '../../lab/verdict/findings.js';

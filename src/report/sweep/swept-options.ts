@@ -1,19 +1,8 @@
 /** Finds the options that the cases of a sweep differ in, and words their values. */
 import type { Cell } from '../../lab/model/cell.js';
 import type { CellResult } from '../../lab/result/result.js';
+import { subjectOptions, type SweptOption } from '../../lab/sweep/grid.js';
 import { formatValue, jitterShareOf, optionWords, percent } from '../words.js';
-
-/** An option that a sweep varies. */
-export interface SweptOption {
-  readonly name: string;
-  readonly words: string;
-  /** The head of its column or the label of its axis, with the unit. */
-  readonly label: string;
-  /** Returns the value of a case. A number has the unit of the label. */
-  readonly valueIn: (measured: CellResult) => string | number;
-  /** Returns the value of a case for a legend, such as `election timeout 150 ms`. */
-  readonly describe: (measured: CellResult) => string;
-}
 
 /** These options change the sample, and not what is measured. */
 export const sampleOptions: ReadonlySet<string> = new Set(['seed', 'elections', 'runs']);
@@ -35,9 +24,6 @@ export function sweptOptions(cells: readonly CellResult[]): SweptOption[] {
     })
     .filter((option) => valuesOf(option, cells).length > 1);
 }
-
-/** A sweep is about these options wherever they stand in its command. */
-export const subjectOptions: readonly string[] = ['contention', 'system', 'design', 'profile'];
 
 /**
  * Leaves out each option that follows from the others, such as a heartbeat of a tenth of the timeout. Of two that follow

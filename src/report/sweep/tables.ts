@@ -7,7 +7,7 @@ import { lossNoun } from '../../lab/verdict/words.js';
 import { onPage, type Block } from '../blocks.js';
 import { digits, formatDifference, percent } from '../words.js';
 import { keyColumnsOf, type Column } from './option-columns.js';
-import { effectOf, isOfCampaign, isOutweighed, pairsLevel, type ComparedSweep, type Pair } from './pairs.js';
+import { effectOf, isOfCampaign, isOutweighed, pairsLevel, type ComparedSweep, type Pair } from '../../lab/sweep/pairs.js';
 import { largestGrowth } from './phase-growth.js';
 import { formatSlowShares } from './tail-figures.js';
 import { hasRate, isWatched, rateOf } from '../false-election-rate.js';

@@ -11,7 +11,7 @@ import {
   rateOf,
 } from '../false-election-rate.js';
 import { formatPercentiles } from '../shared.js';
-import type { ComparedSweep } from './pairs.js';
+import type { ComparedSweep } from '../../lab/sweep/pairs.js';
 import { describeOthers, sampleOptions } from './swept-options.js';
 import { tailStatisticOf } from './tail-figures.js';
 import { maxLines } from './trends.js';

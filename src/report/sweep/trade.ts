@@ -2,62 +2,24 @@
 import { maxBurdenMs } from '../../base/limits.js';
 import { inMs } from '../../base/text/format.js';
 import { faults } from '../../lab/model/faults.js';
-import { allowForBursts } from '../../lab/result/bursts.js';
-import { differenceOfRates } from '../../lab/result/difference.js';
-import { burstsIn } from '../../lab/result/case-bursts.js';
 import { falseElectionsOf } from '../../lab/result/false-elections.js';
-import { latenciesOf, latencySummary } from '../../lab/result/latency.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
 import type { CellResult } from '../../lab/result/result.js';
+import type { SweptOption } from '../../lab/sweep/grid.js';
+import type { ComparedSweep } from '../../lab/sweep/pairs.js';
+import { findTrade } from '../../lab/sweep/trade.js';
 import { say, type Block } from '../blocks.js';
 import { hasLoad, hasRate, hoursOf, isUntestedZero, rateOf } from '../false-election-rate.js';
 import { digits } from '../words.js';
-import { isComparable } from './exclusions.js';
-import { compareMedians } from './medians.js';
-import { pairsLevel, type ComparedSweep } from './pairs.js';
-import { phraseOf, type SweptOption } from './swept-options.js';
+import { phraseOf } from './swept-options.js';
 
-/**
- * Describes the fastest case that has significantly more false elections than a significantly slower one. It prefers
- * a slower case that differs only in the sweep's leading option.
- * @returns Wordings from the longest to the shortest, or none.
- */
-export function describeTrade({ cells, comparisons, options, figure }: ComparedSweep): string[] {
-  const byLatency = cells
+/** Describes the trade of a sweep, in wordings from the longest to the shortest. Returns none if it has no trade. */
+export function describeTrade(sweep: ComparedSweep): string[] {
+  const { cells, options } = sweep;
+  const rated = cells
     .filter(hasRate)
-    .filter(isComparable)
-    .map((of) => ({ of, p50: latencySummary(of)?.p50 ?? Infinity }))
-    .filter(({ p50 }) => p50 < Infinity)
-    .toSorted((a, b) => a.p50 - b.p50);
-  const pairs = byLatency.flatMap((fast, at) =>
-    byLatency
-      .slice(at + 1)
-      .filter(({ of }) => !isUntestedZero(of))
-      .filter(
-        ({ of: { cell } }) =>
-          cell.contention === fast.of.cell.contention && cell.fault === fast.of.cell.fault,
-      )
-      .map((slow) => {
-        const along = comparisons.findIndex(({ settingOf }) => settingOf(fast.of) === settingOf(slow.of));
-        return { fast, slow, rank: along === -1 ? comparisons.length : along };
-      }),
-  );
-  // Bonferroni correction: the headline may report any pair.
-  const level = 1 - (1 - pairsLevel) / pairs.length;
-  const trade = pairs
-    .toSorted((a, b) => a.fast.p50 - b.fast.p50 || a.rank - b.rank)
-    .find(({ slow: { of: a }, fast: { of: b } }) => {
-      const { interval } = allowForBursts(
-        differenceOfRates([rateOf(a)], [rateOf(b)], [hoursOf(a), hoursOf(b)], level),
-        { time: hoursOf(a), bursts: burstsIn(a) },
-        { time: hoursOf(b), bursts: burstsIn(b) },
-        level,
-      );
-      return (
-        (interval?.[0] ?? 0) > 0 &&
-        compareMedians(latenciesOf(a), latenciesOf(b), level, figure).verdict === 'different'
-      );
-    });
+    .map((of) => ({ of, perHour: rateOf(of), hours: hoursOf(of), isUntestedZero: isUntestedZero(of) }));
+  const trade = findTrade(sweep, rated);
   if (trade === undefined) return [];
   const { fast, slow } = trade;
   const shared = options.filter(({ valueIn }) => valueIn(fast.of) === valueIn(slow.of));

@@ -1,7 +1,7 @@
 /** Decides what the samples of two cases show about their medians. */
-import { differenceOf, type Difference } from '../../lab/result/difference.js';
-import type { CellResult } from '../../lab/result/result.js';
-import type { Interval } from '../../lab/result/statistics.js';
+import { differenceOf, type Difference } from '../result/difference.js';
+import type { CellResult } from '../result/result.js';
+import type { Interval } from '../result/statistics.js';
 
 /** The figure by which the cases of a sweep are compared. */
 export interface SweepFigure {
@@ -75,9 +75,3 @@ function intervalFromMeans(
   ];
 }
 
-/** Formats the ratio of two medians, or returns an empty string if it is not finite. */
-export function formatRatio(value: number, base: number): string {
-  const ratio = value / base;
-  if (!Number.isFinite(ratio) || !Number.isFinite(base)) return '';
-  return ratio > 0 && ratio < 0.1 ? ratio.toPrecision(2) : ratio.toFixed(2);
-}

@@ -1,7 +1,7 @@
 /** Decides which cases a sweep compares. */
-import { latencySummary } from '../../lab/result/latency.js';
-import type { CellResult } from '../../lab/result/result.js';
-import { caseFindings, type MatchedRule } from '../../lab/verdict/findings.js';
+import { latencySummary } from '../result/latency.js';
+import type { CellResult } from '../result/result.js';
+import { caseFindings, type MatchedRule } from '../verdict/findings.js';
 
 /** Whether a finding keeps a case out of the comparison. False elections do not, because any busy machine has some. */
 export function isExcluded(measured: CellResult): boolean {

@@ -1,12 +1,11 @@
 /** Pairs each case of a sweep with its reference, and decides what the samples of each pair show. */
-import { campaignsOf, latencySummary } from '../../lab/result/latency.js';
-import type { CellResult } from '../../lab/result/result.js';
-import { studentQuantile } from '../../lab/result/statistics.js';
-import { areTailsWithin, compareTails, type TailDifference } from '../../lab/result/tails.js';
+import { campaignsOf, latencySummary } from '../result/latency.js';
+import type { CellResult } from '../result/result.js';
+import { studentQuantile } from '../result/statistics.js';
+import { areTailsWithin, compareTails, type TailDifference } from '../result/tails.js';
 import { isComparable } from './exclusions.js';
-import type { SweepComparison, SweepGrid } from './grid.js';
+import { subjectOptions, type SweepComparison, type SweepGrid } from './grid.js';
 import { compareMedians, tieShare, type MedianDifference, type SweepFigure } from './medians.js';
-import { subjectOptions } from './swept-options.js';
 
 /** The cases of a sweep, compared along each of its options. */
 export interface ComparedSweep extends SweepGrid {
