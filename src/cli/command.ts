@@ -13,7 +13,6 @@ import {
 } from '../base/options/option-table.js';
 import { stderrLine } from './exit.js';
 import { parseFlagValue } from './flag-values.js';
-import { quotaNotes, suggestSynonyms } from './foreign-words.js';
 import { addHelp, type HelpSpec } from './help.js';
 import { withJitterInMs } from './jitter-flag.js';
 import { parseRules, ruleHint } from './rule-flag.js';
@@ -55,7 +54,6 @@ export function addCommand(program: Command, spec: CommandSpec): Command {
     command.addOption(flag);
   }
   addHelp(command, spec);
-  suggestSynonyms(command);
   command.exitOverride((error) => {
     const hint =
       error.code === 'commander.unknownOption' ? (ruleHint(command.args) ?? htmlHint(command)) : undefined;
@@ -79,8 +77,6 @@ export function addCommand(program: Command, spec: CommandSpec): Command {
     try {
       const typed = takesLists === true ? combinationsOf(withRules(command.opts())) : [command.opts()];
       const [options = {}, ...others] = typed.map((flags) => typedOptions(table, withJitterInMs(flags)));
-      for (const note of quotaNotes(typed.map(({ contention }) => contention).join()))
-        process.stderr.write(stderrLine(note));
       await spec.run([options, ...others], command.args);
     } catch (error) {
       if (!(error instanceof ElectorateError)) throw error;

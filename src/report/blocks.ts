@@ -8,7 +8,7 @@ import type { Run, RunSeries } from '../lab/result/run.js';
 import type { Interval, Summary } from '../lab/result/statistics.js';
 import type { Finding } from '../lab/verdict/findings.js';
 
-/** A report. Its order is: warnings, the headline, one table, a small picture and the setup. The rest is `pageOnly`. */
+/** A report. Its order is: errors, the headline, warnings, one table, a small picture and the setup. The rest is `pageOnly`. */
 export interface Report {
   /** What was measured, in a few words. */
   readonly title: string;
@@ -24,7 +24,7 @@ export interface Report {
 
 /** One element of a report. A terminal omits blocks with `pageOnly`. */
 export type Block = { readonly pageOnly?: boolean } & (
-  | { readonly type: 'heading'; readonly text: string }
+  | { readonly type: 'heading'; readonly text: string; readonly opensSetup?: true }
   | {
       readonly type: 'sentence';
       readonly text: string;
@@ -39,8 +39,6 @@ export type Block = { readonly pageOnly?: boolean } & (
       readonly isAttached?: true;
       /** The findings that the sentence puts into words. */
       readonly findings?: readonly Finding['type'][];
-      /** Set if those findings do not weaken the headline, so that the sentence need not precede it. */
-      readonly followsAnswer?: boolean;
     }
   | {
       readonly type: 'table';

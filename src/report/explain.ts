@@ -1,5 +1,5 @@
 /**
- * Explains one election: one sentence, the other findings, then each step. `explain` prints this, and the HTML report shows it in a
+ * Explains one election: one sentence, all findings, then each step. `explain` prints this, and the HTML report shows it in a
  * dialog.
  */
 import { electionFigures, valueInElection } from '../lab/result/election-figures.js';
@@ -35,12 +35,11 @@ export function explanationBlocks(
   measured: Parameters<typeof explain>[1],
 ): readonly Block[] {
   const { sentence, findings, steps } = explain(election, measured);
-  const others = findings.filter(({ text }) => !sentence.toLowerCase().includes(text.toLowerCase()));
   return [
     say(sentence, 'answer'),
-    ...(others.length === 0
+    ...(findings.length === 0
       ? []
-      : [{ type: 'table', head: ['Other findings'], rows: others.map(({ text }) => [text]) } as const]),
+      : [{ type: 'table', head: ['Findings'], rows: findings.map(({ text }) => [text]) } as const]),
     { type: 'course', election },
     ...(steps.length === 0 ? [] : [stepsTable(steps)]),
     { type: 'facts', facts: factsOf(election) },

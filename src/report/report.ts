@@ -7,7 +7,7 @@ import { ablationReport } from './experiments/ablate.js';
 import { adviceReport } from './experiments/advise.js';
 import { benchReport } from './bench/bench.js';
 import { aboutCases, isChart, say, type Block, type Report } from './blocks.js';
-import { findingNotes, withFindingsFirst } from './findings/findings.js';
+import { findingNotes, withAlerts } from './findings/findings.js';
 import { endedEarly, failedCases, isMeasured } from './setup/conditions.js';
 import { dynatuneReport } from './experiments/dynatune.js';
 import { figure16Report } from './experiments/figure-16.js';
@@ -30,18 +30,18 @@ export function reportOf(given: Result): Report {
     return {
       title: result.complete ? 'No measurements' : 'Ended early',
       cells,
-      blocks: withFindingsFirst(result, blocks),
+      blocks: withAlerts(result, blocks),
     };
   }
   const { title, blocks } = measuredReport(result);
-  const setup = blocks.findLastIndex((block) => block.type === 'heading' && block.text === 'Setup');
+  const setup = blocks.findLastIndex((block) => block.type === 'heading' && block.opensSetup);
   const limits = [
     ...simulationLimits(result),
     ...modelCaveat(cells),
     ...describeOlderHosts(cells),
     ...describeCoverage(result),
   ].map((text) => say(text));
-  const all = withFindingsFirst(result, [
+  const all = withAlerts(result, [
     ...endedEarly(result),
     ...failedCases(result),
     ...blocks.toSpliced(setup === -1 ? blocks.length : setup, 0, ...findingNotes(result), ...limits),

@@ -21,7 +21,7 @@ const sizes = (ms: number, count?: number): Result =>
 test('regression: a sweep names a difference that only the campaign shows, and calls it no tie', (t) => {
   t.regex(
     textOf(sizes(10)),
-    /^Election latency: the campaign takes 7\.0 ms \(CI 7 to 7\) longer with nodes=9 than with nodes=3, mostly in the vote\.\n/u,
+    /^Election latency: the campaign takes 7\.0 ms \(CI 7 to 7\) longer with nodes=9 than with nodes=3\.\n/u,
   );
   t.regex(textOf(sizes(3.4, 200)), /^Election latency: the campaign takes 0\.40 ms/u);
   t.regex(textOf(sizes(3.2, 200)), /^Election latency: p50 139 ms, a tie/u);
@@ -107,6 +107,6 @@ test('regression: a sweep does not call another placement the cost of a load', (
   );
   t.regex(
     textOf(result),
-    /^The run mixes placements.*\n\nElection latency: p50 .*, but no two of these cases differ only in load\./u,
+    /^Election latency: p50 .*, but no two of these cases differ only in load\.\n.*\n\nThe run mixes placements/u,
   );
 });

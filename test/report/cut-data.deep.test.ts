@@ -114,8 +114,8 @@ const answers: Readonly<Record<string, readonly string[]>> = {
   sweep: [
     'Nothing was measured.',
     'Election latency: 120 ms (1 election) in the case "nodes 3".',
-    'Election latency: an election takes 10.0 ms (CI 4 to 16) longer with "nodes 5" than with "nodes 3", mostly in failure detection.',
-    'Election latency: an election takes 28.0 ms (CI 18 to 38) longer with "nodes 9" than with "nodes 3", mostly in failure detection.',
+    'Election latency: an election takes 10.0 ms (CI 4 to 16) longer with "nodes 5" than with "nodes 3".',
+    'Election latency: an election takes 28.0 ms (CI 18 to 38) longer with "nodes 9" than with "nodes 3".',
   ],
   writes: [
     'Nothing was measured.',

@@ -12,7 +12,6 @@ import { runExperiment } from '../../src/lab/run/experiment.js';
 import { hasFinding } from '../../src/lab/verdict/findings.js';
 import { withoutModelRules } from '../../src/raft/options.js';
 import { setupDifferences } from '../../src/report/compare/setup-differences.js';
-import { reportOf } from '../../src/report/report.js';
 import { cellOf, electionOf, resultOf, runOf, simulatedBench } from './fixture.js';
 import { gap, throttled } from './stress-cases.js';
 import { electionsWith, textOf } from './sweep-cases.js';

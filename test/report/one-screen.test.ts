@@ -1,4 +1,4 @@
-/** A sound result fits a terminal of 24 lines, four of which are for its paths. */
+/** A sound result fits a terminal of 24 lines. */
 import test from 'ava';
 import { runExperiment } from '../../src/lab.js';
 import type { CellResult, Result } from '../../src/lab/result/result.js';
@@ -27,7 +27,7 @@ for (const [kind, sound] of Object.entries(kinds))
     const hasTwoTables = runs !== null && writes === null && (fault !== null || system !== undefined);
     for (const length of [1, 2, 3, 6]) {
       const text = screenOf(resultWith(...Array.from({ length }, (_, at) => named(sound, `case ${at}`))));
-      t.true(fits(text, (hasTwoTables ? 28 : 20) + 2 * Math.max(0, length - 3)), text);
+      t.true(fits(text, (hasTwoTables ? 32 : 24) + 2 * Math.max(0, length - 3)), text);
     }
   });
 
@@ -51,7 +51,7 @@ for (const options of simulations)
       cluster: { ...options.cluster, seed: 1 },
     } as const;
     const text = screenOf(await runExperiment('bench', [cell]));
-    t.true(fits(text, 20), text);
+    t.true(fits(text, 24), text);
     t.regex(text, /\n\nSetup.*\n?.*$/u);
     t.regex(text, /virtual\stime.*\sseed\s1/su);
   });
@@ -72,7 +72,7 @@ const rejecting = (name: string, count: number, applied: number): CellResult => 
 test('regression: a merged finding shows the figures of its worst case, and the page those of all', (t) => {
   const report = reportOf(resultWith(rejecting('mild', 1, 24), rejecting('severe', 20, 21)));
   const text = renderText(report, { columns: 500 });
-  t.regex(text, /^The case "severe" .* 20 of 21 writes.* Also affected: "mild"\./u);
+  t.regex(text, /^The case "severe" .* 20 of 21 writes.* Also affected: "mild"\./mu);
   t.notRegex(text, /1 of 24/u);
   t.regex(JSON.stringify(report.blocks), /1 of 24/u);
 });

@@ -39,8 +39,8 @@ test('the report begins with the median and maximum election latency', (t) => {
   t.deepEqual(answer?.text.match(/\d+ ms/gu), ['140 ms', '155 ms']);
 });
 
-test('a run disturbed by the machine warns before the summary, and quotes the undisturbed elections', (t) => {
-  const [warning, answer, , , undisturbed] = blocksOf(
+test('a run disturbed by the machine warns after the summary, and quotes the undisturbed elections', (t) => {
+  const [answer, , , warning, undisturbed] = blocksOf(
     benchOf([...times(57).map((ms) => ms + 60), 140, 141, 142], 57),
     'sentence',
   );
@@ -73,14 +73,14 @@ test('machine disturbance is measured only on threads without injected load', (t
   t.false(blamesMachine(resultOf('stress', [cellOf({ contention: 'none' }, [], [runOf()]), busy])));
 });
 
-test('an aborted run and leaders without a successor are reported first', (t) => {
+test('leaders without a successor precede the answer, and an aborted run follows it', (t) => {
   const cell = cellOf({}, [electionOf(140), electionOf(0, { ...unwon, outcome: 'nobody' })]);
   const report = reportOf(resultOf('bench', [cell], { complete: false }));
   t.deepEqual(
     blocksOf(report, 'sentence')
-      .slice(0, 3)
-      .map(({ tone }) => tone),
-    ['warning', 'bad', 'answer'],
+      .map(({ tone }) => tone)
+      .filter((tone) => tone !== 'quiet' && tone !== 'plain'),
+    ['bad', 'answer', 'warning'],
   );
 });
 
@@ -217,7 +217,7 @@ test('advice begins with its values, and repeats them below ready to paste', (t)
   );
 });
 
-test('advice says why stress can name a shorter timeout, under a headline of two lines', (t) => {
+test('advice says why stress can name a shorter timeout', (t) => {
   for (const [contention, reason] of [
     ['none', /too rare for a short run/u],
     ['hog:100/500@current-leader+disk:200/1000@current-leader', /too rare for a short run/u],
@@ -226,7 +226,6 @@ test('advice says why stress can name a shorter timeout, under a headline of two
     const cells = [cellOf({ name: 'stalls', contention }, [], [runOf()])];
     const report = advised({ delayMs: 1, writeMs: 2.4, stalls: null }, { cells });
     t.regex(JSON.stringify(report.blocks), reason);
-    t.regex(renderText(report), /^Recommended.*\n.*\n\n/mu);
   }
 });
 
@@ -256,11 +255,11 @@ test('advice states where and on how many elections it was tested, and claims no
   t.regex(few?.text ?? '', /with 5 elections: too few/u);
 });
 
-test('advice warns of a busy machine before its headline', (t) => {
+test('advice warns of a busy machine after its headline', (t) => {
   const machine = { ...resultOf('advise', []).machine, busy: 0.6 };
   t.regex(
     renderText(advised({ delayMs: 1, writeMs: 1, stalls: null }, { machine })),
-    /60 %.*^Recommended/msu,
+    /^Recommended.*60 %.*Cluster\.start/su,
   );
 });
 

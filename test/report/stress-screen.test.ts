@@ -118,10 +118,9 @@ for (const [kind, cells] of Object.entries(kinds))
     };
     const { blocks } = reportOf(resultOf('stress', cells));
     const isLong = cells.some(({ cell }) => cell.fault !== null || cell.system !== undefined);
-    // The paths take the other four lines.
     fits(
       blocks.filter((block) => !isWarning(block)),
-      (isLong ? 28 : 20) + 2 * Math.max(0, cells.length - 3),
+      (isLong ? 32 : 24) + (isLong ? 3 : 2) * Math.max(0, cells.length - 3),
     );
     for (const warning of blocks.filter(isWarning)) fits([warning], 3);
     t.true((renderText({ blocks }).match(/^─+$/gmu)?.length ?? 0) <= (isLong ? 2 : 1));

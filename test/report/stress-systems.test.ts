@@ -172,7 +172,7 @@ test("a system's verdict names it once, and the setup claims no logs", (t) => {
 test('a case that ended before its first fault has no latency, and meets no limit', (t) => {
   const quiet = caseOf(polled(0));
   const spared: CellResult = { ...quiet, cell: { ...quiet.cell, fault: 'kill' } };
-  t.regex(textOf(spared), /No fault was injected.*^No election latency was measured/msu);
+  t.regex(textOf(spared), /^No election latency was measured.*No fault was injected/su);
   const { limits } = parseLimits(['client-wait=1s'], 'stress', [{ system: 'etcd' }]);
   t.false(checkLimits(resultOf('stress', [spared]), limits).passed);
 });

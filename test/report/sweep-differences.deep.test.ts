@@ -17,9 +17,9 @@ const headlineOf = (result: Result): string =>
   /^(?:Election latency|Throughput): (.*)\.$/mu.exec(textOf(result))?.[1] ?? '';
 
 const cost =
-  'an election takes 30.0 ms to 60.0 ms longer with burners:4x than with no load, a ratio of 1.10 to 1.40, mostly in the vote';
+  'an election takes 30.0 ms to 60.0 ms longer with burners:4x than with no load, a ratio of 1.10 to 1.40';
 const costOfTimeout =
-  'an election takes 150 ms longer with election-timeout=300 ms than with election-timeout=150 ms, a ratio of 2.00, mostly in failure detection';
+  'an election takes 150 ms longer with election-timeout=300 ms than with election-timeout=150 ms, a ratio of 2.00';
 
 for (const [what, lists, headline] of [
   ['load and timeout', { contention, electionTimeoutMs }, cost],
@@ -31,23 +31,23 @@ for (const [what, lists, headline] of [
   [
     'loads',
     { contention: [...contention, 'burners:1x'] },
-    'an election takes 60.0 ms (CI) longer with burners:4x than with no load, mostly in the vote',
+    'an election takes 60.0 ms (CI) longer with burners:4x than with no load',
   ],
   [
     'loads without an idle case',
     { contention: ['burners:4x', 'burners:1x'] },
-    'an election takes 45.0 ms (CI) longer with burners:4x than with burners:1x, mostly in the vote',
+    'an election takes 45.0 ms (CI) longer with burners:4x than with burners:1x',
   ],
   ['three options', { nodes: [3, 5], contention, electionTimeoutMs }, cost],
   [
     'profiles',
     { profile },
-    'an election takes 30.0 ms (CI) longer with profile=vanilla than with profile=standard, mostly in failure detection',
+    'an election takes 30.0 ms (CI) longer with profile=vanilla than with profile=standard',
   ],
   [
     'timeouts and profiles',
     { electionTimeoutMs, profile },
-    'an election takes 30.0 ms to 60.0 ms longer with profile=vanilla than with profile=standard, mostly in failure detection',
+    'an election takes 30.0 ms to 60.0 ms longer with profile=vanilla than with profile=standard, a ratio of 1.20',
   ],
   [
     'timeouts and systems',
@@ -110,20 +110,6 @@ test('regression: equal medians of few samples are no tie', (t) => {
   }
 });
 
-const withLoad = (elections: ReturnType<typeof electionsWith>): Result =>
-  sweepOver({ contention }, (values) => (values.contention === 'none' ? electionsWith({}) : elections));
-
-test('the headline names the phase that a load lengthens, but none whose growth may be noise', (t) => {
-  for (const [phases, words] of [
-    [{ detect: 200, vote: 9 }, 'failure detection'],
-    [{ lostRounds: 50, vote: 9 }, 'failed rounds'],
-    [{ preVote: 50, establish: 500 }, 'the pre-vote'],
-  ] as const)
-    t.true(headlineOf(withLoad(electionsWith(phases))).includes(`mostly in ${words}`), words);
-  const outliers = [...electionsWith({ vote: 23 }), ...electionsWith({ lostRounds: 900 }, 2)];
-  t.regex(headlineOf(withLoad(outliers)), /takes 20\.\d ms .*mostly in the vote$/u);
-});
-
 test('faults without a leader give a difference without an undefined figure', (t) => {
   const lost = Array.from({ length: 60 }, () => electionOf(0, { ...unwon, outcome: 'nobody' }));
   for (const losing of [
@@ -151,7 +137,7 @@ test('regression: each swept option has a column, and each case one line with th
     text,
     /─\nnone +150 .* 1\.00 .*\nnone +300 .* 1\.00 .*\nburners:4x +150 .* 1\.40 .*\nburners:4x +300 .* 1\.10 .*\n/u,
   );
-  t.regex(text, /^burners:4x +300 +\+30 \(\+2\S* to \+3\S+\) +\+30 \(.*\) +vote \+30$/mu);
+  t.regex(text, /^burners:4x +300 +\+30 \(\+2\S* to \+3\S+\) +\+30 \(.*\)$/mu);
   t.regex(
     pageTextOf(result, 44),
     /^burners:4x +300 +330 +1\.10$/mu,
@@ -226,17 +212,6 @@ const misleading: Record<string, [...Parameters<typeof sweepOver>, RegExp]> = {
     { nodes: [3, 9] },
     ({ nodes }) => electionsWith({ vote: nodes === 9 ? 22 : 19 }, 100, 15),
     /too few samples/u,
-  ],
-  'the phase depends on the setting': [
-    { contention, nodes: [3, 5] },
-    (values) =>
-      electionsWith(values.contention === 'none' ? {} : values.nodes === 3 ? { vote: 60 } : { detect: 180 }),
-    /mostly in the vote or failure detection$/u,
-  ],
-  'two phases grow alike': [
-    { contention },
-    (values) => electionsWith(values.contention === 'none' ? {} : { vote: 33, detect: 165.9 }),
-    /mostly in the vote or failure detection$/u,
   ],
   'three samples happen to be close': [{ contention }, () => electionsWith({}, 3), /too few samples/u],
 };

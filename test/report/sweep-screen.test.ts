@@ -118,7 +118,7 @@ test('regression: false elections stand beside the difference, whichever case ha
 
 test('the page has the statistics and differences that the terminal omits', (t) => {
   const result = sweepOver({ contention: ['none', 'burners:4x'] }, typicalElections);
-  for (const detail of [/ mean +ratio /u, /corrected for 2 comparisons/u, /vote \+60/u]) {
+  for (const detail of [/ mean +ratio /u, /corrected for 2 comparisons/u]) {
     t.regex(pageTextOf(result), detail);
     t.notRegex(textOf(result), detail);
   }

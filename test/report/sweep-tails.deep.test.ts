@@ -46,6 +46,9 @@ const rows: Record<string, [cases: Sketch[], headline: RegExp, lastColumn: strin
   'a median of one case and a tail of another': [[{}, { detect: 236 }, { ...tailed, detect: 136.1 }], /longer with "b" .*; the tail is longer with "c"/u, 'longer tail'],
   'a reference between two tails': [[{ isSlow: (at) => at % 10 === 0 }, {}, tailed], /tail is longer with "c" than with "b"/u, 'p50 tie'],
   'a plain shift': [[{}, { detect: 236 }], /^an election takes 100 ms (?!.*tail)/u, ')'],
+  'a tail that grows more than the median': [[{}, { ...tailed, detect: 146 }], /^the p50 is 10\.\d ms .*longer with "b" than with "a", and the tail grows more \(p90 450 against 142 ms\)\.$/u, 'longer tail'],
+  'a tail that grows with the median': [[tailed, { ...tailed, detect: 336 }], /^an election takes 200 ms (?!.*tail)/u, ')'],
+  'a stalled turn beside a higher median': [[{}, { detect: 146, isSlow: (at) => at >= 48 }], /^an election takes (?!.*tail)/u, ')'],
   'a stalled turn': [[{}, { isSlow: (at) => at >= 48 }], /a tie of the medians/u, 'p50 tie'],
   'a stall in the only cluster': [[{ turns: 1 }, { turns: 1, isSlow: (at) => at >= 42 && at < 54 }], /a tie of the medians/u, 'p50 tie'],
   'two slow elections of twenty': [[{ count: 20 }, { count: 20, isSlow: (at) => at % 10 === 0 }], /a tie of the medians/u, 'p50 tie'],
@@ -88,8 +91,14 @@ function withTailsAt(...sizes: number[]): Result {
 }
 
 test('a grid leads with the option that changes the tail, and says at which settings', (t) => {
-  t.regex(headlineOf(withTailsAt(3, 5, 9)), /tail is longer with \S+=150 ms than with \S+=300 ms\.$/u);
-  t.regex(textOf(withTailsAt(5, 9)), /^By election timeout: .* tail is longer .* at 2 of 3 settings\.$/mu);
+  t.regex(
+    headlineOf(withTailsAt(3, 5, 9)),
+    /tail is longer with \S+=150 ms than with \S+=300 ms \(p90 440 against 142 ms given nodes=\d\)\.$/u,
+  );
+  t.regex(
+    textOf(withTailsAt(5, 9)),
+    /^By election timeout: .* tail is longer .* at 2 of 3 settings \(.*\)\.$/mu,
+  );
   t.regex(headlineOf(withTailsAt(9)), /with nodes=9 than with nodes=3 given election-timeout=150 ms/u);
 });
 
@@ -99,15 +108,6 @@ function withLongNames(length: number, ...sketches: Sketch[]): string {
   );
   return textOf(resultOf('bench', cells), 80);
 }
-
-test('a headline of two lines keeps the tail, however long the names are', (t) => {
-  for (const length of [20, 40, 70])
-    for (const other of [{}, { detect: 156 }]) {
-      const text = withLongNames(length, tailed, other);
-      t.regex(/^.*\n(?:.*\n)?(?=The leader crashes)/u.exec(text)?.[0] ?? '', /tail/u, text);
-      t.true(text.split('\n').length <= 20, text);
-    }
-});
 
 test('a narrow table keeps a column for the tail, and drops the campaign first unless the headline rests on it', (t) => {
   for (const [count, column] of [

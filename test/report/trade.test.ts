@@ -214,7 +214,10 @@ test('regression: a crowded headline still names the slower design', (t) => {
     ...each,
     cell: { ...each.cell, fault: kept.cell.fault },
   }));
-  t.regex(headlineOf(...stalled, kept), /longer with design=standard than with etcd; .*stays in 1 case/u);
+  t.regex(
+    headlineOf(...stalled, kept),
+    /longer with design=standard than with design=etcd; .*stays in 1 case/u,
+  );
 });
 
 test('a point of the chart has the p50 and the tail of its case', (t) => {

@@ -5,7 +5,7 @@
 import { chanceAbove, differenceOf } from './difference.js';
 import { latenciesOf, measuredFaults } from './latency.js';
 import type { CellResult } from './result.js';
-import { inOrder, minSamplesForP99, nearestRank } from './statistics.js';
+import { inOrder, median, minSamplesForP99, nearestRank } from './statistics.js';
 
 /** Two cases, of which one has significantly more slow elections. */
 export interface TailDifference {
@@ -42,6 +42,16 @@ export function compareTails(a: CellResult, b: CellResult, risk: number): TailDi
   return found.toSorted((one, other) => other.slowMs - one.slowMs)[0] ?? null;
 }
 
+/**
+ * Whether a tail stays longer after its case is scaled down to the median of the other. If so, neither a constant delay
+ * nor a common factor explains it.
+ * @param risk As for {@link compareTails}.
+ */
+export function outgrowsMedian({ longer, shorter }: TailDifference, risk: number): boolean {
+  const scale = median(latenciesOf(longer)) / median(latenciesOf(shorter));
+  return Number.isFinite(scale) && excessOf(longer, shorter, risk / 2, scale) !== null;
+}
+
 /** Whether a third case is slower still, at the percentile in the middle of the longer tail. */
 export function isTailExceededBy({ longer, shares }: TailDifference, third: CellResult): boolean {
   const tailMs = (each: CellResult): number => nearestRank(inOrder(latenciesOf(each)), 1 - shares[0] / 2);
@@ -59,15 +69,17 @@ export function areTailsWithin(share: number, a: CellResult, b: CellResult, leve
   });
 }
 
-function excessOf(longer: CellResult, shorter: CellResult, risk: number): TailDifference | null {
+/** @param scale The latencies of `longer` are divided by this. */
+function excessOf(longer: CellResult, shorter: CellResult, risk: number, scale = 1): TailDifference | null {
   const own = latenciesOf(longer);
   const other = latenciesOf(shorter);
   const elected = other.filter(Number.isFinite);
   if (Math.min(own.length, elected.length) < minElections) return null;
   const slowMs = slowFactor * nearestRank(inOrder(elected), 0.9);
-  const countSlow = (latencies: readonly number[]): number => latencies.filter((ms) => ms > slowMs).length;
+  const countSlow = (latencies: readonly number[]): number =>
+    latencies.filter((ms) => ms / scale > slowMs).length;
   const slow = countSlow(own);
-  const otherSlow = countSlow(other);
+  const otherSlow = other.filter((ms) => ms > slowMs).length;
   const shares = [slow / own.length, otherSlow / other.length] as const;
   // Fisher's test is the same hypergeometric tail as the test of ranks, counted from the slowest election.
   const chanceOf = (hits: number, count: number): number =>

@@ -5,6 +5,8 @@ import type { CellResult } from '../result/result.js';
 export interface SweptOption {
   readonly name: string;
   readonly words: string;
+  /** The unit of a numeric value, or an empty string. */
+  readonly unit: string;
   /** The head of its column or the label of its axis, with the unit. */
   readonly label: string;
   /** Returns the value of a case. A number has the unit of the label. */
@@ -37,4 +39,3 @@ export interface SweepComparison {
   /** Words the other options of a case. The text is empty if only one option is swept. */
   readonly settingOf: (measured: CellResult) => string;
 }
-

@@ -74,4 +74,3 @@ function intervalFromMeans(
     Math.max(medians.difference, medians.a * Math.expm1(interval[1])),
   ];
 }
-

@@ -2,7 +2,7 @@
 import { campaignsOf, latencySummary } from '../result/latency.js';
 import type { CellResult } from '../result/result.js';
 import { studentQuantile } from '../result/statistics.js';
-import { areTailsWithin, compareTails, type TailDifference } from '../result/tails.js';
+import { areTailsWithin, compareTails, outgrowsMedian, type TailDifference } from '../result/tails.js';
 import { isComparable } from './exclusions.js';
 import { subjectOptions, type SweepComparison, type SweepGrid } from './grid.js';
 import { compareMedians, tieShare, type MedianDifference, type SweepFigure } from './medians.js';
@@ -34,7 +34,7 @@ export interface Pair {
   readonly whole: MedianDifference;
   /** Null for systems and for throughput. */
   readonly campaign: MedianDifference | null;
-  /** Null if the samples show no difference of the tails, or if the medians already differ in its direction. */
+  /** Null if the samples show no difference of the tails, or if a difference of the medians explains it. */
   readonly tail: TailDifference | null;
   /** Whether the medians are tied, but the tails may differ by more than a tie allows. */
   readonly isMedianTieOnly: boolean;
@@ -71,9 +71,12 @@ export function compareSweep(
   const level = 1 - (1 - pairsLevel) / intervals;
   const pairOf = (reference: CellResult, measured: CellResult): Pair => {
     const whole = compareMedians(figure.samplesOf(reference), figure.samplesOf(measured), level, figure);
-    const tail = figure.hasTail ? compareTails(reference, measured, tailsRisk / pairCount) : null;
+    const risk = tailsRisk / pairCount;
+    const tail = figure.hasTail ? compareTails(reference, measured, risk) : null;
     const isShift =
-      whole.verdict === 'different' && tail?.longer === (whole.difference > 0 ? measured : reference);
+      whole.verdict === 'different' &&
+      tail?.longer === (whole.difference > 0 ? measured : reference) &&
+      !outgrowsMedian(tail, risk);
     return {
       reference,
       measured,
@@ -128,6 +131,12 @@ export function isOutweighed({ whole, shown }: Effect): boolean {
   return whole.difference / shown.difference < -1;
 }
 
+/** Whether a pair without an effect may still differ, so that it is no tie. */
+export function isOpen({ whole, campaign }: Pair): boolean {
+  if (whole.verdict === 'unknown') return true;
+  return campaign !== null && Math.abs(campaign.difference) > minCampaignShare * campaign.a;
+}
+
 /** Returns what the pairs of a comparison show, from the largest difference to the smallest. */
 export function effectsOf({ pairs, extremes }: PairedComparison): Effect[] {
   return [...pairs, ...extremes]
@@ -172,7 +181,7 @@ function groupsOf(
 }
 
 /** A smaller difference of the campaigns, as a share of the reference's, is too small for a headline. */
-export const minCampaignShare = 0.1;
+const minCampaignShare = 0.1;
 
 /**
  * All campaigns of one cluster share an offset, which the interval cannot see. This allows for a standard deviation of

@@ -41,7 +41,6 @@ import {
   withoutLatency,
 } from '../shared.js';
 import { counted, digits, markWords, percent, phaseName, phaseWords } from '../words.js';
-import { inTwoLines } from '../../base/text/two-lines.js';
 import { faults } from '../../lab/model/faults.js';
 import {
   describeRate,
@@ -77,9 +76,7 @@ export function benchReport(result: Result, measured: CellResult): Report {
       ...caseDetails(measured, won, [
         ...(won.length < minHistogramSamples
           ? []
-          : [
-              { type: 'histogram', timesMs: won.map(({ electedMs }) => electedMs) } as const,
-            ]),
+          : [{ type: 'histogram', timesMs: won.map(({ electedMs }) => electedMs) } as const]),
         ...(expectsIdleMachine(measured) ? excludingStalls(measured) : []),
         ...slowestElection(measured, won),
       ]),
@@ -260,12 +257,7 @@ function headline(measured: CellResult): string {
   const subject = `Election latency${isNew ? ' at cold start' : ''}`;
   const unstable = losses === null ? '' : `, but unstable: ${losses}`;
   const ending = hasRate(measured) ? `; ${describeFalseElections(measured)}` : unstable;
-  const withInterval = formatPercentiles(latency, formatMedianInterval(measured));
-  return inTwoLines(
-    `${subject}${load}: ${withInterval}${ending}`,
-    `${subject}: ${withInterval}${ending}`,
-    `${subject}: ${formatPercentiles(latency)}${ending}`,
-  );
+  return `${subject}${load}: ${formatPercentiles(latency, formatMedianInterval(measured))}${ending}`;
 }
 
 /**

@@ -16,7 +16,6 @@ import { conditions, describeFault, unelectedAlert } from '../setup/conditions.j
 import { missingQuality } from '../../lab/sweep/exclusions.js';
 import { byTime, unstableCases } from '../shared.js';
 import { counted, formatDifference, digits } from '../words.js';
-import { inTwoLines } from '../../base/text/two-lines.js';
 
 export function ablationReport(result: Result): Report {
   const { cells, complete } = result;
@@ -98,9 +97,7 @@ function headline(sides: readonly Variant[], complete: boolean): string {
     .map(describeEffect);
   if (largest.length === 0)
     return `No feature${complete ? '' : ' that was fully measured'} changed election latency significantly.`;
-  return inTwoLines(
-    ...[3, 2, 1].map((count) => `Mean election latency is ${listed(largest.slice(0, count))}.`),
-  );
+  return `Mean election latency is ${listed(largest.slice(0, 3))}.`;
 }
 
 function describeEffect({ side, difference: ms }: Variant): string {

@@ -4,7 +4,6 @@ import { advisedLoad, minElectionsToValidate, whyLoadUnchecked } from '../../lab
 import { librarySettings } from '../../lab/result/library-settings.js';
 import type { Result } from '../../lab/result/result.js';
 import { inMs } from '../../base/text/format.js';
-import { inTwoLines } from '../../base/text/two-lines.js';
 import { caseAlert, resultAlerts } from '../findings/alerts.js';
 import { aboutCases, onPage, say, type Block, type Report } from '../blocks.js';
 import { conditions, unelectedAlert } from '../setup/conditions.js';
@@ -33,14 +32,14 @@ export function adviceReport(result: Result): Report {
   const contention = whyLoadUnchecked(cells) === null ? advisedLoad(cells) : undefined;
   const subject = advice.given.length === 0 ? 'this machine' : 'the given values';
   const values = `election timeout ${electionTimeoutMs} ms, heartbeat ${heartbeatMs} ms, for an expected election latency of ${inMs(predicted.meanMs)}`;
-  const places = contention === undefined ? [''] : [` under ${contention}`, ' under load'];
+  const place = contention === undefined ? '' : ` under ${contention}`;
   return {
     title,
     cells,
     blocks: [
       ...unelectedAlert(result),
       ...idleLoadWarning(cells),
-      say(inTwoLines(...places.map((place) => `Recommended for ${subject}${place}: ${values}.`)), 'answer'),
+      say(`Recommended for ${subject}${place}: ${values}.`, 'answer'),
       verdictOf(advice, result),
       { type: 'paste', text: configSnippet(advice) },
       ...stressNotes(result),

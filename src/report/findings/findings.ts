@@ -1,4 +1,4 @@
-/** Opens a report with its findings, including those for which it has no words of its own. */
+/** Places the findings of a result in its report, including those for which it has no words of its own. */
 import { counted, listed } from '../../base/text/format.js';
 import type { Result } from '../../lab/result/result.js';
 import { caseRules, findingRules } from '../../lab/verdict/finding-table.js';
@@ -6,15 +6,20 @@ import type { CaseFindingType } from '../../lab/verdict/finding-types.js';
 import { findingsOf, type Finding } from '../../lab/verdict/findings.js';
 import { findingAlert } from './alerts.js';
 import { onPage, say, type Block } from '../blocks.js';
-import { wrap } from '../render/wrap.js';
+
+/** With more cases, a merged message only counts them. */
+const maxNamedCases = 3;
 
 /** Whether a block is a warning or an error. */
 export function isAlert(block: Block): boolean {
   return block.type === 'sentence' && block.findings !== undefined;
 }
 
-/** Returns the blocks of a report with their alerts first, and with one for each finding that they leave out. */
-export function withFindingsFirst(result: Result, blocks: readonly Block[]): Block[] {
+/**
+ * Returns the blocks of a report with an alert for each finding that they leave out. Warnings follow the answer. Errors
+ * precede it, because they void its figures.
+ */
+export function withAlerts(result: Result, blocks: readonly Block[]): Block[] {
   const worded = new Set(
     blocks.flatMap((block) => (block.type === 'sentence' ? (block.findings ?? []) : [])),
   );
@@ -40,16 +45,23 @@ export function withFindingsFirst(result: Result, blocks: readonly Block[]): Blo
       return pageOnly ? onPage(alert) : alert;
     });
   const types = [...new Set(others.map(({ type }) => type))].filter((type) => type !== 'unsafe');
-  return [
-    ...alertsOf('unsafe'),
-    ...blocks.filter(precedesAnswer),
-    ...types.flatMap(alertsOf),
-    ...blocks.filter((block) => !precedesAnswer(block)),
-  ];
+  const alerts = [...alertsOf('unsafe'), ...blocks.filter(isAlert), ...types.flatMap(alertsOf)];
+  const errors = alerts.filter(isError);
+  const warnings = alerts.filter((block) => !isError(block));
+  const rest = blocks.filter((block) => !isAlert(block));
+  return [...errors, ...rest.toSpliced(endOfAnswer(rest), 0, ...warnings)];
 }
 
-function precedesAnswer(block: Block): boolean {
-  return isAlert(block) && !('followsAnswer' in block && block.followsAnswer);
+function isError(block: Block): boolean {
+  return block.type === 'sentence' && (block.findings ?? []).some((type) => findingRules[type].isError);
+}
+
+/** Returns the index after the answer and the sentences that directly follow it, or 0 if there is no answer. */
+function endOfAnswer(blocks: readonly Block[]): number {
+  const answer = blocks.findIndex((block) => block.type === 'sentence' && block.tone === 'answer');
+  if (answer === -1) return 0;
+  const end = blocks.findIndex(({ type }, at) => at > answer && type !== 'sentence');
+  return end === -1 ? blocks.length : end;
 }
 
 /** Returns the findings that are notes as plain sentences. */
@@ -74,11 +86,8 @@ function mergedMessages({ cells }: Result, findings: readonly Finding[]): Messag
   const shown = findings.filter(({ cellIndex }) => cellIndex === worst?.cellIndex);
   const rest = findings.filter((each) => !shown.includes(each));
   const names = [...new Set(rest.map(({ cellIndex }) => `"${cells[cellIndex ?? -1]?.cell.name}"`))];
-  const endings = [listed(names), counted(names.length, 'other case')].map(
-    (text) => ` Also affected: ${text}.`,
-  );
-  const fits = (ending: string): boolean => wrap(`${shown.at(-1)?.message}${ending}`, 80).length <= 3;
-  const also = rest.length === 0 ? '' : (endings.find(fits) ?? ` (${names.length + 1} cases)`);
+  const others = names.length > maxNamedCases ? counted(names.length, 'other case') : listed(names);
+  const also = rest.length === 0 ? '' : ` Also affected: ${others}.`;
   const prefix = worst?.type === 'unsafe' ? 'SAFETY VIOLATION. ' : '';
   return [
     ...shown.map((finding) => ({

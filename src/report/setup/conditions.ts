@@ -77,7 +77,7 @@ export function isMeasured({ elections, runs, throughput }: CellResult): boolean
   return elections.length + runs.length + throughput.length > 0;
 }
 
-/** Counts the faults that no leader followed. It goes above the headline, which covers them only in part. */
+/** Counts the faults that no leader followed. The headline covers them only in part. */
 export function unelectedAlert({ cells }: Result): Block[] {
   const unelected = cells.reduce((sum, each) => sum + countLeaderless(each), 0);
   const text = `After ${unelected} of ${counted(countFaults(cells), 'injected fault')}, no leader was elected before the measurement ended.`;
@@ -181,7 +181,7 @@ export function conditions(result: Result): Block[] {
     (fact) => fact[1] !== '' && otherFacts.every((facts) => facts.has(String(fact))),
   );
   return [
-    ...onPage({ type: 'heading', text: 'Setup' }),
+    ...onPage({ type: 'heading', text: 'Setup', opensSetup: true }),
     say(line, 'quiet'),
     ...onPage(
       ...(further === '' ? [] : [say(further, 'quiet')]),

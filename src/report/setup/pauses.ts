@@ -41,8 +41,7 @@ function paragraphsOf(cells: readonly CellResult[]): Block[] {
 }
 
 function describe({ kind, selector, cycle }: Load): string {
-  const clause = `${whoPauses(kind, selector)} ${cycle === null ? 'as in the file' : describeCycle(cycle)}`;
-  return clause.replace(/^(?:the|each|one|all)\b/u, (word) => word.charAt(0).toUpperCase() + word.slice(1));
+  return `${whoPauses(kind, selector)} ${cycle === null ? 'as in the file' : describeCycle(cycle)}`;
 }
 
 function describeCycle({ forMs, everyMs, random, hasRandomLength }: DutyCycle): string {
@@ -57,18 +56,20 @@ const periodWords = new Map([
   [dayMs, 'once a day'],
 ]);
 
-const selectorWords = new Map([
-  ['all', 'each node'],
-  ['current-leader', 'the current leader'],
-  ['leader', 'the first leader'],
-  ['follower', 'one follower'],
+/** The nodes of a selector, at the start of a sentence and within one. */
+const selectorWords = new Map<string, readonly [opening: string, inner: string]>([
+  ['all', ['Each node', 'each node']],
+  ['current-leader', ['The current leader', 'the current leader']],
+  ['leader', ['The first leader', 'the first leader']],
+  ['follower', ['One follower', 'one follower']],
 ]);
 
 function whoPauses(kind: string, selector: string | null): string {
-  if (selector === null) return kind === 'disk' ? 'all disks stall together' : 'all nodes pause together';
+  if (selector === null) return kind === 'disk' ? 'All disks stall together' : 'All nodes pause together';
   const ids = selector.split(':');
-  const nodes = selectorWords.get(selector) ?? `${ids.length > 1 ? 'each of ' : ''}${listed(ids)}`;
-  return kind === 'disk' ? `the disk of ${nodes} stalls` : `${nodes} pauses`;
+  const byIds = ids.length > 1 ? [`Each of ${listed(ids)}`, `each of ${listed(ids)}`] : [selector, selector];
+  const [opening, inner] = selectorWords.get(selector) ?? byIds;
+  return kind === 'disk' ? `The disk of ${inner} stalls` : `${opening} pauses`;
 }
 
 function formatTime(ms: number): string {

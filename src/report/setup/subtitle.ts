@@ -44,9 +44,8 @@ export function subtitleOf(
     ),
     ...describeFindings(planned, showsRates),
     ...modelCaveat(cells),
-    // The later sentences of a warning give the remedy.
     ...resultFindings({ ...result, cells }).flatMap(({ isSelfContained, reason }) =>
-      isSelfContained && reason !== null ? reason.split(/(?<=\.) /u, 1) : [],
+      isSelfContained && reason !== null ? reason : [],
     ),
   ];
   return { setup: setup.join(' '), findings: findings.join(' ') };

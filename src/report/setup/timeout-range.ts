@@ -18,14 +18,18 @@ export function describeRanges(cells: readonly CellResult[]): string[] {
   const drawing = drawingClusters(cells);
   if (drawing.length === 0 || sharedRange(cells) !== null) return [];
   const byRange = new Map<string, string[]>();
+  let namesT = false;
   for (const design of new Set(drawing.map(designOf))) {
-    const range = rangeOf(drawing.filter((cluster) => designOf(cluster) === design));
+    const own = drawing.filter((cluster) => designOf(cluster) === design);
+    const fixed = fixedRange(own);
+    if (fixed === null) namesT = true;
+    const range = fixed ?? relativeRange(own);
     byRange.set(range, [...(byRange.get(range) ?? []), design]);
   }
   const ranges = [...byRange]
     .map(([range, names]) => `from ${range}${byRange.size > 1 ? ` with ${listed(names)}` : ''}`)
     .join(', and ');
-  const legend = ranges.includes('from T') ? ', where T is the election timeout' : '';
+  const legend = namesT ? ', where T is the election timeout' : '';
   return [`${byRange.size > 1 ? 'A node' : subjectOf(drawing, cells)} draws its timeout ${ranges}${legend}.`];
 }
 
@@ -53,9 +57,7 @@ function subjectOf(drawing: readonly Cluster[], cells: readonly CellResult[]): s
     : 'A node without ranked successors';
 }
 
-function rangeOf(clusters: readonly Cluster[]): string {
-  const fixed = fixedRange(clusters);
-  if (fixed !== null) return fixed;
+function relativeRange(clusters: readonly Cluster[]): string {
   // The jitter does not follow an adaptive timeout.
   const share = onlyOf(clusters.map((cluster) => (cluster.adaptiveTimeout ? null : jitterShareOf(cluster))));
   if (share !== null) return `T to ${Number((1 + share).toPrecision(3))}T`;

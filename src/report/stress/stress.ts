@@ -28,7 +28,7 @@ import { ladderCharts } from './ladder.js';
 import { reachNotes, slowLeaderNote } from './loads.js';
 import { runBlocks } from './runs.js';
 import { figureTable } from './table.js';
-import { timeoutAdvice, type TimeoutAdvice } from './timeout-advice.js';
+import { timeoutAdvice } from './timeout-advice.js';
 import { severalLeadersVerdict, verdictBlocks } from './verdict.js';
 
 /** The number of cases whose write errors the report gives. */
@@ -60,9 +60,9 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
   // A simulated verdict rests on nothing but its pauses, so it always shows them.
   const isSimulated = result.cells.every(({ cell }) => cell.engine === 'simulation');
   if (isSimulated) blocks.push(...pauses);
-  blocks.push(...loadNotes(measured, advice, result));
+  blocks.push(...loadNotes(measured, result));
   // The table of the election latency counts the false elections too.
-  if (isAboutLatency) blocks.push(...onPage(...table));
+  if (isAboutLatency) blocks.push(...table);
   blocks.push(...causeNote(measured), ...slowLeaderNote(measured), ...retryNotes(faulted));
   if (!isSimulated) blocks.push(...onPage(...pauses));
 
@@ -130,15 +130,9 @@ function describeSafety(faulted: readonly Contended[]): string[] {
     : ['Safety held: no term had two leaders. Stability is not tested with `--fault`.'];
 }
 
-function loadNotes(
-  measured: readonly Contended[],
-  advice: readonly TimeoutAdvice[],
-  { complete }: Result,
-): Block[] {
+function loadNotes(measured: readonly Contended[], { complete }: Result): Block[] {
   const testing = measured.filter(({ of }) => of.cell.fault === null);
-  // The timeout to use follows from the length of a pause, whichever node that pause has hit.
-  const followsAnswer = advice.some(({ recommended }) => recommended !== null);
-  return reachNotes(measured, testing, complete).map((block) => ({ ...block, followsAnswer }));
+  return reachNotes(measured, testing, complete);
 }
 
 /** Tabulates a system's client write outage, and the election latency after the load. */

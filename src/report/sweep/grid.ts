@@ -1,6 +1,11 @@
 /** Decides which cases of a sweep are compared with each other: those that differ in one option. */
 import type { CellResult } from '../../lab/result/result.js';
-import { subjectOptions, type SweepComparison, type SweepGrid, type SweptOption } from '../../lab/sweep/grid.js';
+import {
+  subjectOptions,
+  type SweepComparison,
+  type SweepGrid,
+  type SweptOption,
+} from '../../lab/sweep/grid.js';
 import { isComparable } from '../../lab/sweep/exclusions.js';
 import {
   countCombinations,
@@ -15,6 +20,7 @@ import {
 const caseName: SweptOption = {
   name: 'name',
   words: 'case',
+  unit: '',
   label: 'case',
   valueIn: ({ cell }) => cell.name,
   describe: ({ cell }) => `"${cell.name}"`,

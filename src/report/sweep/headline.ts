@@ -1,6 +1,5 @@
 /** Words what a sweep shows, whatever its options and its figure. */
 import { counted, listed, percent } from '../../base/text/format.js';
-import { inTwoLines } from '../../base/text/two-lines.js';
 import type { Difference } from '../../lab/result/difference.js';
 import { falseElectionsOf } from '../../lab/result/false-elections.js';
 import { inObservedTime } from '../../lab/result/observed-time.js';
@@ -13,15 +12,14 @@ import { tieShare } from '../../lab/sweep/medians.js';
 import {
   effectsOf,
   isOfCampaign,
+  isOpen,
   isOutweighed,
   leadingEffectOf,
-  minCampaignShare,
   type ComparedSweep,
   type Effect,
   type Pair,
   type PairedComparison,
 } from '../../lab/sweep/pairs.js';
-import { largestGrowth } from './phase-growth.js';
 import { phraseOf, valuesOf } from './swept-options.js';
 import { formatTails } from './tail-figures.js';
 import { isTailExceededBy, type TailDifference } from '../../lab/result/tails.js';
@@ -31,19 +29,14 @@ import { formatRange, formatRatio } from '../words.js';
 
 /** Returns the headline for the first comparison of a sweep, and a sentence for each other one. */
 export function sweepHeadline(sweep: ComparedSweep): Block[] {
-  return sweep.comparisons.flatMap((comparison, at) => {
+  return sweep.comparisons.map((comparison, at) => {
     const largest = leadingEffectOf(comparison);
-    const { wordings, unnamed, hasCaveats } =
+    const claim =
       largest === undefined
         ? describeNoEffect(sweep, comparison)
         : describeEffect(sweep, comparison, largest);
-    const sentence = say(`By ${comparison.option.words}: ${wordings[0]}.`);
-    if (at > 0) return sentence;
-    const defects = describeDefects(sweep);
-    const headlines = [...wordings, unnamed].map((text) => `${sweep.figure.name}: ${text}${defects}.`);
-    const headline = say(inTwoLines(...headlines), 'answer');
-    if (hasCaveats && headline.text === headlines.at(-1)) return [headline, sentence];
-    return { ...headline, pageText: headlines[0] as string };
+    if (at > 0) return say(`By ${comparison.option.words}: ${claim}.`);
+    return say(`${sweep.figure.name}: ${claim}${describeDefects(sweep)}.`, 'answer');
   });
 }
 
@@ -74,26 +67,14 @@ export function describeDefects({ cells }: ComparedSweep): string {
   );
 }
 
-interface Claim {
-  /** From the most detailed to the shortest. The page always has the first. */
-  readonly wordings: readonly string[];
-  /** The headline if the names of the cases are too long for one. */
-  readonly unnamed: string;
-  /** Whether the wordings say something that neither `unnamed` nor the table does. */
-  readonly hasCaveats?: boolean;
-}
-
 /** Describes the value with the largest effect, over the settings at which it shows. The larger case comes first. */
-function describeEffect(sweep: ComparedSweep, comparison: PairedComparison, largest: Effect): Claim {
+function describeEffect(sweep: ComparedSweep, comparison: PairedComparison, largest: Effect): string {
   const { option, settingOf } = comparison;
   const { format, digits, excess, label } = sweep.figure;
   const [high, low] = largerFirst(largest).map((each) => phraseOf(option, each));
   if (sizeOf(largest.shown) === Infinity) {
     const setting = settingOf(largest.measured);
-    return {
-      wordings: [`most faults get no leader with ${high}${setting && `, ${setting}`}`],
-      unnamed: 'most faults of at least one case get no leader',
-    };
+    return `most faults get no leader with ${high}${setting && `, ${setting}`}`;
   }
   const effectsBetween = (...phrases: unknown[]): Effect[] =>
     effectsOf(comparison)
@@ -110,7 +91,7 @@ function describeEffect(sweep: ComparedSweep, comparison: PairedComparison, larg
     alike.map(({ measured }) => measured),
   );
   const tail = describeTail(sweep, comparison, largest);
-  const subject = tail === null ? excess[0] : `the ${label} is`;
+  const subject = tail === '' ? excess[0] : `the ${label} is`;
   const amount = `${isOfCampaign(largest) ? 'the campaign takes' : subject} ${formatRange(sizes, format)}`;
   const cases = ` ${excess[1]} with ${high} than with ${low}${scope}`;
   const ratios = alike.map(({ shown: { a, b } }) => Math.max(a / b, b / a));
@@ -122,25 +103,8 @@ function describeEffect(sweep: ComparedSweep, comparison: PairedComparison, larg
   const where = gains.length < alike.length ? ` at ${counted(gains.length, 'setting')}` : '';
   const opposite =
     gains.length === 0 ? '' : `, but the whole election seems ${formatRange(gains, format)} shorter${where}`;
-  const phase = describePhase(alike);
   const caveats = describeCaveats(sweep, comparison, largest, effectsBetween(low, high)[0]);
-  const details = [interval + cases + ratio + phase, interval + cases + phase, interval + cases, cases];
-  const unnamed =
-    opposite === ''
-      ? `${amount} ${excess[1]} in one case than in another`
-      : 'the campaign and the whole election point in opposite directions';
-  const tailClauses = tail?.wordings ?? [''];
-  const wordingOf = (detail: string, clause = ''): string => amount + detail + opposite + clause + caveats;
-  // The shortest wording names the option only once.
-  const briefCases = cases.replace(` than with ${option.words.replaceAll(' ', '-')}=`, ' than with ');
-  return {
-    wordings: [
-      ...tailClauses.flatMap((clause) => details.map((detail) => wordingOf(detail, clause))),
-      wordingOf(briefCases, tailClauses.at(-1)),
-    ],
-    unnamed: unnamed + (tail?.unnamed ?? ''),
-    hasCaveats: caveats !== '',
-  };
+  return amount + interval + cases + ratio + opposite + tail + caveats;
 }
 
 /** Names the settings of these cases, unless they cover all. */
@@ -155,8 +119,8 @@ function describeScope(
   return settings.length === 1 ? ` given ${settings[0]}` : ` at ${settings.length} of ${all} settings`;
 }
 
-/** Returns the clause on the tails that follows the medians. It prefers a tail that points against `effect`. */
-function describeTail(sweep: ComparedSweep, comparison: PairedComparison, effect?: Effect): Claim | null {
+/** Returns the clause on the tails that follows the medians, if any. It prefers a tail that points against `effect`. */
+function describeTail(sweep: ComparedSweep, comparison: PairedComparison, effect?: Effect): string {
   const { option, tails, settingOf } = comparison;
   const nameOf = (each: CellResult): string => phraseOf(option, each);
   const tailsBetween = (long?: string, short?: string): typeof tails =>
@@ -173,21 +137,17 @@ function describeTail(sweep: ComparedSweep, comparison: PairedComparison, effect
         isTailExceededBy(tail, each),
     );
   const tail = opposite ?? tails.find((each) => !isExceeded(each));
-  if (tail === undefined) return null;
+  if (tail === undefined) return '';
   const long = nameOf(tail.longer);
   const short = nameOf(tail.shorter);
   const alike = tailsBetween(long, short).map(({ longer }) => longer);
   const scope = describeScope(sweep, comparison, alike);
-  const figures = new Set(alike).size > 1 ? '' : ` (${formatTails(tail, opposite?.shorter ?? tail.longer)})`;
-  if (opposite !== undefined) {
-    const clause = ', but the tail is shorter';
-    return { wordings: [clause + scope + figures, clause + scope], unnamed: clause };
-  }
+  const setting = new Set(alike).size > 1 ? ` given ${settingOf(tail.longer)}` : '';
+  const figures = `${scope} (${formatTails(tail, opposite?.shorter ?? tail.longer)}${setting})`;
+  if (opposite !== undefined) return `, but the tail is shorter${figures}`;
+  if (long === high && short === low) return `, and the tail grows more${figures}`;
   const joint = effect === undefined ? ', but' : ';';
-  const clause = `${joint} the tail is longer with ${long}`;
-  const both = `${clause} than with ${short}${scope}`;
-  const unnamed = `${joint} the tails differ`;
-  return { wordings: [both + figures, both, clause + scope, unnamed], unnamed };
+  return `${joint} the tail is longer with ${long} than with ${short}${figures}`;
 }
 
 /** Returns the clauses without which a reader would draw a wrong conclusion from the largest effect. */
@@ -215,14 +175,6 @@ function describeCaveats(
   return clauses.map((clause) => `; ${clause}`).join('');
 }
 
-function describePhase(effects: readonly Effect[]): string {
-  const growths = effects.flatMap((effect) => largestGrowth(effect) ?? []);
-  const names = new Set(growths.flatMap((growth) => growth.names));
-  if (growths.length < effects.length || names.size > 2) return '';
-  const phases = [...names].join(' or ');
-  return `, mostly in ${/^(?:failure detection|failed rounds)/u.test(phases) ? '' : 'the '}${phases}`;
-}
-
 /** Returns the flag that gives a case more samples. */
 function sampleFlagOf({ cell }: CellResult): string {
   if (cell.writes !== null) return '--runs';
@@ -230,7 +182,7 @@ function sampleFlagOf({ cell }: CellResult): string {
 }
 
 /** Describes cases whose medians show no difference. */
-function describeNoEffect(sweep: ComparedSweep, comparison: PairedComparison): Claim {
+function describeNoEffect(sweep: ComparedSweep, comparison: PairedComparison): string {
   const { cells, figure, options } = sweep;
   const { option, isLoad, pairs, extremes, settingOf } = comparison;
   const comparable = cells.filter(isComparable);
@@ -243,26 +195,21 @@ function describeNoEffect(sweep: ComparedSweep, comparison: PairedComparison): C
     figure.format,
   )}`;
   const tail = describeTail(sweep, comparison);
-  if (tail !== null)
-    return { wordings: tail.wordings.map((clause) => range + clause), unnamed: range + tail.unnamed };
-  const claim = (end: string): Claim => ({ wordings: [range + end], unnamed: range });
+  if (tail !== '' || first === undefined) return range + tail;
   const subject = isLoad ? 'load' : option.words;
-  if (first === undefined) return claim('');
-  if (comparable.length === 1) return claim(` in the case "${first.cell.name}"`);
+  if (comparable.length === 1) return `${range} in the case "${first.cell.name}"`;
   if (pairs.length === 0)
-    return claim(`, but no two of these cases differ only in ${option.name === 'name' ? 'load' : subject}`);
+    return `${range}, but no two of these cases differ only in ${option.name === 'name' ? 'load' : subject}`;
   if ([...pairs, ...extremes].some(isOpen)) {
     const scope = options.length > 1 ? ' over all cases' : '';
     const effect = options.length > 1 ? `an effect of the ${subject}` : 'a difference';
-    const doubt = `${range}${scope}, from too few samples to show ${effect}`;
-    return { wordings: [`${doubt} (raise \`${sampleFlagOf(first)}\`)`, doubt], unnamed: range };
+    return `${range}${scope}, from too few samples to show ${effect} (raise \`${sampleFlagOf(first)}\`)`;
   }
   const possible = new Set(cells.map(settingOf)).size * (valuesOf(option, cells).length - 1);
   const tie = [...pairs, ...extremes].some((pair) => pair.isMedianTieOnly) ? 'a tie of the medians' : 'a tie';
-  if (pairs.length < possible) return claim(`, with ${tie} in ${pairs.length} of ${possible} comparisons`);
-  return claim(
-    `, ${tie} within ${percent(tieShare)}${options.length > 1 ? ` for the cases that differ only in ${subject}` : ''}`,
-  );
+  if (pairs.length < possible) return `${range}, with ${tie} in ${pairs.length} of ${possible} comparisons`;
+  const scope = options.length > 1 ? ` for the cases that differ only in ${subject}` : '';
+  return `${range}, ${tie} within ${percent(tieShare)}${scope}`;
 }
 
 function largerFirst({ shown, measured, reference }: Effect): [CellResult, CellResult] {
@@ -271,11 +218,4 @@ function largerFirst({ shown, measured, reference }: Effect): [CellResult, CellR
 
 function sizeOf({ difference }: Difference): number {
   return Math.abs(difference);
-}
-
-/** Whether a pair without an effect may still differ, so that it is no tie. */
-function isOpen({ whole, campaign }: Pair): boolean {
-  return (
-    whole.verdict === 'unknown' || (campaign !== null && sizeOf(campaign) > minCampaignShare * campaign.a)
-  );
 }

@@ -4,7 +4,6 @@ import { firstPhaseName } from '../../lab/model/losses.js';
 import { campaignsOf, latenciesOf, latencySummary } from '../../lab/result/latency.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';
-import { inTwoLines } from '../../base/text/two-lines.js';
 import { say, type Block } from '../blocks.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { formatLatency, formatMedianInterval, percentilesOf, withoutLatency } from '../shared.js';
@@ -41,10 +40,8 @@ export function latencyHeadline(sweep: ComparedSweep): Block[] {
   if (only === null) return sweepHeadline(sweep);
   const { name, contention } = first.cell;
   const load = ` with ${name === 'none' ? 'no load injected' : name}`;
-  const headlines = [name === contention ? load : ` in the case "${name}"`, ' in one case', ''].map(
-    (scope) => `Election latency: ${formatLatency(only)}${scope}${describeDefects(sweep)}.`,
-  );
-  return [say(inTwoLines(...headlines), 'answer')];
+  const scope = name === contention ? load : ` in the case "${name}"`;
+  return [say(`Election latency: ${formatLatency(only)}${scope}${describeDefects(sweep)}.`, 'answer')];
 }
 
 /** Builds the main table, which keeps a column for the tail at any width. */

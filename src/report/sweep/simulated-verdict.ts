@@ -45,10 +45,7 @@ export function simulatedVerdict(
   const [first, ...others] = latency
     .slice(-comparisons.length)
     .map((block) => (block.type === 'sentence' ? say(block.pageText ?? block.text) : block));
-  const rest = [
-    ...(first === undefined ? [] : [first]),
-    ...onPage(...others),
-  ];
+  const rest = [...(first === undefined ? [] : [first]), ...onPage(...others)];
   if (thresholds.length > 0 && ladders[0]?.cases.length === cases.length)
     return {
       opening: [...verdictBlocks(cases, null, result, []), ...rest, subtitle],

@@ -67,10 +67,17 @@ export function describeOthers(
 }
 
 /** Words the value of a case so that it can follow "with", such as `nodes=9`, `etcd` or `no load`. */
-export function phraseOf({ name, words, describe, valueIn }: SweptOption, measured: CellResult): string {
+export function phraseOf(
+  { name, words, unit, describe, valueIn }: SweptOption,
+  measured: CellResult,
+): string {
   if (name === 'contention') return valueIn(measured) === 'none' ? 'no load' : String(valueIn(measured));
   if (name === 'system' || name === 'name') return describe(measured);
-  return `${words.replaceAll(' ', '-')}=${describe(measured).slice(words.length + 1)}`;
+  return `${words.replaceAll(' ', '-')}=${withUnit(valueIn(measured), unit)}`;
+}
+
+function withUnit(value: string | number, unit: string): string {
+  return typeof value === 'number' && unit !== '' ? `${value} ${unit}` : String(value);
 }
 
 function optionOf(name: string, read: (cell: Cell) => string | number | boolean | null): SweptOption {
@@ -82,8 +89,7 @@ function optionOf(name: string, read: (cell: Cell) => string | number | boolean 
   };
   const describe = (measured: CellResult): string => {
     const value = valueIn(measured);
-    if (typeof value === 'number') return `${words} ${value} ${unit}`.trimEnd();
-    return name === 'system' ? value : `${words} ${value}`;
+    return name === 'system' ? String(value) : `${words} ${withUnit(value, unit)}`;
   };
-  return { name, words, label: unit === '' ? words : `${words}, ${unit}`, valueIn, describe };
+  return { name, words, unit, label: unit === '' ? words : `${words}, ${unit}`, valueIn, describe };
 }

@@ -7,8 +7,14 @@ import { lossNoun } from '../../lab/verdict/words.js';
 import { onPage, type Block } from '../blocks.js';
 import { digits, formatDifference, percent } from '../words.js';
 import { keyColumnsOf, type Column } from './option-columns.js';
-import { effectOf, isOfCampaign, isOutweighed, pairsLevel, type ComparedSweep, type Pair } from '../../lab/sweep/pairs.js';
-import { largestGrowth } from './phase-growth.js';
+import {
+  effectOf,
+  isOfCampaign,
+  isOutweighed,
+  pairsLevel,
+  type ComparedSweep,
+  type Pair,
+} from '../../lab/sweep/pairs.js';
 import { formatSlowShares } from './tail-figures.js';
 import { hasRate, isWatched, rateOf } from '../false-election-rate.js';
 
@@ -102,7 +108,6 @@ export function differencesTable(sweep: ComparedSweep): Block[] {
     column(`${figure.label} (CI)`, ({ whole }) => formatDifference(whole, figure.digits)),
     column('campaign p50 (CI)', ({ campaign }) => campaign && formatDifference(campaign)),
     column('slow elections', ({ tail, measured }) => tail && formatSlowShares(tail, measured)),
-    column('phase whose mean differs most', (pair) => pair.campaign && describeGrowth(pair)),
   ];
   const note =
     `Against ${reference}${options.length > 1 ? ' at equal settings' : ''}. ` +
@@ -113,15 +118,6 @@ export function differencesTable(sweep: ComparedSweep): Block[] {
     caption: `Difference, ${figure.unit}`,
     note,
   });
-}
-
-function describeGrowth(pair: Pair): string {
-  const effect = effectOf(pair);
-  if (effect === null) return '';
-  const growth = largestGrowth(effect);
-  if (growth === null) return 'unclear';
-  if (growth.names.length > 1) return growth.names.join(' or ');
-  return `${growth.names[0]} ${signed(Math.sign(effect.shown.difference) * growth.difference)}`;
 }
 
 function signed(ms: number): string {

@@ -12,7 +12,7 @@ import {
 } from '../false-election-rate.js';
 import { formatPercentiles } from '../shared.js';
 import type { ComparedSweep } from '../../lab/sweep/pairs.js';
-import { describeOthers, sampleOptions } from './swept-options.js';
+import { sampleOptions } from './swept-options.js';
 import { tailStatisticOf } from './tail-figures.js';
 import { maxLines } from './trends.js';
 
@@ -32,7 +32,10 @@ export function tradeCharts({ cells, options }: ComparedSweep): Block[] {
     if (latency === null) return [];
     return {
       name: each.cell.name,
-      line: describeOthers(each, options, along?.name ?? '').replace(/^design /u, ''),
+      line: options
+        .filter((option) => option !== along)
+        .map(({ name, valueIn, describe }) => (name === 'design' ? valueIn(each) : describe(each)))
+        .join(', '),
       label: String(along?.valueIn(each) ?? ''),
       x: latency.p50,
       tail: latency[tail],
@@ -54,7 +57,7 @@ export function tradeCharts({ cells, options }: ComparedSweep): Block[] {
     const endless = points.filter((point) => point.tail === Infinity).length;
     const notes = [
       'Lower and further left is better.',
-      along && `Numbers give the ${along.label.replace(', ', ' in ')}.`,
+      along && `Numbers give the ${along.words}${along.unit && ` in ${along.unit}`}.`,
       points.some(({ interval }) => interval !== null) &&
         'Error bars are 95 % confidence intervals of the rate.',
       untested.length > 0 &&

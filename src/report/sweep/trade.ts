@@ -13,7 +13,7 @@ import { hasLoad, hasRate, hoursOf, isUntestedZero, rateOf } from '../false-elec
 import { digits } from '../words.js';
 import { phraseOf } from './swept-options.js';
 
-/** Describes the trade of a sweep, in wordings from the longest to the shortest. Returns none if it has no trade. */
+/** Describes the trade of a sweep, in one sentence. Returns none if it has no trade. */
 export function describeTrade(sweep: ComparedSweep): string[] {
   const { cells, options } = sweep;
   const rated = cells
@@ -31,15 +31,19 @@ export function describeTrade(sweep: ComparedSweep): string[] {
   const fastTime = inObservedTime([fast.of]);
   const slowTime = inObservedTime([slow.of]);
   const counts = ` (${falseElectionsOf(fast.of).count}${fastTime === slowTime ? '' : fastTime} against ${falseElectionsOf(slow.of).count}${slowTime})`;
-  return [`${gain}${latencies}${cost}${counts}.`, `${gain}${cost}${counts}.`, `${gain}${cost}.`];
+  return [`${gain}${latencies}${cost}${counts}.`];
 }
 
-/** Names a case briefly, because a headline has up to three names. */
+/** Names a case briefly, as in `etcd at T=150 ms`, because a headline has up to three names. */
 export function nameOf(measured: CellResult, options: readonly SweptOption[]): string {
-  return options
-    .map((option) => phraseOf(option, measured).replace(/^design=|^election-(?=timeout)/u, ''))
-    .join(', ')
-    .replace(', timeout=', ' at T=');
+  const parts = options.map((option, at) => {
+    const value = option.valueIn(measured);
+    const separator = at === 0 ? '' : ', ';
+    if (option.name === 'design') return separator + value;
+    if (option.name !== 'electionTimeoutMs') return separator + phraseOf(option, measured);
+    return `${at === 0 ? 'timeout' : ' at T'}=${value}${typeof value === 'number' ? ' ms' : ''}`;
+  });
+  return parts.join('');
 }
 
 /** Names the flag that adds false elections to a sweep of designs without a load. */

@@ -3,12 +3,7 @@ import { intensityScales } from '../../lab/contention/intensity.js';
 import type { CellResult } from '../../lab/result/result.js';
 import type { SweptOption } from '../../lab/sweep/grid.js';
 import type { Block, TrendPoint } from '../blocks.js';
-import {
-  describeOthers,
-  independentOptions,
-  sampleOptions,
-  sweptOptions,
-} from './swept-options.js';
+import { describeOthers, independentOptions, sampleOptions, sweptOptions } from './swept-options.js';
 
 /** What a chart shows of each case. */
 interface Trend {

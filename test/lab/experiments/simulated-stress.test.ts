@@ -245,7 +245,7 @@ test('regression: brief controls count neither as progress nor as runs that an i
   const options = { engine: 'simulation', contentions: [pause], durationMs: 600_000 } as const;
   const text = textOf(await stress(options, { onProgress, signal: stop.signal }));
   t.true(Number(shares[0]) < 0.1);
-  t.regex(text, /^Ended early/u);
+  t.regex(text, /^Ended early/mu);
   t.notRegex(text, /last run \(none|npx electorate/u);
 });
 

@@ -75,7 +75,7 @@ test('a quota, a memory limit, niceness and steal time are in the report and in 
   const text = renderText(reportOf(limited), { columns: 1000 });
   t.regex(
     text,
-    /^A CPU quota of 0\.4 CPUs throttled this measurement in 80 % .*\n\nThe hypervisor withheld 20 %/u,
+    /^A CPU quota of 0\.4 CPUs throttled this measurement in 80 % .*\n\nThe hypervisor withheld 20 %/mu,
   );
   t.regex(pageTextOf(limited), /CPU quota of 0\.4 CPUs, memory limit of 0\.5 GB, process niceness 19/u);
   t.notRegex(renderText(reportOf(free)), /quota|hypervisor|niceness/u);
