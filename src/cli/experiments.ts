@@ -293,7 +293,7 @@ async function measureStress(
   const reader = new PauseFileReader();
   const cells = stressCells(cases, reader);
   const skipped = await announceSkippedLoads(resolveCells(cells, 'stress', reader), run.signal);
-  return await runStressCells(worthRunning(cells, skipped, wantsControls), run, reader);
+  return await runStressCells(cases, worthRunning(cells, skipped, wantsControls), run, reader);
 }
 
 /**

@@ -17,7 +17,7 @@ testRequiring('posix').serial(
   async (t) => {
     const page = join(await folderOf(t), 'a.html');
     const { code, stdout, stderr } = await inProcess([...stress, '--report', page]);
-    t.is(code, 0, stderr);
+    t.is(code, 1, stderr);
     t.regex(stdout, /Nothing was measured/u);
     t.is(`${stderr}${stdout}`.match(reason)?.length, 1);
     t.truthy((await readFile(page, 'utf8')).match(reason));
@@ -29,8 +29,11 @@ testRequiring('posix').serial(
   'a result for other programs keeps its control if every load is skipped',
   async (t) => {
     const json = join(await folderOf(t), 'a.json');
-    t.like(await inProcess([...stress, '--json', json]), { code: 0 });
+    t.like(await inProcess([...stress, '--json', json]), { code: 1 });
     const { cells } = await readResult(json);
-    t.like(cells, [{ runs: [{ missing: null }] }, { runs: [{ missing: { type: 'skipped' } }] }]);
+    t.like(cells, [
+      { runs: [{ missing: null }] },
+      { cell: { isDefaultLoad: false }, runs: [{ missing: { type: 'skipped' } }] },
+    ]);
   },
 );

@@ -72,6 +72,8 @@ export interface Cell {
    * Null if the threads were not monitored.
    */
   readonly contention: string | null;
+  /** Whether `stress` chose the load itself, because none was named. Absent in a control, a simulation and a benchmark. */
+  readonly isDefaultLoad?: boolean | undefined;
   /** What was read from each file of pauses that `contention` names. Absent if it names none. */
   readonly pauseFiles?: readonly PauseFile[] | undefined;
   /** The workload of a throughput case, which writes and then reads. Null if the case measures elections. */

@@ -1,6 +1,8 @@
 /** Prepares a result that may have been saved and read again for its report or its verdict. */
 import { messageOf } from '../../base/errors.js';
 import { refuseOption } from '../../base/options/option-table.js';
+import { defaultContentions } from '../contention/default-loads.js';
+import type { Cell } from '../model/cell.js';
 import type { Result } from './result.js';
 import { unreadable } from './shape.js';
 import { summarizeCell } from './summary.js';
@@ -16,6 +18,7 @@ export function restoreResult(read: Result, file: string, tryOut: (result: Resul
   try {
     const cells = read.cells.map((each) => ({
       ...each,
+      cell: withInferredOrigin(each.cell, read),
       summary: { ...summarizeCell(each), situations: each.summary.situations },
     }));
     const result = { ...read, cells };
@@ -29,6 +32,14 @@ export function restoreResult(read: Result, file: string, tryOut: (result: Resul
       error,
     );
   }
+}
+
+/** A result from before 2.0.0 does not say whether its loads were named. They were not if it has all default ones. */
+function withInferredOrigin(cell: Cell, { cells }: Result): Cell {
+  if (cell.isDefaultLoad !== undefined || !defaultContentions.includes(cell.contention ?? 'none'))
+    return cell;
+  const hasAll = defaultContentions.every((text) => cells.some((each) => each.cell.contention === text));
+  return hasAll ? { ...cell, isDefaultLoad: true } : cell;
 }
 
 /**

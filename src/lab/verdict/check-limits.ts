@@ -5,6 +5,7 @@ import { isTimed, type Election } from '../result/election.js';
 import { asksForStability, falseElectionsOf } from '../result/false-elections.js';
 import { withLabels } from '../result/labels.js';
 import { measuredFaults } from '../result/latency.js';
+import { isSkipped } from '../result/loads.js';
 import { disturbedFaults, expectsIdleMachine } from '../result/machine-stalls.js';
 import type { CellResult, Result } from '../result/result.js';
 import type { CaseFindingType, Check } from './finding-types.js';
@@ -31,7 +32,9 @@ export function checkLimits(
   limits: readonly Limit[],
 ): { passed: boolean; sentences: Sentence[] } {
   if (limits.length === 0) return { passed: true, sentences: [] };
-  const { cells, complete } = withLabels(result);
+  const { cells: all, complete } = withLabels(result);
+  // A default load that was skipped has no figures, and fails nothing.
+  const cells = all.filter((measured) => measured.cell.isDefaultLoad !== true || !isSkipped(measured));
   const limitsCount = limits.some(({ figure }) => figure === 'falseElections');
   const checks: Check[] = limitsCount ? ['limits', 'countLimits'] : ['limits'];
   const sentences: Sentence[] = [];

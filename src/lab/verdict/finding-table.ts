@@ -85,7 +85,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   nodeFailed: {
     what: 'had a node that failed',
     find: failedNodes,
-    fails: ['limits', 'comparison'],
+    fails: ['command', 'limits', 'comparison'],
     stress: 'broke',
     isError: true,
     severity: (measured) => countTrouble(measured, 'failure'),
@@ -93,7 +93,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   diverged: {
     what: 'had diverging state machines',
     find: (measured) => troubleReasons(measured, 'divergence'),
-    fails: ['limits', 'comparison'],
+    fails: ['command', 'limits', 'comparison'],
     stress: 'broke',
     isError: true,
     severity: (measured) => countTrouble(measured, 'divergence'),
@@ -101,7 +101,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   halted: {
     what: 'had a state machine that halted',
     find: haltsAtUserCommands,
-    fails: ['limits', 'comparison'],
+    fails: ['command', 'limits', 'comparison'],
     stress: 'broke',
     isError: true,
     severity: (measured) => countTrouble(measured, 'halt'),
@@ -109,7 +109,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   snapshotFailed: {
     what: 'had a state machine whose `snapshot` failed',
     find: failedUserSnapshots,
-    fails: ['limits', 'comparison'],
+    fails: ['command', 'limits', 'comparison'],
     stress: 'broke',
     isError: true,
     severity: (measured) => countTrouble(measured, 'trouble'),
@@ -117,7 +117,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   nodeStuck: {
     what: 'had a stuck node',
     find: stuckNodes,
-    fails: ['limits', 'comparison'],
+    fails: ['command', 'limits', 'comparison'],
     stress: 'broke',
     warns: true,
     isError: true,
@@ -135,7 +135,8 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   skipped: {
     what: 'was skipped',
     find: ({ runs }) => runs.flatMap(({ missing }) => (missing?.type === 'skipped' ? missing.reason : [])),
-    fails: ['limits', 'comparison'],
+    fails: ['command', 'limits', 'comparison'],
+    failsIfDefaultLoad: ['comparison'],
     warns: true,
   },
   runFailed: {
@@ -147,7 +148,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   stoppedServing: {
     what: 'stopped serving',
     find: ({ runs }) => whyStoppedServing(runs),
-    fails: ['limits', 'comparison', 'ranking'],
+    fails: ['command', 'limits', 'comparison', 'ranking'],
     stress: 'broke',
     warns: true,
     isError: true,
@@ -158,7 +159,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   clusterStoppedServing: {
     what: 'stopped serving',
     find: whyClusterStoppedServing,
-    fails: ['limits'],
+    fails: ['command', 'limits'],
     stress: 'broke',
     isError: true,
     isOverload: true,
@@ -302,6 +303,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
       return runs.length > 0 && !runs.some((run) => testsContention(measured.cell.contention, run));
     },
     fails: ['limits'],
+    failsIfDefaultLoad: [],
     isShownByFigures: true,
   },
   uncounted: {

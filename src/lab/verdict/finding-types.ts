@@ -89,6 +89,8 @@ export interface FindingRule<Subject> {
   /** Set if each reason is a whole message, which needs no subject and no `what`. */
   readonly isSelfContained?: true;
   readonly fails: readonly Check[];
+  /** Replaces `fails` in a case whose load the user did not name. */
+  readonly failsIfDefaultLoad?: readonly Check[];
   /** Grows with the figures of the reason. Of several cases with the finding, a report shows the worst. */
   readonly severity?: (subject: Subject) => number;
   /** A sentence that says what to do, unless the reason does. */

@@ -41,7 +41,7 @@ export function findingsOf(result: Result, ...checks: readonly Check[]): Finding
 
 /** Returns the findings of a case in the order of the table: all, or those that fail one of `checks`. */
 export function caseFindings(measured: CellResult, ...checks: readonly Check[]): MatchedRule[] {
-  return matchRules(caseRules, measured, failingAnyOf(checks));
+  return matchRules(rulesFor(measured), measured, failingAnyOf(checks));
 }
 
 /** Like {@link caseFindings}, for the findings of a result as a whole. */
@@ -54,12 +54,12 @@ export function resultFindings(
 
 /** Returns the findings of a case of which a script is warned. */
 export function warnedFindings(measured: CellResult): MatchedRule[] {
-  return matchRules(caseRules, measured, ({ warns }) => warns === true);
+  return matchRules(rulesFor(measured), measured, ({ warns }) => warns === true);
 }
 
 /** Returns the findings of a case, without those about the measurement itself. */
 export function nodeAndWriteFindings(measured: CellResult): MatchedRule[] {
-  return matchRules(caseRules, measured, ({ isAboutMeasurement }) => isAboutMeasurement !== true);
+  return matchRules(rulesFor(measured), measured, ({ isAboutMeasurement }) => isAboutMeasurement !== true);
 }
 
 /** Returns the findings of these types that a result has as a whole. */
@@ -75,10 +75,21 @@ export function hasFinding(measured: CellResult, type: CaseFindingType): boolean
 
 /** A case has held only if it ran, and no finding says otherwise. */
 export function stressOutcomeOf(measured: CellResult): StressOutcome {
-  const [first] = matchRules(caseRules, measured, ({ stress }) => stress !== undefined);
+  const [first] = matchRules(rulesFor(measured), measured, ({ stress }) => stress !== undefined);
   return (
     first?.stress ?? (measured.runs.length > 0 || measured.stability !== undefined ? 'held' : 'unmeasured')
   );
+}
+
+const defaultLoadRules = Object.fromEntries(
+  Object.entries(caseRules).map(([type, rule]) => [
+    type,
+    { ...rule, fails: rule.failsIfDefaultLoad ?? rule.fails },
+  ]),
+) as typeof caseRules;
+
+function rulesFor({ cell }: CellResult): typeof caseRules {
+  return cell.isDefaultLoad === true ? defaultLoadRules : caseRules;
 }
 
 function findingOf(

@@ -26,7 +26,7 @@ test('a skipped load fails with its reason, with and without limits', (t) => {
     const { passed, message, findings } = checkResult(result, limits);
     t.false(passed);
     t.regex(message, /"quota" was skipped.*it needs root/u);
-    t.like(findings[0], { type: 'skipped', cellIndex: 1, fails: ['limits', 'comparison'] });
+    t.like(findings[0], { type: 'skipped', cellIndex: 1, fails: ['command', 'limits', 'comparison'] });
   }
 });
 

@@ -1,5 +1,5 @@
 /** Implements `stress --system`, which runs the systems in turns under each contention. */
-import { stressCells } from '../../experiments/stress.js';
+import { stressCells, withOrigin } from '../../experiments/stress.js';
 import type { Cell } from '../../model/cell.js';
 import { distinctLabels } from '../../result/labels.js';
 import type { Result } from '../../result/result.js';
@@ -60,7 +60,10 @@ export async function stressSystems(
   // The varied options pair each case with the control of its own system.
   const systems = new Map(
     [...resolved].map(([cell, system], at): [Cell, Adapter] => [
-      names.size === 1 ? cell : { ...cell, varied: { system: labelOf(at), ...cell.varied } },
+      withOrigin(
+        names.size === 1 ? cell : { ...cell, varied: { system: labelOf(at), ...cell.varied } },
+        given,
+      ),
       system,
     ]),
   );
