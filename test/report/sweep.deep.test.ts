@@ -158,7 +158,7 @@ test('a throughput report names the terms that began without a fault', (t) => {
     withTerms({}, 14, 0, 34),
     /^48 new terms began in [\d.]+ s, in 2 of 3 runs, although no fault was injected/mu,
   );
-  t.regex(withTerms({ fault: 'crash' }, 1, 3), /^2 new terms began in [\d.]+ s, in 1 of 2 runs, beyond/u);
+  t.regex(withTerms({ fault: 'crash' }, 1, 3), /^2 new terms began in [\d.]+ s, in 1 of 2 runs, beyond/mu);
   t.notRegex(withTerms({}, 0) + withTerms({ fault: 'crash' }, 1), /new term/u);
 });
 
