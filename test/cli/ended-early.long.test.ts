@@ -20,7 +20,7 @@ test.serial('Ctrl-C in a bench keeps and prints the elections so far, beside wha
   const json = join(folder, 'a.json');
   const before = '{"schema":"electorate/1","complete":true,"experiment":"bench"}\n';
   await writeFile(json, before);
-  const args = ['bench', ...brisk, '--elections', '20', '--json', json];
+  const args = ['bench', ...brisk, '--elections', '2000', '--json', json];
   const { code, stdout, left } = await electorate(args, { at: ' left: ', by: 'SIGINT' });
   t.is(code, 130);
   t.deepEqual(left, []);
@@ -28,7 +28,7 @@ test.serial('Ctrl-C in a bench keeps and prints the elections so far, beside wha
   const { complete, cells } = await readResult(join(folder, 'a.unfinished.json'));
   t.false(complete);
   const held = cells[0]?.elections.filter(isFaultInduced).length ?? 0;
-  t.true(held > 0 && held < 20, `${held}`);
+  t.true(held > 0 && held < 2000, `${held}`);
   t.true(stdout.includes('a.unfinished.json'), stdout);
 });
 
@@ -60,7 +60,7 @@ test.serial('a killed stress command has saved the runs so far, and explain desc
     '--fault',
     'crash',
   ];
-  const killed = await electorate([...stress, '--runs', '9', '--json', json], {
+  const killed = await electorate([...stress, '--runs', '20', '--json', json], {
     at: ' left: ',
     by: 'SIGKILL',
   });
@@ -88,7 +88,7 @@ test.serial('an interrupted simulate still saves a complete file, and writes to 
   const whole = await electorate([...simulate, '-', '--seeds', '1']);
   t.like(JSON.parse(whole.stdout), { schema: 'electorate-histories/1', complete: true, seeds: 1 });
   await writeFile(json, whole.stdout);
-  const ended = await electorate([...simulate, json, '--seeds', '80', '--threads', '1'], {
+  const ended = await electorate([...simulate, json, '--for', '60', '--threads', '1'], {
     at: ' left: ',
     by: 'SIGINT',
   });

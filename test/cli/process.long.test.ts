@@ -10,7 +10,7 @@ import { brisk, folderOf, upWithScreen, withSmallHeap } from './support.js';
 
 test.serial('a benchmark with one case that is killed leaves its elections so far', async (t) => {
   const json = join(await folderOf(t), 'a.json');
-  const bench = ['bench', ...brisk, '--store', 'memory', '--duration', '20s', '--json', json];
+  const bench = ['bench', ...brisk, '--store', 'memory', '--duration', '40s', '--json', json];
   t.is((await electorate(bench, { at: ' left: ', by: 'SIGKILL' })).code, null);
   const { complete, cells } = await readResult(json);
   t.false(complete);
@@ -29,7 +29,7 @@ test.serial('an interrupted run leaves the CSV and the report of an earlier run 
     join(folder, 'a.html'),
   ];
   await electorate([...bench, '--elections', '3']);
-  await electorate([...bench, '--elections', '50000', '--fault', 'hang'], { at: ' left: ', by: 'SIGINT' });
+  await electorate([...bench, '--elections', '300000', '--fault', 'hang'], { at: ' left: ', by: 'SIGINT' });
   t.deepEqual((await readdir(folder)).toSorted(), [
     'a.csv',
     'a.html',

@@ -27,6 +27,9 @@ const eraseRest = '\u001B[K';
 /** The longest time without a line of progress. It leaves room for a busy thread to stay below 30 s. */
 export const maxQuietMs = 20_000;
 
+/** Without a terminal, a run that ends within this time prints no progress, which would only precede its answer. */
+const firstLineMs = 10_000;
+
 interface ProgressLine {
   /**
    * Sets the progress, from 0 to 1. `latest` returns the status text, and is called only when that text is
@@ -38,7 +41,7 @@ interface ProgressLine {
 
 /**
  * Shows a progress bar with the estimated time left. Without a terminal, prints a line for every 10% instead,
- * except during the first second, and whenever it has printed none for {@link maxQuietMs}.
+ * except during the first {@link firstLineMs}, and whenever it has printed none for {@link maxQuietMs}.
  * @param suspendedMs Returns how long the command has been suspended, which says nothing about its speed.
  */
 export function showProgress(stream: NodeJS.WriteStream, suspendedMs: () => number = () => 0): ProgressLine {
@@ -61,7 +64,7 @@ export function showProgress(stream: NodeJS.WriteStream, suspendedMs: () => numb
         const share = Math.min(1, newShare);
         reminder ??= setInterval(remind, maxQuietMs).unref();
         last = { share, latest };
-        if (Math.floor(10 * share) <= tenths || performance.now() < startMs + 1000) return;
+        if (Math.floor(10 * share) <= tenths || performance.now() < startMs + firstLineMs) return;
         tenths = Math.floor(10 * share);
         stream.write(`${10 * tenths} %, ${timeUntil(endOf(share))} left: ${latest()}\n`);
         reminder.refresh();

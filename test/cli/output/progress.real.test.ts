@@ -28,7 +28,7 @@ test.serial('regression: progress stops at 100 % while a run outlasts its time',
   const progress = showProgress({
     write: (line: string) => lines.push(line),
   } as unknown as NodeJS.WriteStream);
-  now.mock.mockImplementation(() => 2000);
+  now.mock.mockImplementation(() => 12_000);
   for (const share of [1.2, 5.3]) progress.update(share, () => 'finishing');
   progress.stop();
   now.mock.restore();
@@ -52,3 +52,18 @@ for (const isTTY of [false, true])
       t.regex(lines.join(''), /, 30 s left/u);
     },
   );
+
+test.serial('regression: without a terminal, a run of a few seconds prints no progress', (t) => {
+  const lines: string[] = [];
+  const now = mock.method(performance, 'now', () => 0);
+  t.teardown(() => mock.reset());
+  const progress = showProgress({
+    write: (line: string) => lines.push(line),
+  } as unknown as NodeJS.WriteStream);
+  for (let second = 1; second <= 9; second += 1) {
+    now.mock.mockImplementation(() => 1000 * second);
+    progress.update(second / 9, () => 'measuring');
+  }
+  progress.stop();
+  t.deepEqual(lines, []);
+});
