@@ -8,11 +8,7 @@ export const actor: MutantsByFile = {
     ['small writes pay for the whole state', 'Math.min(stateBytes / 2, maxDeferredBytes)', '0'],
     ['a damaged snapshot from the leader is installed', '(snapshot.sum ?? sum) === sum', 'true'],
     ['a damaged snapshot is never replaced', 'this.#needsRepair = true;', ''],
-    [
-      'a snapshot that was not saved compacts the log',
-      'if (await this.#store(snapshot, parts)) saved',
-      'await this.#store(snapshot, parts);\n    saved',
-    ],
+    ['a snapshot that was not saved compacts the log', 'if (isSaved) saved', 'saved'],
   ],
   'runtime/actor/apply/applier.ts': [
     ['a diverged leader sends its snapshot', 'if (!this.#isDiverged) this.#snapshots', 'this.#snapshots'],

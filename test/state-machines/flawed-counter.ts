@@ -16,6 +16,6 @@ export default class FlawedCounter {
 
   restore(total: number): void {
     if (flaw === 'restore-throws') throw new Error('cannot come back');
-    this.#total = total;
+    if (flaw !== 'restore-loses-state') this.#total = total;
   }
 }

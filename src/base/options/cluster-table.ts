@@ -62,7 +62,7 @@ export const clusterTable = {
     default: null as URL | string | null,
     defaultText: 'none, so committed values are only kept in the log',
     about: "URL of the state machine's module",
-    applies: { replica: true, hosts: false, simulation: true, simulatedCase: 'warn' },
+    applies: { replica: true, hosts: false, simulation: true, simulatedCase: false },
   },
   /**
    * How long one call of the state machine may run before the node counts it as stuck, in ms. The node then

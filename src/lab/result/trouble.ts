@@ -3,7 +3,7 @@ import type { TroubleClass } from '../../runtime/supervision/event-classes.js';
 
 /** The events of one type and one node that were not routine, and that no injected fault explains. */
 export interface Trouble {
-  /** The `type` of the events, such as `exited`, or `nodeStuck` or `restoreUntested` from the checks after a run. */
+  /** The `type` of the events, such as `exited`, or `nodeStuck`, `restoreFailed` or `restoreUntested` from the checks after a run. */
   readonly type: string;
   /** What the events mean, which decides their finding. */
   readonly class: TroubleClass;

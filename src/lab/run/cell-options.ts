@@ -154,7 +154,8 @@ const table = {
   },
   /**
    * The commands for your state machine, such as `[{ add: 1 }, { add: -1 }]`. Every proposal of the measurement takes
-   * the next one, and the list repeats. Needs `clients` and `cluster.stateMachine`; cannot be combined with `writes`, a
+   * the next one, and the list repeats. After the measurement, a follower restarts from a snapshot, which tests
+   * `snapshot` and `restore`. Needs `clients` and `cluster.stateMachine`; cannot be combined with `writes`, a
    * simulation or a system.
    *
    * @default undefined, and the clients write `null`

@@ -70,9 +70,15 @@ export function resolveCell(
   if (refusal) refuseOption('fault', fault, refusal);
   if (contention !== null && cluster.hosts !== null)
     refuseOption('hosts', cluster.hosts, 'to be omitted with `contention`, which only acts on this machine');
+  // The refusals of the commands precede those of the state machine that they need.
+  if (isSimulated && given.clientCommands !== null)
+    refuseOption(
+      'clientCommands',
+      given.clientCommands,
+      'to be omitted in a simulation, which runs no state machine',
+    );
   if (isSimulated) checkPlace('simulatedCase', cluster, resolveClusterOptions());
   else checkNiceness(cluster.niceness);
-  // This precedes the refusal of the state machine that the commands need.
   if (writes !== null && given.clientCommands !== null)
     refuseOption(
       'clientCommands',
@@ -197,7 +203,6 @@ function checkApplicable(given: GivenOptions, fault: Cell['fault'], contention: 
     [given.writes && given.logs === 'different', 'with `writes`', ['logs']],
     [given.writes && isStart, 'with `writes`', ['fault']],
     [!given.writes, 'without `writes`', ['valueBytes', 'rate']],
-    [isSimulated, 'in a simulation, which runs no state machine', ['clientCommands']],
     [!isGiven(given.clients), 'without `clients`', ['clientIntervalMs', 'clientCommands']],
     [!isContended && !given.writes, 'without `contention` or `writes`', ['runs']],
     [given.durationMs !== undefined && !isSimulated, 'with `durationMs`', ['elections']],

@@ -31,8 +31,7 @@ export async function sendFinalWrites(
   commands: Commands,
   interrupted: AbortSignal,
 ): Promise<Trouble[]> {
-  const { electionTimeoutMs, electionJitterMs } = cluster.options;
-  const limitMs = Math.max(minLimitMs, limitTimeouts * (electionTimeoutMs + electionJitterMs));
+  const limitMs = finalStepLimitMs(cluster);
   const expired = new AbortController();
   const cancel = runningTimeout(limitMs, () => expired.abort(), clientOf(cluster).engine.platform);
   // The default timeout of `settle` would count a suspension.
@@ -65,6 +64,11 @@ export async function sendFinalWrites(
       : `Only ${applied.toLocaleString('en')} of ${counted(writes, 'final write')} had been applied`;
   const message = `${what} ${expired.signal.aborted ? `${limitMs / 1000} s ` : ''}after a run, so the last \`restore\` may be untested`;
   return [{ type: 'restoreUntested', class: 'trouble', node: null, count: 1, message }];
+}
+
+/** Returns the running time that the final restore may take, and then the final writes. */
+export function finalStepLimitMs({ options }: Cluster): number {
+  return Math.max(minLimitMs, limitTimeouts * (options.electionTimeoutMs + options.electionJitterMs));
 }
 
 /**

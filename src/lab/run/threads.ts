@@ -24,6 +24,7 @@ import type { Cell } from '../model/cell.js';
 import type { Trouble } from '../result/trouble.js';
 import { nextDataDir } from './data-folders.js';
 import { FinalCheck } from './final-check.js';
+import { restoreFollower } from './final-restore.js';
 import { sendFinalWrites } from './final-writes.js';
 import { clocksOf, deliver, follow, messagesOf, runTrials } from './trials.js';
 import { TroubleWatch } from './trouble-watch.js';
@@ -83,7 +84,7 @@ interface StartedCluster extends AsyncDisposable {
   /**
    * Records the nodes that are stuck, unless the signal aborts first. Every runner calls it once it has its figures.
    * It is no part of the disposal, because a run that throws may not have undone its fault.
-   * @param commands The user's commands. If the run had a snapshot, the nodes first apply them once more.
+   * @param commands The user's commands. A follower first restores a snapshot, and the nodes apply them once more.
    */
   checkNodes(interrupted: AbortSignal, commands?: Commands, ownBlockMs?: number): Promise<void>;
   /** Resolves once a node would pass that check, or the signal aborts. */
@@ -102,7 +103,12 @@ export async function startMeasured(
 ): Promise<StartedCluster> {
   const { dataDir: parent = options.dataDir, ...otherPaths } = paths ?? {};
   const dataDir = parent && (await nextDataDir(parent, resolveClusterOptions(options), signal));
-  const watch = new TroubleWatch(recordTrouble);
+  // The case has failed already, and a restart could erase what is wrong with the node.
+  const defective = new AbortController();
+  const watch = new TroubleWatch((trouble) => {
+    if (trouble.class !== 'trouble') defective.abort();
+    recordTrouble(trouble);
+  });
   const check = new FinalCheck();
   const snapshots = new Set<'taken' | 'restored'>();
   const seeSnapshot = (kind: 'taken' | 'restored'): void => {
@@ -132,6 +138,10 @@ export async function startMeasured(
   return {
     cluster,
     checkNodes: async (interrupted, commands, ownBlockMs) => {
+      if (commands !== undefined && !snapshots.has('restored')) {
+        const troubles = await restoreFollower(cluster, AbortSignal.any([interrupted, defective.signal]));
+        for (const trouble of troubles) recordTrouble(trouble);
+      }
       // A node that is behind may have yet to restore a snapshot.
       if (snapshots.size > 0 && commands !== undefined)
         untested = await sendFinalWrites(cluster, commands, AbortSignal.any([interrupted, diverged.signal]));

@@ -23,7 +23,7 @@ export function describeCoverage({ cells }: Result): string[] {
 
 function describeCases(cases: readonly CellResult[]): string {
   if (cases.some(({ snapshots }) => snapshots === undefined))
-    return 'was measured by a release that counted no snapshots, so `snapshot` and `restore` may be untested. Measure again with a low `snapshotAfter`.';
+    return 'was measured by a release that counted no snapshots, so `snapshot` and `restore` may be untested. Measure again.';
   const total = (count: (measured: CellResult) => number | undefined): number =>
     cases.reduce((sum, measured) => sum + (count(measured) ?? 0), 0);
   const faults = total(({ elections }) => elections.filter(isFaultInduced).length);
@@ -38,7 +38,11 @@ function describeCases(cases: readonly CellResult[]): string {
   );
   if (restored > 0 || mayHaveThrown) return `${ran}.`;
   const untested = taken === 0 ? '`snapshot` and `restore` are' : '`restore` is';
-  return `${ran}, so ${untested} untested. Combine the fault \`crash\` with a low \`snapshotAfter\`, such as 50.`;
+  const isUnreached = taken === 0 && cases.every(({ cell }) => cell.cluster.isSnapshotAfterGiven === true);
+  const remedy = isUnreached
+    ? 'Lower `snapshotAfter`, or leave it out.'
+    : 'That test needs a class with both methods, and a sound follower at the end of a run.';
+  return `${ran}, so ${untested} untested. ${remedy}`;
 }
 
 /** Counts the commands that none of these cases has sent, or returns nothing. The cases have the same list. */

@@ -301,6 +301,7 @@ class Actor {
         commitIndex: this.#lastTurn.commitIndex,
       }),
       forgetFailures: () => this.#forgetFailures(),
+      takeSnapshot: () => this.#applier.takeSnapshot(),
       acknowledgeTurns: () => this.#trace?.acknowledge(),
       query: (...query) => this.#applier.query(...query),
       enqueue: (request) => {

@@ -92,3 +92,10 @@ test('a comparison lists a difference in the commands, however late it comes', (
       differs ? ['client commands'] : [],
     );
 });
+
+test('regression: a simulated benchmark refuses a state machine, which it would never load', (t) => {
+  t.throws(() => resolveCell({ engine: 'simulation', cluster: { stateMachine: import.meta.url } }), {
+    code: 'invalidOption',
+    message: /`stateMachine` to be omitted in a simulation/u,
+  });
+});

@@ -150,7 +150,7 @@ export const rows: Readonly<Record<string, Row>> = {
   unsafeCombination: inCluster(unsafe.cluster, { shows: 'label' }),
   stateMachine: inCluster(
     { stateMachine: new URL('../../../src/machine/map.js', import.meta.url) },
-    { isRefused: ({ kind }) => kind === 'writes', isWarnedOf: isSimulated },
+    { isRefused: (context) => context.kind === 'writes' || isSimulated(context) },
   ),
   stateMachineTimeoutMs: ofMachine({ stateMachineTimeoutMs: 30_000 }),
   snapshotAfter: ofMachine({ snapshotAfter: 500 }),

@@ -2,7 +2,8 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import test from 'ava';
-import { compareCases, hasPassed } from '../../../src/lab/comparison/compare.js';
+import { compareCases } from '../../../src/lab/comparison/compare.js';
+import { hasPassed } from '../../../src/lab/comparison/outcome.js';
 import { adviseTimeouts } from '../../../src/lab/experiments/advise.js';
 import { stress, stressCells } from '../../../src/lab/experiments/stress.js';
 import type { Election } from '../../../src/lab/result/election.js';

@@ -7,7 +7,6 @@ import { warningOfFailures } from '../../../src/lab/run/failure-warnings.js';
 import { watchWarnings } from '../warnings.js';
 
 const simulated = { engine: 'simulation', elections: 2 } as const;
-const stateMachine = new URL('../../../src/machine/map.js', import.meta.url);
 const hopeless = {
   engine: 'simulation',
   elections: 50,
@@ -17,7 +16,6 @@ const hopeless = {
 } as const;
 
 const ineffective: readonly (readonly [lab.CellOptions, RegExp])[] = [
-  [{ cluster: { stateMachine } }, /^`stateMachine` has no effect in a simulation/u],
   [{ cluster: { stateMachineTimeoutMs: 60_000 } }, /^`stateMachineTimeoutMs` has no effect/u],
   [
     { cluster: { snapshotAfter: 5, maxValueBytes: 2e6 } },

@@ -24,12 +24,12 @@ for (const [title, cases, line] of [
   [
     'a run without snapshots',
     [tested(kinds.faultStress, none)],
-    /`snapshot` and `restore` are untested.*`snapshotAfter`/u,
+    /`snapshot` and `restore` are untested.*both methods/u,
   ],
   [
     'a run without restarts',
     [tested(kinds.stress, { taken: 9, restored: 0 })],
-    /0 faults.*so `restore` is untested.*`crash`/u,
+    /0 faults.*so `restore` is untested.*follower/u,
   ],
   [
     'two cases of one class',

@@ -213,6 +213,11 @@ export class Applier {
     this.#snapshots.takeIfDue(state, time, this.#submittedIndex);
   }
 
+  /** Takes a snapshot after the next turn. Resolves with whether it was saved. */
+  takeSnapshot(): Promise<boolean> {
+    return this.#snapshots.request();
+  }
+
   /** Replies to a committed proposal as soon as the state machine has applied it. */
   reply(requestId: number, outcome: Committed): void {
     if (this.#waitsFor === null) this.#proposals.set(outcome.index, { requestId, outcome });

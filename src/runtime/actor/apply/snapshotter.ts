@@ -53,11 +53,13 @@ export class Snapshotter {
   /** The entries and bytes submitted to the state machine since the last snapshot. */
   #since = { entries: 0, bytes: 0 };
   /** The snapshot write in progress, if any. The next one waits for it. */
-  #saving: Promise<void> | null = null;
+  #saving: Promise<unknown> | null = null;
   /** The last snapshot that was saved, and whether reading it has failed. */
   #stored: { readonly snapshot: Snapshot | null; isDamaged: boolean };
   #lastIndex: number;
   #needsRepair = false;
+  /** Resolves the pending call of {@link request}. */
+  #requested: ((isSaved: Promise<boolean>) => void) | null = null;
   #isClosed = false;
   #received = { parts: [] as Uint8Array[], sum: 0 };
   #retryMs = retryMs.first;
@@ -82,10 +84,21 @@ export class Snapshotter {
     this.#since.bytes += bytes;
   }
 
+  /** Takes a snapshot after the next turn, even if none is due. Resolves with whether it was saved. */
+  request(): Promise<boolean> {
+    return new Promise((resolve) => (this.#requested = resolve));
+  }
+
   /** Takes a snapshot at `index`, the last submitted entry, if one is due. */
   takeIfDue(state: RaftState, time: Time, index: LogIndex): void {
     // The core has not yet learned of a snapshot that was installed.
     if (this.#saving !== null || index > state.commitIndex) return;
+    if (this.#requested !== null) {
+      const taking = this.#take(baseAt(state.log, index), 'requested');
+      this.#requested(taking);
+      this.#requested = null;
+      return this.#save(taking);
+    }
     const { entries, bytes } = this.#since;
     const { snapshotAfter, maxDeferredBytes } = this.#deps;
     // The core learns of a saved snapshot only when its mailbox gets there.
@@ -97,7 +110,7 @@ export class Snapshotter {
       (entries >= snapshotAfter || bytes >= dueBytes) &&
       logBytes >= Math.min(stateBytes / 2, maxDeferredBytes);
     if (this.#needsRepair || logBytes >= maxKeptBytes || (isDue && mayTakeSnapshot(state, time)))
-      this.#save(this.#take(baseAt(state.log, index)));
+      this.#save(this.#take(baseAt(state.log, index), 'due'));
   }
 
   /**
@@ -159,25 +172,32 @@ export class Snapshotter {
    *
    * @param base The log state at the last submitted entry. The machine takes the snapshot right after it
    * applies that entry.
+   * @param cause A class without snapshots fails only one that is due.
+   * @returns Whether the snapshot was saved.
    */
-  async #take(base: LogBase): Promise<void> {
+  async #take(base: LogBase, cause: 'due' | 'requested'): Promise<boolean> {
     this.#since = { entries: 0, bytes: 0 };
     this.#needsRepair = false;
     const { machine, report, saved } = this.#deps;
     const parts = await machine.snapshot();
     // The machine halted before reaching `base`, so the log must keep the unapplied entries.
-    if (this.#applied.isHalted()) return;
-    if ('failed' in parts)
-      return report({
+    if (this.#applied.isHalted()) return false;
+    if ('failed' in parts) {
+      if (parts.isUnsupported === true && cause === 'requested') return false;
+      report({
         type: 'snapshotFailed',
         index: base.position.index,
         reason: parts.failed,
         source: 'stateMachine',
       });
+      return false;
+    }
     this.#lastIndex = base.position.index;
     const bytes = parts.reduce((total, { length }) => total + length, 0);
     const snapshot = { ...base, bytes, sum: await this.#sumOf(parts) };
-    if (await this.#store(snapshot, parts)) saved('snapshotTaken', snapshot);
+    const isSaved = await this.#store(snapshot, parts);
+    if (isSaved) saved('snapshotTaken', snapshot);
+    return isSaved;
   }
 
   async #install(snapshot: Snapshot, parts: readonly Uint8Array[]): Promise<void> {
@@ -242,7 +262,7 @@ export class Snapshotter {
     return sum;
   }
 
-  #save(work: Promise<void>): void {
+  #save(work: Promise<unknown>): void {
     const saving = work.finally(() => {
       if (this.#saving === saving) this.#saving = null;
     });
