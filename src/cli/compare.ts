@@ -1,16 +1,16 @@
 /** The command `compare`, which judges saved results against their baseline. */
 import { resolve } from 'node:path';
 import { refuseOption, resolveOptions } from '../base/options/option-table.js';
-import { compareCases, hasPassed } from '../lab/comparison/compare.js';
+import { compareCases } from '../lab/comparison/compare.js';
+import { hasPassed } from '../lab/comparison/outcome.js';
 import { readResult } from '../lab/result/read.js';
 import type { Result } from '../lab/result/result.js';
 import { comparisonReport, verdictOf } from '../report/compare/compare.js';
 import { describePossibleRegression } from '../report/compare/possible-regression.js';
 import { setupDifferences } from '../report/compare/setup-differences.js';
 import { identityOf, reserveStreams } from '../report/output/destination.js';
-import { writePage } from '../report/output/files.js';
+import { reportFormatOf, writeReportFile } from '../report/output/report-file.js';
 import { renderMarkdown } from '../report/render/markdown.js';
-import { renderPage } from '../report/render/page.js';
 import { flushWarnings, preparedDataNotes } from '../report/setup/storage.js';
 import type { CommandSpec } from './command.js';
 import { stderrLine } from './exit.js';
@@ -39,8 +39,8 @@ export const comparison: CommandSpec = {
   description:
     'Pairs the cases of two results by their options, and reports how their setups differ and ' +
     'which differences are statistically significant. Exits with 1 if the second result is ' +
-    'significantly worse in latency, throughput, client outage or stability, or if a case is missing, ' +
-    'skipped or failed on one side; otherwise with 0. To compare interleaved runs, pass all baseline files, then the ' +
+    'significantly worse in latency, throughput, client outage or stability, if it alone keeps losing leaders, if no figure can be judged, ' +
+    'or if a case is missing, skipped or failed on one side; otherwise with 0. To compare interleaved runs, pass all baseline files, then the ' +
     'same number of new files.',
   examples: [
     'bench --elections 300 --json before.json',
@@ -92,8 +92,9 @@ export const comparison: CommandSpec = {
           : `${JSON.stringify({ passed, regressed, verdict, problems, newFindings, differing, cells })}\n`,
       );
     if (page !== null) {
-      await writePage(page, await renderPage(report));
-      if (page !== '-') (format === 'text' ? screen : process.stderr).write(`HTML report: ${page}\n`);
+      await writeReportFile(page, report);
+      if (page !== '-')
+        (format === 'text' ? screen : process.stderr).write(`${reportFormatOf(page)} report: ${page}\n`);
     }
     if (format === 'text') {
       if (page === null) screen.write('For the charts and all figures, add `--report FILE.html`.\n');

@@ -41,7 +41,8 @@ for (const [command, names, told] of [
   test.serial(`${command} prints ${names[0]}`, async (t) => {
     const files = names.map((name) => (/\.(?:json|html)$/u.test(name) ? releasedFile(name) : name));
     const { code, stdout, stderr } = await electorate([command, ...files]);
-    t.is(code, 0, stderr);
+    // A stored throughput result may have too few runs for a verdict.
+    t.is(code, Number(stdout.includes('No figure could be judged')), stderr);
     t.regex(stdout, told);
   });
 }

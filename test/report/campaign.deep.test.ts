@@ -1,7 +1,8 @@
 /** Tests what reports, limits and comparisons make of the campaign, which is the latency after failure detection. */
 import test from 'ava';
 import { checkResult, runExperiment } from '../../src/lab.js';
-import { compareCases, hasPassed } from '../../src/lab/comparison/compare.js';
+import { compareCases } from '../../src/lab/comparison/compare.js';
+import { hasPassed } from '../../src/lab/comparison/outcome.js';
 import type { Election } from '../../src/lab/result/election.js';
 import type { Result } from '../../src/lab/result/result.js';
 import { verdictOf } from '../../src/report/compare/compare.js';

@@ -1,6 +1,7 @@
 /** Tests what `compare` says beside its headline: new findings, the files, and the regression that a pass allows. */
 import test from 'ava';
-import { compare, compareCases, hasPassed } from '../../src/lab/comparison/compare.js';
+import { compare, compareCases } from '../../src/lab/comparison/compare.js';
+import { hasPassed } from '../../src/lab/comparison/outcome.js';
 import type { CellResult } from '../../src/lab/result/result.js';
 import type { Trouble } from '../../src/lab/result/trouble.js';
 import { comparisonReport, verdictOf } from '../../src/report/compare/compare.js';
@@ -117,7 +118,6 @@ for (const [title, a, b, maxRegression, expected] of [
     0.2,
     /rule out 44 % higher election latency.*`--elections`/u,
   ],
-  ['two elections', around(158, 2), around(158, 2), 0, /rule out any regression of the election latency/u],
   ['throughput', writing, writing, 0, /rule out \d+ % lower throughput.*`--runs`/u],
   ['stress tests', stress, stress, 0, /rule out [\d.]+ more false elections per minute.*`--duration`/u],
   ['stress tests with faults', faultStress, faultStress, 0, /higher election latency[^`]*`--runs`/u],

@@ -77,7 +77,7 @@ test('a result is not called faster if more of its faults got no leader', (t) =>
 test('too little data on one side is reported instead of a verdict', (t) => {
   const [one] = benchOf({}).cells;
   const few = resultOf('bench', [cellOf({}, one?.elections.slice(0, 1) ?? [])]);
-  t.regex(renderText(reportOf(few, benchOf({}))), /^Not judged.*\n\nThese results have too few samples/su);
+  t.regex(renderText(reportOf(few, benchOf({}))), /^No figure could be judged.*Not judged.*does not pass/su);
 });
 
 test('Markdown has the same tables, and no name becomes markup in it', (t) => {

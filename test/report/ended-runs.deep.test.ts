@@ -1,7 +1,8 @@
 /** Each kind of run, ended in each way after any number of elections, goes through every output and opens again. */
 import test from 'ava';
 import { ElectorateError } from '../../src/base/errors.js';
-import { compareCases, hasPassed, type Comparison } from '../../src/lab/comparison/compare.js';
+import { compareCases, type Comparison } from '../../src/lab/comparison/compare.js';
+import { hasPassed } from '../../src/lab/comparison/outcome.js';
 import { parseResult } from '../../src/lab/result/read.js';
 import type { CellResult, Result } from '../../src/lab/result/result.js';
 import type { Run } from '../../src/lab/result/run.js';

@@ -50,10 +50,14 @@ const stored = (cell: CellResult): Result[] => [
   parseResult(JSON.stringify(resultOf('bench', [cell])), 'a.json'),
 ];
 
-test('simulated false elections fail a comparison only if the baseline has measured them', (t) => {
+test('simulated false elections fail a comparison, and a few qualify an improvement', (t) => {
   const after = stored(simulated('a', 50, 20));
-  const older = compareCases(stored(simulated('a', 100)), after, 0);
+  const older = compareCases(stored(simulated('a', 100)), stored(simulated('a', 50, 2)), 0);
   t.deepEqual(older.problems, []);
+  t.is(
+    verdictOf(compareCases(stored(simulated('a', 100)), after, 0), 0).text,
+    'The second result is less stable.',
+  );
   t.like(verdictOf(older, 0), {
     text: 'The second result is faster to elect a leader, but it has false elections.',
     tone: 'warning',

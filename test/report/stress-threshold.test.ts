@@ -1,5 +1,6 @@
 import test from 'ava';
-import { compareCases, hasPassed } from '../../src/lab/comparison/compare.js';
+import { compareCases } from '../../src/lab/comparison/compare.js';
+import { hasPassed } from '../../src/lab/comparison/outcome.js';
 import type { Result } from '../../src/lab/result/result.js';
 import { renderPictures } from '../../src/report/render/pictures.js';
 import { reportOf } from '../../src/report/report.js';

@@ -1,8 +1,9 @@
 /** Says how large a regression the samples of a passed comparison still allow, and how to narrow that. */
 import { formatRate } from '../../base/text/format.js';
-import { hasPassed, type Comparison } from '../../lab/comparison/compare.js';
+import type { Comparison } from '../../lab/comparison/compare.js';
 import type { ComparedCells, ComparedFigure } from '../../lab/comparison/compared.js';
 import { specOf } from '../../lab/comparison/figures.js';
+import { hasPassed } from '../../lab/comparison/outcome.js';
 import { isSimulatedControl } from '../../lab/model/cell.js';
 import { asksForStability } from '../../lab/result/false-elections.js';
 import type { RateUnit } from '../../lab/result/observed-time.js';

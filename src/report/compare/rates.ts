@@ -1,9 +1,9 @@
-/** Shows the rates of a comparison in the unit of its results, with their counts, and says if those are too low. */
+/** Shows the rates of a comparison in the unit of its results, with their counts. */
 import type { Comparison } from '../../lab/comparison/compare.js';
 import type { ComparedFigure } from '../../lab/comparison/compared.js';
 import { specOf } from '../../lab/comparison/figures.js';
 import type { Table } from '../../lab/comparison/sample-table.js';
-import { asksForStability, falseElectionsOf } from '../../lab/result/false-elections.js';
+import { falseElectionsOf } from '../../lab/result/false-elections.js';
 import { completedRuns } from '../../lab/result/completed-runs.js';
 import { rateUnitOf, type RateUnit } from '../../lab/result/observed-time.js';
 import type { CellResult } from '../../lab/result/result.js';
@@ -37,19 +37,4 @@ export function countsOf({ figure }: ComparedFigure, { a, b }: Table): [a: numbe
       : falseElectionsOf(measured).count;
   const total = (turns: readonly CellResult[]): number => turns.reduce((sum, each) => sum + countIn(each), 0);
   return [total(a), total(b)];
-}
-
-/** A count is too low to judge if it cannot rule out a rise by this share. */
-const notableRise = 0.5;
-
-/** Returns the counts of a case whose false elections are too few to show whether they rose, or null. */
-export function tooFewFalseElections({ cells, tables }: Comparison): [a: number, b: number] | null {
-  for (const [at, { figures }] of cells.entries()) {
-    const table = tables[at] as Table;
-    const rate = figures.find(({ figure, decides }) => figure === 'needless' && decides);
-    if (rate === undefined || rate.shown !== 'none' || rate.b === 0) continue;
-    const canRunLonger = table.b.some((each) => each.cell.engine === 'threads' || asksForStability(each));
-    if (canRunLonger && (rate.interval?.[1] ?? Infinity) > notableRise * rate.a) return countsOf(rate, table);
-  }
-  return null;
 }

@@ -1,5 +1,5 @@
 /** The tables of a comparison: all figures of one case, and the main figures of several. */
-import { isUndecided } from '../../lab/comparison/judge.js';
+import { isOnlyDoubled, isUndecided } from '../../lab/comparison/judge.js';
 import type { Comparison } from '../../lab/comparison/compare.js';
 import type { ComparedCells, ComparedFigure } from '../../lab/comparison/compared.js';
 import { specOf } from '../../lab/comparison/figures.js';
@@ -81,11 +81,6 @@ function needsAttention(compared: ComparedFigure): boolean {
   return (
     shown !== 'none' || regressed || isUndecided(compared) || ['unelected', 'unanswered'].includes(figure)
   );
-}
-
-/** Whether a figure has regressed although its confidence interval includes 0. */
-export function isOnlyDoubled({ regressed, shown }: ComparedFigure): boolean {
-  return regressed && shown !== 'worse';
 }
 
 function describeSamples({ a, b, sampled, turns }: ComparedCells): string {

@@ -2,7 +2,7 @@
 
 /** The files that {@link writeReport} writes. Each is an optional path or `file:` URL, whose parent folder must exist. */
 export interface ReportOptions {
-  /** The path of a self-contained HTML report, as `--report` writes it. */
+  /** The path of the report, as `--report` writes it: a self-contained HTML page, or Markdown if it ends in `.md`. */
   readonly html?: string | URL | undefined;
   /** A folder for one SVG file per chart, or a path that ends in `.svg` for one file with all charts. */
   readonly svg?: string | URL | undefined;

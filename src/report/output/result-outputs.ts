@@ -4,7 +4,6 @@ import { ElectorateError } from '../../base/errors.js';
 import type { Result } from '../../lab/result/result.js';
 import type { Block, Report } from '../blocks.js';
 import { csvOf } from '../render/csv.js';
-import { renderPage } from '../render/page.js';
 import { hasPictures, renderPictures, renderSheet } from '../render/pictures.js';
 import { besideEarlierOutput, checkReplaceable } from './earlier-output.js';
 import {
@@ -16,6 +15,7 @@ import {
   type Paths,
   type WriteOptions,
 } from './files.js';
+import { reportFormatOf, writeReportFile } from './report-file.js';
 
 type Format = 'csv' | 'svg' | 'html';
 
@@ -67,14 +67,15 @@ export class ResultOutputs {
   }
 
   /**
-   * Writes the charts and the HTML page.
+   * Writes the charts, and the report as HTML or Markdown.
    * @param verdict The sentences about limits, with which the page begins.
    */
   async writePages(report: Report, verdict: readonly Block[] = []): Promise<void> {
-    const { svg } = this.#paths;
+    const { svg, html } = this.#paths;
     if (svg !== null) await this.#attempt('SVG charts', () => this.#writeCharts(svg, report));
-    await this.#write('HTML report', 'html', async (path) =>
-      writePage(path, await renderPage({ ...report, blocks: [...verdict, ...report.blocks] }), this.#options),
+    if (html === null) return;
+    await this.#write(`${reportFormatOf(html)} report`, 'html', (path) =>
+      writeReportFile(path, { ...report, blocks: [...verdict, ...report.blocks] }, this.#options),
     );
   }
 

@@ -13,21 +13,33 @@ function markdownOf(block: Block): string[] {
       return [`### ${plain(block.text)}`];
     case 'sentence': {
       const text = plain(block.pageText ?? block.text);
-      return [block.tone === 'plain' || block.tone === 'quiet' ? text : `**${text}**`];
+      return [block.tone === 'plain' || block.tone === 'quiet' ? paragraphOf(text) : `**${text.trim()}**`];
     }
     case 'table':
       return [
-        ...(block.caption ? [plain(block.caption)] : []),
+        ...(block.caption ? [paragraphOf(plain(block.caption))] : []),
         tableOf(block.head, block.rows),
-        ...[block.note, block.glossary].flatMap((text) => (text ? plain(text) : [])),
+        ...[block.note, block.glossary].flatMap((text) => (text ? paragraphOf(plain(text)) : [])),
       ];
     case 'facts':
       return [tableOf(['', ''], block.facts)];
     case 'paste':
-      return [`\`\`\`\n${block.text}\n\`\`\``];
+      return [codeBlockOf(block.text)];
     default:
       return [];
   }
+}
+
+/** Keeps the start of an escaped text from opening a list or a code block. */
+function paragraphOf(text: string): string {
+  return text.trimStart().replace(/^(\d*)([-+.)])(?=[\s-]|$)/u, String.raw`$1\$2`);
+}
+
+/** The fence is longer than any run of backticks in the text, which therefore cannot close it. */
+function codeBlockOf(text: string): string {
+  const runs = text.match(/`+/gu) ?? [];
+  const fence = '`'.repeat(Math.max(2, ...runs.map(({ length }) => length)) + 1);
+  return `${fence}\n${text}\n${fence}`;
 }
 
 function tableOf(head: readonly string[], rows: readonly (readonly string[])[]): string {
@@ -40,7 +52,7 @@ function tableOf(head: readonly string[], rows: readonly (readonly string[])[]):
 /** Escapes Markdown syntax and @-mentions, because names come from untrusted result files. */
 function plain(text: string): string {
   return text
-    .replaceAll(/[\\`*_[\]<>|#~$]|&(?=\w+;)/gu, String.raw`\$&`)
+    .replaceAll(/[\\`*_[\]<>|#~$]|&(?=#?\w+;)/gu, String.raw`\$&`)
     .replaceAll(/(?<!\w)@(?=\w)/gu, '@<!-- -->')
-    .replaceAll('\n', ' ');
+    .replaceAll(/[\n\r]/gu, ' ');
 }

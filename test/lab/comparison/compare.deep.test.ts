@@ -97,7 +97,7 @@ test('results are compared case by case', async (t) => {
 
 test('two elections give no verdict, and fewer than 300 give no p99', async (t) => {
   const [first, second] = await measured();
-  const few = only(await simulate(2, { seed: 1 }), first);
+  const [few = t.fail()] = compareCases([await simulate(2, { seed: 1 })], [first], 0).cells;
   t.true(few.figures.every(({ shown, interval }) => shown === 'none' && interval === null));
   t.false(few.figures.some(({ statistic }) => statistic === 'p99'));
   t.true(only(first, second).figures.some(({ statistic }) => statistic === 'p99'));
@@ -252,7 +252,7 @@ const problemsAt = (factor: number): string[] =>
   );
 
 test('a regression that every round shows is named if drift hides it, and fails if it is large', (t) => {
-  t.deepEqual([1, 1.2, 1.65].map(problemsAt), [[], ['note'], ['weak']]);
+  t.deepEqual([1, 1.2, 1.65].map(problemsAt), [['unjudged'], ['note', 'unjudged'], ['weak', 'unjudged']]);
 });
 
 test('compare judges the write outage and the new terms that the report shows', (t) => {

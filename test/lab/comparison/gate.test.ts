@@ -34,17 +34,17 @@ function outcomeOf(a: readonly Result[], b: readonly Result[], maxRegression = 0
   return problems.find(({ type }) => type !== 'note')?.type ?? 'passed';
 }
 
-test('one sample fails a comparison only if it is more than twice as bad, and beyond the allowed regression', (t) => {
+test('one sample is suspicious only if it is more than twice as bad, and beyond the allowed regression', (t) => {
   const leaderless = (withoutLeaderMs: number): Result =>
     bench(cellOf({ contention: 'none' }, [], [runOf({ withoutLeaderMs })]));
   const slow = { ...throughputOf(1000).writes, ms: summarize([130]) };
   const slowWrites = bench(cellOf({ writes: true }, [], [], [{ ...throughputOf(1000), writes: slow }]));
-  t.is(outcomeOf([written(1000)], [written(500)]), 'passed');
+  t.is(outcomeOf([written(1000)], [written(500)]), 'unjudged');
   t.is(outcomeOf([written(1000)], [written(499)]), 'weak');
-  t.is(outcomeOf([written(1000)], [written(499)], 0.6), 'passed');
+  t.is(outcomeOf([written(1000)], [written(499)], 0.6), 'unjudged');
   t.is(outcomeOf([written(1000)], [slowWrites]), 'weak');
   t.is(outcomeOf([leaderless(5)], [leaderless(11)]), 'weak');
-  t.is(outcomeOf([elected(10, 100)], [elected(50, 60)]), 'passed');
+  t.is(outcomeOf([elected(10, 100)], [elected(50, 60)]), 'unjudged');
 });
 
 test('a figure regresses only in its bad direction, and beyond the allowed share', (t) => {
@@ -149,7 +149,7 @@ function roundOf(ms: number, changes: Partial<Election>): Result {
   return bench({ ...simulated, elections: [-1, 0, 0, 1].map((offset) => electionOf(ms + offset, changes)) });
 }
 
-test('one figure that drift hides fails a comparison if it is more than half as bad again', (t) => {
+test('one figure that drift hides is suspicious if it is more than half as bad again', (t) => {
   const before = [100, 300].map((ms) => roundOf(ms, { readyMs: 2 * ms }));
   const outcomes = [1.5, 1.6].map((factor) =>
     outcomeOf(
@@ -157,7 +157,7 @@ test('one figure that drift hides fails a comparison if it is more than half as 
       [100, 300].map((ms) => roundOf(factor * ms, { readyMs: 2.2 * ms })),
     ),
   );
-  t.deepEqual(outcomes, ['passed', 'weak']);
+  t.deepEqual(outcomes, ['unjudged', 'weak']);
 });
 
 test('a figure that users do not feel neither fails a comparison nor raises its confidence level', (t) => {

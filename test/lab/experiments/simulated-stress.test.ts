@@ -2,7 +2,8 @@
 import test from 'ava';
 import { programWith } from '../../cli/program-with.js';
 import { measuring } from '../../../src/cli/experiments.js';
-import { compareCases, hasPassed } from '../../../src/lab/comparison/compare.js';
+import { compareCases } from '../../../src/lab/comparison/compare.js';
+import { hasPassed } from '../../../src/lab/comparison/outcome.js';
 import { stress, stressCells } from '../../../src/lab/experiments/stress.js';
 import type { Cell } from '../../../src/lab/model/cell.js';
 import { parseResult } from '../../../src/lab/result/read.js';

@@ -1,7 +1,8 @@
 /** A simulated case whose leader outlasts the stall of its disk, from the run to its reports. */
 import test from 'ava';
 import { checkResult, compare, explain, runExperiment, type CellOptions } from '../../../src/lab.js';
-import { compareCases, hasPassed } from '../../../src/lab/comparison/compare.js';
+import { compareCases } from '../../../src/lab/comparison/compare.js';
+import { hasPassed } from '../../../src/lab/comparison/outcome.js';
 import { judgeResult } from '../../../src/lab/verdict/check-result.js';
 import { renderText } from '../../../src/report/render/text.js';
 import { reportOf } from '../../../src/report/report.js';

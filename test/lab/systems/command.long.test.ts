@@ -38,7 +38,7 @@ for (const [system, program, faults] of [
           t.regex(explain(election, cell).sentence, /^n\d was elected .* from outside the processes\.$/u);
         }
       t.deepEqual(
-        compare(result, result)[0]?.figures.map(({ figure }) => figure),
+        compareCases([result], [result], 0).cells[0]?.figures.map(({ figure }) => figure),
         ['elected', 'elected', 'outage', 'outage', 'unelected', 'unanswered'],
       );
     }

@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { fixedDelay } from '../../../src/base/options/delay.js';
-import { compareCases, hasPassed } from '../../../src/lab/comparison/compare.js';
+import { compareCases } from '../../../src/lab/comparison/compare.js';
+import { hasPassed } from '../../../src/lab/comparison/outcome.js';
 import type { Cell } from '../../../src/lab/model/cell.js';
 import { stressRunsOf } from '../../../src/lab/result/completed-runs.js';
 import { expectsIdleMachine } from '../../../src/lab/result/machine-stalls.js';
@@ -229,7 +230,7 @@ const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | 
     /fell behind/u,
   ],
   pausedRun: [
-    (of) => ({ ...of, throughput: [{ ...throughputOf(1000), longestStallMs: 900 }] }),
+    (of) => ({ ...of, throughput: of.throughput.with(0, { ...throughputOf(1000), longestStallMs: 900 }) }),
     /up to 900 ms/u,
   ],
   drifted: [
@@ -399,7 +400,8 @@ function withLostLeader(of: CellResult): CellResult {
     return runs === null
       ? { ...of, lostLeaders: 1 }
       : withSystemRuns(of, { interruptions: { count: 1, exact: true } });
-  if (writes !== null) return { ...of, throughput: [{ ...throughputOf(1000), newTerms: 1 }] };
+  if (writes !== null)
+    return { ...of, throughput: of.throughput.with(0, { ...throughputOf(1000), newTerms: 1 }) };
   if (engine === 'simulation')
     return { ...of, stability: { ...of.stability, durationMs: 60_000, falseElections: 1 } };
   return { ...of, elections: [...of.elections, needlessOf('runQueue')] };

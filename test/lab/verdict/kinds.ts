@@ -41,7 +41,12 @@ type Kind =
 export const kinds: Readonly<Record<Kind, CellResult>> = {
   bench,
   simulation: cellOf({ engine: 'simulation', clients: 1 }, faults),
-  throughput: cellOf({ writes: true }, [], [], [throughputOf(1000)]),
+  throughput: cellOf(
+    { writes: true },
+    [],
+    [],
+    [1, 2, 3].map((run) => ({ ...throughputOf(1000), run })),
+  ),
   loadedBench,
   stress,
   faultStress,

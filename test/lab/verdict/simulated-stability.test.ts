@@ -1,6 +1,7 @@
 /** Checks what limits, reports, comparisons and the CSV make of a simulation's run without a fault. */
 import test from 'ava';
-import { compareCases, hasPassed, type Comparison } from '../../../src/lab/comparison/compare.js';
+import { compareCases, type Comparison } from '../../../src/lab/comparison/compare.js';
+import { hasPassed } from '../../../src/lab/comparison/outcome.js';
 import { casesOutsideLayout } from '../../../src/lab/result/layout.js';
 import type { CellResult } from '../../../src/lab/result/result.js';
 import { checkResult } from '../../../src/lab/verdict/check-result.js';
