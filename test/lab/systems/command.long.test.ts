@@ -1,6 +1,7 @@
 /** Tests `bench --system` with real servers and every way to exit. No test depends on how long an election takes. */
 import { writeFileSync } from 'node:fs';
-import { compare, explain, readResult } from '../../../src/lab.js';
+import { explain, readResult } from '../../../src/lab.js';
+import { compareCases } from '../../../src/lab/comparison/compare.js';
 import { folderFor, needing, runnerOf } from './run-command.js';
 import { pageTextOf } from '../../report/page-text.js';
 
