@@ -35,8 +35,6 @@ export function independentOptions(
   cells: readonly CellResult[],
   kept?: string,
 ): SweptOption[] {
-  const weightOf = ({ name }: SweptOption): number =>
-    sampleOptions.has(name) ? -2 : ['electionTimeoutMs', 'nodes'].indexOf(name);
   const combinations = countCombinations(options, cells);
   let independent = [...options];
   for (const option of options.toReversed().toSorted((a, b) => weightOf(a) - weightOf(b))) {
@@ -45,6 +43,11 @@ export function independentOptions(
     if (countCombinations(others, cells) === combinations) independent = others;
   }
   return independent;
+}
+
+/** Of two options that follow from each other, the one with the greater weight stays. */
+function weightOf({ name }: SweptOption): number {
+  return sampleOptions.has(name) ? -2 : ['electionTimeoutMs', 'nodes'].indexOf(name);
 }
 
 /** Counts the combinations of these options that the cases have. */
