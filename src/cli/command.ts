@@ -31,8 +31,13 @@ export interface CommandSpec extends HelpSpec {
    * values.
    */
   readonly takesLists?: true;
-  /** The text flags that may be repeated, whose value is the array of all their texts. Of any other, the last value counts. */
+  /**
+   * The text flags that may be repeated, whose value is the array of all their texts. A repeated flag that takes a list
+   * adds to that list. Of any other, the last value counts.
+   */
   readonly cumulative?: readonly string[];
+  /** Adds hidden flags that refuse the command line, because another command does what they ask for. */
+  readonly addRefusals?: (command: Command) => void;
   /**
    * Runs the command. The options are not yet validated and have the shape of the script API, with one object
    * per combination of list values.
@@ -53,6 +58,7 @@ export function addCommand(program: Command, spec: CommandSpec): Command {
     if (first.length > 0 && rankOf(flag) === first.length) flag.helpGroup('More options:');
     command.addOption(flag);
   }
+  spec.addRefusals?.(command);
   addHelp(command, spec);
   command.exitOverride((error) => {
     const hint =
@@ -129,26 +135,22 @@ function flagOf(
   if (!flag.includes('<')) return new Option(flag, about);
   const parse = (text: string): unknown => parseFlagValue(flag, spec, text);
   // Assignments such as `n1=2,n2=1` are one value.
-  const isList = (text: string): boolean =>
-    takesLists === true &&
-    text.includes(',') &&
-    !text.includes('=') &&
-    type !== 'list' &&
-    type !== 'path' &&
-    type !== 'text';
+  const canList = (text: string): boolean =>
+    type === 'list' || (takesLists === true && !text.includes('=') && type !== 'path' && type !== 'text');
+  let previous = '';
   return new Option(flag, `${about} (default: ${defaultTexts[long] ?? defaultText})`).argParser(
-    (text: string, earlier: unknown) => {
-      if (cumulative.includes(long)) return [earlier ?? [], text].flat();
-      if (earlier !== undefined)
+    (given: string, earlier: unknown) => {
+      if (cumulative.includes(long)) return [earlier ?? [], given].flat();
+      const addsToList = earlier !== undefined && canList(previous) && canList(given);
+      if (earlier !== undefined && !addsToList)
         process.stderr.write(
           stderrLine(`warning: ${long} is given more than once, and only the last value counts`),
         );
-      return isList(text)
-        ? new ValueList(
-            long,
-            text.split(',').map((word) => parse(word.trim())),
-          )
-        : parse(text);
+      const text = addsToList ? `${previous},${given}` : given;
+      previous = text;
+      if (type === 'list' || !canList(text) || !text.includes(',')) return parse(text);
+      const values = text.split(',').map((word) => parse(word.trim()));
+      return new ValueList(long, values);
     },
   );
 }

@@ -20,6 +20,7 @@ import { clusterOptionTable } from '../base/options/cluster-options.js';
 import { measureSystems } from '../lab/systems/measure.js';
 import { namesSystem, stressSystems } from '../lab/systems/stress/stress.js';
 import { benchCases } from './bench-cases.js';
+import { refuseBenchFlags } from './bench-only-flags.js';
 import { parseCaseFlags } from './case-flags.js';
 import type { CommandSpec, Options } from './command.js';
 import { limitsOption } from './limits-flag.js';
@@ -27,6 +28,7 @@ import { csvOption, outputTable, type OutputFlags } from './output/flags.js';
 import { ruleOption } from './rule-flag.js';
 import { runAndReport } from './run-experiment.js';
 import { announceSkippedLoads } from './skipped-loads.js';
+import { refuseUnconfirmable } from './unconfirmable-limits.js';
 import { withSystemHooks } from './system-hooks.js';
 import { PauseFileReader } from '../lab/contention/pause-file/read.js';
 
@@ -174,6 +176,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       '--contention --engine --duration --seed --runs --fault --nodes --design --election-timeout --clients --system --fail-above --json --csv --report'.split(
         ' ',
       ),
+    addRefusals: (command) => refuseBenchFlags(command, experiments.bench.options),
     measure: measureStress,
   },
   advise: {
@@ -266,7 +269,7 @@ async function measureBench(given: readonly Options[], run: ExperimentRun, flags
         hooks,
       ),
     );
-  const cells = resolveCells(cases);
+  const cells = checkedAgainstLimits('bench', flags, resolveCells(cases));
   await announce(cells);
   return await runResolved('bench', cases, cells, run);
 }
@@ -292,16 +295,18 @@ async function measureStress(
     return await withSystemHooks(cases, (hooks) => stressSystems(cases, run, select, hooks));
   const reader = new PauseFileReader();
   const cells = stressCells(cases, reader);
-  const skipped = await announceSkippedLoads(resolveCells(cells, 'stress', reader), run.signal);
+  const resolved = checkedAgainstLimits('stress', flags, resolveCells(cells, 'stress', reader));
+  const skipped = await announceSkippedLoads(resolved, run.signal);
   return await runStressCells(cases, worthRunning(cells, skipped, wantsControls), run, reader);
 }
 
 /**
- * Returns the cases of systems if they measure every figure that has a limit. Only their adapters can tell.
+ * Returns the cases if they measure every figure that has a limit, and can have enough samples of it.
  * @throws {ElectorateError} `invalidOption`
  */
 function checkedAgainstLimits(command: string, flags: Options, cells: Cell[]): Cell[] {
-  parseLimits((flags['failAbove'] ?? []) as string[], command, cells.map(optionsOf));
+  const { limits } = parseLimits((flags['failAbove'] ?? []) as string[], command, cells.map(optionsOf));
+  refuseUnconfirmable(cells, limits, 'clients' in flags || 'clientIntervalMs' in flags);
   return cells;
 }
 

@@ -58,9 +58,9 @@ test.serial(
     t.is(above.code, 1, above.stderr);
     t.regex(above.stdout, /137 ms exceeds the limit of 100 ms \(election timeout\s150\)\.\n$/u);
     t.is((await inProcess([...sweep, '200ms'])).code, 0);
-    const repeated = await inProcess([...sweep, 'p50=1ms', '--fail-above', 'p99=1s', '--seed', '2']);
+    const repeated = await inProcess([...sweep, 'p50=1ms', '--fail-above', 'p90=1s', '--json', json]);
     t.is(repeated.code, 1, 'a second limit does not replace the first');
-    t.regex(repeated.stderr, /^warning: --seed is given more than once/u);
+    t.regex(repeated.stderr, /^warning: --json is given more than once/u);
     const overridden = await inProcess([...sweep, '100', '--fail-above', '300']);
     t.is(overridden.code, 0, overridden.stderr);
     t.regex(overridden.stderr, /^warning: --fail-above 100 has no effect/u);

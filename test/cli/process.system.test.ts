@@ -154,7 +154,7 @@ test('exits with 2 and says what to do: $electorate explain one-line.json', asyn
 
 test('the warning flags of Node.js and a preloaded listener also apply to the warnings of electorate', async (t) => {
   const folder = await folderOf(t);
-  const warns = `$electorate ${simulated.join(' ')} --successor-slot 3 --profile vanilla --json /dev/null`;
+  const warns = `$electorate stress --contention pool:1 --placement processes --nodes 1 --duration 500 --json /dev/null`;
   const stderrWith = async (flag: string): Promise<string> =>
     (await shell(`cd "$TMPDIR" && ${warns}`, { TMPDIR: folder, NODE_OPTIONS: flag })).stderr;
   writeFileSync(
@@ -166,9 +166,9 @@ test('the warning flags of Node.js and a preloaded listener also apply to the wa
     stderrWith('--redirect-warnings=warnings.txt'),
     stderrWith('--require ./listen.cjs'),
   ]);
-  t.notRegex(disabled + redirected, /has no effect/u);
-  t.regex(readFileSync(join(folder, 'warnings.txt'), 'utf8'), /has no effect/u);
-  t.regex(heard, /^warning: .* has no effect.*\nheard ElectorateWarning$/mu);
+  t.notRegex(disabled + redirected, /only competes/u);
+  t.regex(readFileSync(join(folder, 'warnings.txt'), 'utf8'), /only competes/u);
+  t.regex(heard, /^warning: .* only competes.*\nheard ElectorateWarning$/mu);
 });
 
 testRequiring('posix')('the process list does not reveal the address of the page', async (t) => {

@@ -36,7 +36,7 @@ test('every help fits 80 columns, shows every default and an example, and uses n
     );
     t.regex(help, /Examples:\n  electorate /u);
     t.notRegex(help, /(?<![-\w])[TRhr]\b/u, name);
-    for (const option of command.options) {
+    for (const option of command.options.filter(({ hidden }) => !hidden)) {
       t.true(!option.required || /\(default: .+\)$/u.test(option.description), `${name} ${option.flags}`);
     }
   }

@@ -17,7 +17,7 @@ for (const line of [
   `${simulated} --elections 30 --nodes 3,5 --link-loss 0,30% --fail-above p50=1s`,
   'bench --nodes 3 --writes --runs 1 --duration 500',
   'bench --nodes 3 --contention disk:1 --elections 1',
-  'stress --nodes 3 --contention none --duration 500 --fail-above write-p99=1h',
+  'stress --nodes 3 --contention none --duration 500 --fail-above write-max=1h',
 ])
   test.serial(`report repeats the text, the exit code and the files of ${line}`, async (t) => {
     await using folder = await temporaryFolder();

@@ -64,7 +64,7 @@ test('a load that was skipped, had no effect or left the leader is named, and ga
       t.regex(textOf(result), warning);
       t.notRegex(textOf(result), /No leader was elected|--duration/u);
       t.is(limitOf(result, 'p50=1s').passed, passes, warning.source);
-      t.is(!judgeResult(result, []).passed, warning.source.startsWith('SAFETY'));
+      t.is(!judgeResult(result, []).passed, /^SAFETY|cgroup/u.test(warning.source));
     }
 });
 
@@ -122,7 +122,7 @@ test('regression: `stress --fault` answers with the election latency, and claims
     );
     t.notRegex(JSON.stringify(report.blocks), /stable|No false|rate is below|per minute/u);
     t.true((await renderPictures(report)).has('election-latency-range'));
-    const { passed, text } = gate('false-elections=1/min', ...cells);
+    const { passed, text } = gate('false-elections=20/min', ...cells);
     t.true(passed);
     t.regex(text, /^✓ .*, but injected faults can hide false elections/u);
   }

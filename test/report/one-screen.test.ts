@@ -32,7 +32,7 @@ for (const [kind, sound] of Object.entries(kinds))
   });
 
 const simulations: CellOptions[] = [
-  { cluster: { profile: 'vanilla' }, linkLoss: 0.1, linkDelay: 5, clients: 2, logs: 'different' },
+  { cluster: { profile: 'vanilla' }, linkLoss: 0.1, linkDelay: 5, logs: 'different' },
   {
     regions: { a: ['n1', 'n2'], b: ['n3', 'n4', 'n5'] },
     regionDelay: 20,

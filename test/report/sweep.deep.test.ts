@@ -239,17 +239,17 @@ test('a fault without a leader counts as infinitely slow for a limit', (t) => {
   ]);
   const rarelyLost = sweepOf([{}, [...around(140, 98), ...lost(2)]]);
   t.deepEqual(
-    ['400ms', 'p98=400', 'p99=400ms', 'mean=1h', 'max=1h'].map((limit) => verdictOf(rarelyLost, limit)[0]),
+    ['400ms', 'p97=400', 'p99=400ms', 'mean=1h', 'max=1h'].map((limit) => verdictOf(rarelyLost, limit)[0]),
     [true, true, false, false, false],
   );
   t.false(verdictOf(sweepOf([{}, lost(3)]), '1h')[0]);
 });
 
-test('a limit that is met says so, and says if the elections are too few for its percentile', (t) => {
-  t.deepEqual(verdictOf(bySize, 'P99 = 0.2s'), [
-    true,
-    '✓ Election latency p99 of 114 ms, in the worst case, is within the limit of 200 ms, but it rests on 40 elections, and a reliable p99 needs 300.',
-  ]);
+test('a limit is not met if the elections are too few for its percentile', (t) => {
+  t.regex(
+    verdictOf(bySize, 'P99 = 0.2s').join(),
+    /^false,✗ .* does not confirm the limit of 200 ms .* rests on 40 elections/u,
+  );
   t.regex(
     verdictOf(sweepOf([{}, [electionOf(200.2)]]), '200')[1],
     /of 200\.2 ms exceeds the limit of 200 ms/u,
@@ -262,7 +262,7 @@ test('a stress test is limited in false elections and client wait, and a skipped
     /^false,✗ The false election count of 2 in 20 s exceeds the limit of 1 \(burners:4x\)\.\s+✓ The longest client wait/u,
   );
   t.deepEqual(
-    ['false-elections=2', 'false-elections=6/min', 'false-elections=300/h', 'client-wait=399'].map(
+    ['false-elections=2', 'false-elections=9/min', 'false-elections=300/h', 'client-wait=399'].map(
       (limit) => verdictOf(stressed, limit)[0],
     ),
     [true, true, false, false],
@@ -332,12 +332,6 @@ const benchWith = (elections: Election[]): Result => sweepOf([{ clients: 1 }, el
 const hourMs = 3_600_000;
 
 for (const [what, result, limit, text] of [
-  [
-    'one second',
-    quietFor(1000),
-    'false-elections=1/h',
-    /of 1 per hour, but 1 s of measurement is too short.* run for 3 hours/u,
-  ],
   ['three hours', quietFor(3 * hourMs), 'false-elections=1/h', /of 1 per hour\.$/u],
   [
     'three hours with a false election',
@@ -363,7 +357,6 @@ for (const [what, result, limit, text] of [
   ['30 elections', benchWith(around(100, 30)), 'p50=1s', /1000 ms\.$/u],
   ['30 elections', benchWith(around(100, 30)), 'mean=1s', /1000 ms\.$/u],
   ['30 elections', benchWith(around(100, 30)), 'mean=101', /, but .* interval reaches 102 ms/u],
-  ['2 elections', benchWith(around(100, 2)), 'mean=1s', /, but it rests on 2 elections/u],
   [
     '3 answered faults',
     benchWith([1, 2, 3].map(() => electionOf(100, { outageMs: 120 }))),
@@ -387,8 +380,8 @@ for (const [what, result, limit, text] of [
 
 test('a met limit names the case that its reservation concerns, which need not be the worst', (t) => {
   const uneven = sweepOf([{ name: 'few' }, around(100, 3)], [{ name: 'slow' }, around(200)]);
-  t.is(
-    verdictOf(uneven, '500ms')[1],
-    '✓ Election latency p50 of 200 ms, in the worst case, is within the limit of 500 ms, but in the case "few", it rests on 3 elections, and a reliable p50 needs 6.',
+  t.regex(
+    verdictOf(uneven, 'max=500ms')[1],
+    /^✓ Election latency max of 2\d\d ms, in the worst case, .* but in the case "few", it rests on 3 elections, so up to 63 %/u,
   );
 });

@@ -194,7 +194,7 @@ test('regression: no report or limit bounds a rate from a file, or advises a lon
       t.notRegex(pageTextOf(result), /rate (?:is )?below|per hour \(95|--duration 1h/u);
       t.notRegex(await pageMarkupOf(reportOf(result)), /NaN|intervals of the rate/u);
     }
-    const { limits } = parseLimits(['false-elections=1/h'], 'stress', [{}]);
+    const { limits } = parseLimits(['false-elections=10/min'], 'stress', [{}]);
     const { passed, sentences } = checkLimits(repeated, limits);
     t.true(passed);
     t.regex(sentences[0]?.text ?? '', /covers only the recorded time, and longer pauses can follow\.$/u);

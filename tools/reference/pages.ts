@@ -122,7 +122,7 @@ function collectSections(): Section[] {
 
 /** Tabulates the field `applies` of the cluster options. */
 function placesSection(): Section {
-  const words = { true: 'yes', false: 'refused', warn: 'warning' };
+  const words = { true: 'yes', false: 'refused', unused: 'refused, unless a real case uses it' };
   const rows = Object.entries(clusterOptionTable).flatMap(([name, { applies }]) => {
     if (applies === 'everywhere') return [];
     const { replica, hosts, simulation, simulatedCase } = applies;

@@ -26,14 +26,14 @@ interface Places {
   readonly hosts: boolean;
   /** `Cluster.start({ engine: 'simulation' })`, which runs the supervisor and the actors in virtual time. */
   readonly simulation: boolean;
-  /** A simulated benchmark case, which runs only the Raft core. With `'warn'`, it accepts the option and warns. */
-  readonly simulatedCase: boolean | 'warn';
+  /** A simulated benchmark case, which runs only the Raft core. With `'unused'`, another case of its experiment must use the option. */
+  readonly simulatedCase: boolean | 'unused';
 }
 
 /** The entry of a cluster option. All refusals, warnings and comparisons by place derive from these fields. */
 type ClusterOptionSpec = OptionSpec & {
   readonly applies: 'everywhere' | Places;
-  /** The rules that use the option, if nothing else does. Setting it while all of them are off causes a warning. */
+  /** The rules that use the option, if nothing else does. If all are off, a cluster warns of it and an experiment refuses it. */
   readonly usedBy?: readonly (keyof Rules)[];
   /**
    * By default, a comparison of results pairs cases by the option, and lists a difference in it. `'unlisted'` omits
@@ -191,7 +191,7 @@ function checkProfile(options: ClusterOptions | null): void {
 }
 
 /** Returns the names of the cluster options whose entry has this value for this place. */
-export function optionsWhere(place: keyof Places, value: boolean | 'warn'): string[] {
+export function optionsWhere(place: keyof Places, value: boolean | 'unused'): string[] {
   return Object.entries(clusterOptionTable)
     .filter(([, { applies }]) => (applies === 'everywhere' || applies[place]) === value)
     .map(([name]) => name);

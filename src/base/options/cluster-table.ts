@@ -77,7 +77,7 @@ export const clusterTable = {
     min: 100,
     default: 20_000,
     about: 'how long one call of the state machine may run before it counts as stuck',
-    applies: { replica: true, hosts: true, simulation: true, simulatedCase: 'warn' },
+    applies: { replica: true, hosts: true, simulation: true, simulatedCase: 'unused' },
   },
   /**
    * Number of applied entries after which a node takes a snapshot and compacts its log. A node also takes one
@@ -95,7 +95,7 @@ export const clusterTable = {
     default: 10_000,
     defaultText: '10000, and not before the log is half as large as the last snapshot',
     about: 'number of entries between two snapshots',
-    applies: { replica: true, hosts: true, simulation: true, simulatedCase: 'warn' },
+    applies: { replica: true, hosts: true, simulation: true, simulatedCase: 'unused' },
     setupText: 'a snapshot after %s entries',
   },
   /**
@@ -243,7 +243,7 @@ export const clusterTable = {
     max: 16_000_000,
     default: 1_000_000,
     about: 'maximum size of a value, in characters of JSON',
-    applies: { replica: true, hosts: true, simulation: true, simulatedCase: 'warn' },
+    applies: { replica: true, hosts: true, simulation: true, simulatedCase: 'unused' },
   },
   /** Capacity of each node's mailbox. Each of its two queues also holds at most 32 MB of values. */
   mailbox: {

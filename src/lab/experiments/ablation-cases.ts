@@ -4,7 +4,7 @@ import { ElectorateError } from '../../base/errors.js';
 import type { ClusterOptions } from '../../base/options/cluster-options.js';
 import type { Delay } from '../../base/options/delay.js';
 import { isModel } from '../../base/options/designs.js';
-import { warnOfIdleOptions } from '../../base/options/idle-options.js';
+import { refuseIdleOptions } from '../../base/options/idle-options.js';
 import { refuseOption } from '../../base/options/option-table.js';
 import type { Rules } from '../../raft/options.js';
 import type { Cell } from '../model/cell.js';
@@ -122,7 +122,7 @@ export function ablationCells(options: AblateOptions): Cell[] {
     return { ...shared, name, cluster };
   });
   const cells = resolveCells(cellOptions);
-  warnOfIdleOptions(cells.map(({ cluster }) => ({ given: base, rules: cluster.rules })));
+  refuseIdleOptions(cells.map(({ cluster }) => ({ given: base, rules: cluster.rules })));
   return cells;
 }
 

@@ -305,7 +305,7 @@ export const cellOptionTable: OptionTable = table;
 
 /**
  * The options of one benchmark case. All are optional: `{}` crashes the leader of five nodes 60 times.
- * An option that would have no effect is rejected with `invalidOption`, or causes an `ElectorateWarning`.
+ * An option that no case can use is rejected with `invalidOption`.
  */
 export interface CellOptions extends OptionsOf<typeof table> {}
 

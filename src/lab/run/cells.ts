@@ -4,6 +4,7 @@ import { refuseOption } from '../../base/options/option-table.js';
 import { maxCells } from '../../base/limits.js';
 import { resolveCell } from './cell.js';
 import type { CellOptions } from './cell-options.js';
+import { refuseIneffectiveOptions } from './ineffective-options.js';
 import type { Cell } from '../model/cell.js';
 import { variedOptions } from '../result/varied.js';
 import { PauseFileReader } from '../contention/pause-file/read.js';
@@ -37,6 +38,7 @@ export function resolveCells(
   // A report shows either throughput or elections, never both.
   if (writing > 0 && writing < cells.length)
     refuseOption('writes', true, 'to be the same in all cases of an experiment');
+  refuseIneffectiveOptions(cells);
   const varied = variedOptions(options, cells);
   return cells.map((cell, at) => ({ ...cell, varied: varied[at] }));
 }

@@ -1,7 +1,7 @@
 /** Starts an experiment on clusters of electorate, with the runner that measures each of its cases. */
 import { warn } from '../../base/warn.js';
 import { raisedTimeoutWarning } from '../../base/options/cluster-options.js';
-import { warnOfIdleOptions } from '../../base/options/idle-options.js';
+import { refuseIdleOptions } from '../../base/options/idle-options.js';
 import { checkValue, refuseOption } from '../../base/options/option-table.js';
 import { oldSpaceBytes } from '../../base/process/heap.js';
 import type { CellOptions } from './cell-options.js';
@@ -74,7 +74,7 @@ export async function runResolved(
 ): Promise<Result> {
   // Figure 16 sets its own options, and gives every profile the same.
   if (experiment !== 'figure-16')
-    warnOfIdleOptions(
+    refuseIdleOptions(
       cells.map(({ cluster }, at) => ({ given: options[at]?.cluster, rules: cluster.rules })),
     );
   const raised = cells.map(({ cluster }, at) => raisedTimeoutWarning(options[at]?.cluster ?? {}, cluster));

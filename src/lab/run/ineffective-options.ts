@@ -1,46 +1,51 @@
-/** The options that a case accepts although they have no effect in it. They cause a warning, and the result records them. */
-import { readContention } from '../contention/contentions.js';
+/** Refuses the options that no case of an experiment can use. In a sweep, it is enough if one case uses them. */
 import { offDefault, optionsWhere, resolveClusterOptions } from '../../base/options/cluster-options.js';
-import { listed } from '../../base/text/format.js';
+import { refuseOption } from '../../base/options/option-table.js';
 import { preferredLeader } from '../model/network.js';
 import type { Cell } from '../model/cell.js';
 import { faults } from '../model/faults.js';
 
-/** Returns one warning for each reason why options of this case do not have their effect. */
-export function ineffectiveOptions({
-  engine,
-  fault,
-  logs,
-  clients,
-  contention,
-  cluster,
-  runs,
-}: Cell): string[] {
-  const isStress = contention !== null && runs !== null;
-  const unused = offDefault(optionsWhere('simulatedCase', 'warn'), cluster, resolveClusterOptions());
-  const found: (readonly [applies: boolean, text: string])[] = [
-    [
-      engine === 'simulation' && unused.length > 0,
-      `${listed(unused.map((name) => `\`${name}\``))} ${unused.length === 1 ? 'has' : 'have'} no effect in a simulation, which models only voters, links and write delays`,
-    ],
-    [
-      contention !== null && cluster.keep,
-      '`keep` has no effect under contention. Set `dataDir` to keep the data of each run',
-    ],
-    [
-      fault !== null && faults[fault].leader === 'none' && preferredLeader({ cluster }) !== null,
-      "`priorities` has no effect with the fault 'start', because priorities do not affect the first election",
-    ],
-    [
-      cluster.placement === 'processes' &&
-        readContention(contention ?? 'none').generators.some(({ kind }) => kind === 'pool'),
-      'The load pool only competes for CPU time when nodes are processes, because each has its own thread pool',
-    ],
-    [logs === 'different' && isStress, '`logs` has no effect under contention'],
-    [
-      logs === 'different' && !isStress && clients !== null,
-      '`logs` cannot make the logs differ with `clients`, whose writes reach all nodes',
-    ],
-  ];
-  return found.flatMap(([applies, text]) => (applies ? [text] : []));
+/** An option that a case sets. */
+interface Setting {
+  readonly option: string;
+  readonly value: unknown;
+  /** Where the option must be omitted and why, or null if the case uses it. */
+  readonly unused: string | null;
+}
+
+/** @throws {ElectorateError} `invalidOption` for the first option that has no effect in any case that sets it. */
+export function refuseIneffectiveOptions(cells: readonly Cell[]): void {
+  const settings = cells.flatMap(settingsOf);
+  const used = new Set(settings.filter(({ unused }) => unused === null).map(({ option }) => option));
+  const first = settings.find(({ option }) => !used.has(option));
+  if (first !== undefined) refuseOption(first.option, first.value, `to be omitted ${first.unused}`);
+}
+
+/** Returns the options of a case that only some kinds of case use. */
+function settingsOf(cell: Cell): Setting[] {
+  const { engine, fault, logs, contention, cluster } = cell;
+  const settings: Setting[] = [];
+  const add = (option: string, value: unknown, isUnused: boolean, where: string): void =>
+    void settings.push({ option, value, unused: isUnused ? where : null });
+  for (const option of offDefault(optionsWhere('simulatedCase', 'unused'), cluster, resolveClusterOptions()))
+    add(
+      option,
+      Reflect.get(cluster, option),
+      engine === 'simulation',
+      'in a simulation, which models only voters, links and write delays',
+    );
+  if (cluster.keep)
+    add('keep', true, contention !== null, 'under contention (set `dataDir` to keep the data of each run)');
+  if (preferredLeader({ cluster }) !== null)
+    add(
+      'priorities',
+      cluster.priorities,
+      fault !== null && faults[fault].leader === 'none',
+      "with the fault 'start', because priorities do not affect the first election",
+    );
+  if (logs === 'different') {
+    if (contention !== null && cell.runs !== null) add('logs', logs, true, 'in a stress test');
+    else add('logs', logs, cell.clients !== null, 'with `clients`, whose writes keep the logs equal');
+  }
+  return settings;
 }

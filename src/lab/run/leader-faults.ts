@@ -16,7 +16,7 @@ import { injectors } from '../faults/injectors.js';
 import { drawPhaseWaitMs } from '../model/timer-phases.js';
 import { keepsLeader } from '../faults/kept-leader.js';
 
-const everyMs = 1_000;
+export const faultEveryMs = 1_000;
 /** The minimum duration of each fault. */
 const minFaultMs = 500;
 /** The time that the last target gets to rejoin, if the moments of two faults are close. */
@@ -53,7 +53,7 @@ export async function injectLeaderFaults(
   const { inject } = injectors[fault];
   invariant(inject !== null, 'the fault can be injected into a running cluster');
   const random = createRandom(seed);
-  const moments = new FaultMoments({ contention }, seed, everyMs);
+  const moments = new FaultMoments({ contention }, seed, faultEveryMs);
   using settings = new InjectedSettings(cluster);
   const injected: InjectedLeaderFault[] = [];
   const limitMs = electionLimitMs(cluster.options, minElectionLimitMs);
@@ -118,7 +118,7 @@ export async function injectLeaderFaults(
     // would be no election.
     await leaderAfter(target.term);
     await end();
-    if (momentMs === null) await pauseUntil(beganMs + everyMs);
+    if (momentMs === null) await pauseUntil(beganMs + faultEveryMs);
   }
   // End the run with a leader, if the cluster can elect one.
   await leaderAfter(0);

@@ -35,6 +35,11 @@ export function loadNeedingClients(loaded: LoadedCase): Load | undefined {
   return pausesOf(loaded).find(({ kind, file }) => kind === 'disk' && file === undefined);
 }
 
+/** Returns the shortest interval at which these clients may write in a simulated run, or 0 if there is no limit. */
+export function minClientIntervalMs(clients: number, runMs: number): number {
+  return runMs > hourMs ? (clients * runMs) / maxLongRunWrites : 0;
+}
+
 /** @throws {ElectorateError} `invalidOption` if a simulated case has too many writes, or none for its disk load. */
 export function checkSimulatedClients(cell: Cell): void {
   const { clients } = cell;
@@ -45,8 +50,8 @@ export function checkSimulatedClients(cell: Cell): void {
     return load && refuseOption('contention', load.text, rule);
   }
   const runMs = cell.durationMs ?? defaultRunMs(cell);
-  const minIntervalMs = (clients.count * runMs) / maxLongRunWrites;
-  if (exceedsHour(cell) && clients.intervalMs < minIntervalMs)
+  const minIntervalMs = minClientIntervalMs(clients.count, runMs);
+  if (clients.intervalMs < minIntervalMs)
     refuseOption(
       'clientIntervalMs',
       clients.intervalMs,

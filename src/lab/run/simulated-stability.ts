@@ -136,7 +136,7 @@ export async function simulateLongRun(cell: Cell, run: LongRun): Promise<LongRun
  * Without loss or random delays, each round of heartbeats repeats the last, so a longer run would show nothing new.
  * An unfit leader is the exception, because it waits longer for its quorum only for a while.
  */
-function briefDurationMs(cell: Cell, isUnfit: boolean): number {
+export function briefDurationMs(cell: Cell, isUnfit: boolean): number {
   const { linkDelay, storeDelay, cluster } = cell;
   const isPeriodic = hasPlainLinks(cell) && linkDelay?.type === 'fixed' && storeDelay?.type === 'fixed';
   return isPeriodic && !isUnfit

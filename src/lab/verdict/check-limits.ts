@@ -12,7 +12,8 @@ import type { CaseFindingType, Check } from './finding-types.js';
 import { caseFindings, hasFinding, resultFindings, type Finding } from './findings.js';
 import { limitedValue } from './limited-values.js';
 import type { Limit } from './limits.js';
-import { reservationOf, sampleShortage } from './reservations.js';
+import { reservationOf } from './reservations.js';
+import { sampleShortage } from './sample-sizes.js';
 import { caseNoun, describeLimitation, lossNoun } from './words.js';
 import { inObservedTime, rateUnitOf } from '../result/observed-time.js';
 
@@ -52,7 +53,7 @@ export function checkLimits(
   const [ofResult] = resultFindings(result, ...checks);
   const canPass = ofResult === undefined && sound.length === cells.length;
   for (const limit of limits) {
-    const exceeded = sound.flatMap((measured) => aboveLimit(limit, measured) ?? []);
+    const exceeded = sound.flatMap((measured) => whyNotMet(limit, measured) ?? []);
     sentences.push(...(exceeded.length === 0 && canPass ? [withinLimit(limit, cells)] : exceeded));
   }
   if (sentences.some(({ tone }) => tone === 'bad')) return { passed: false, sentences };
@@ -69,17 +70,21 @@ export function failureSentence(text: string): Sentence {
   return { text: `✗ ${text}`, tone: 'bad' };
 }
 
-/** Words a limit that a case exceeds, or returns null if the case meets it. */
-function aboveLimit(limit: Limit, measured: CellResult): Sentence | null {
+/** Words a limit that a case exceeds or has too few samples for, or returns null if the case meets it. */
+function whyNotMet(limit: Limit, measured: CellResult): Sentence | null {
   const value = limitedValue(measured, limit);
-  if (value <= limit.max) return null;
+  // More samples can outweigh one slow outlier, but they do not excuse a fault or a write that never ended.
+  const shortage = value === Infinity ? null : sampleShortage(measured, limit);
+  if (value <= limit.max && shortage === null) return null;
   const subject = nameOf(limit, [measured]);
   const where = measured.cell.name === '' ? '' : ` (${measured.cell.name})`;
   if (Number.isNaN(value)) return failureSentence(`${subject} was not measured${where}.`);
   const [shown, max] = formatApart(limit, value, measured);
-  // More samples can outweigh one slow outlier, but they do not excuse a fault or a write that never ended.
-  const shortage = value === Infinity ? null : sampleShortage(measured, limit);
-  const caveat = shortage === null ? '' : ` ${shortage.text.replace(/^it/u, 'It')}.`;
+  if (value <= limit.max)
+    return failureSentence(
+      `${subject} of ${shown} does not confirm the limit of ${max}${where}. ${shortage}`,
+    );
+  const caveat = shortage === null ? '' : ` ${shortage}`;
   return failureSentence(
     `${subject} of ${shown} exceeds the limit of ${max}${where}.${caveat}${stallNote(limit, measured)}`,
   );

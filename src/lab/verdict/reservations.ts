@@ -27,13 +27,11 @@ export function reservationOf(measured: CellResult, limit: Limit, unit: RateUnit
   const isOverTime = stressRunsOf(measured).length > 0;
   switch (limit.figure) {
     case 'latency':
-      return sampleShortage(measured, limit) ?? latencyReservation(limitedTimes(measured, limit), limit);
+      return latencyReservation(limitedTimes(measured, limit), limit);
     case 'ofRuns':
       if (!isOverTime) return maximumReservation(latenciesOf(measured, 'outageMs').length);
       // One stall delays many writes, so they are not independent samples, and give no confidence bound.
-      return limit.writeShare !== undefined && limit.writeShare < 1
-        ? sampleShortage(measured, limit)
-        : waitReservation(measured, unit);
+      return limit.writeShare !== undefined && limit.writeShare < 1 ? null : waitReservation(measured, unit);
     case 'falseElections': {
       if (measured.stability !== undefined) return rateReservation(measured, limit, unit);
       if (measured.cell.fault !== null && measured.cell.contention !== null)
@@ -66,25 +64,6 @@ function waitReservation(measured: CellResult, unit: RateUnit): Reservation {
   return { doubt: 1 / minutes, text };
 }
 
-/** Says that a case has too few samples for the percentile that a limit names, or returns null. */
-export function sampleShortage(measured: CellResult, limit: Limit): Reservation | null {
-  if (limit.figure === 'falseElections') return null;
-  const share = (limit.figure === 'latency' ? limit.share : limit.writeShare) ?? 1;
-  if (share === 1) return null;
-  const [count, noun, name] =
-    limit.figure === 'latency'
-      ? [latenciesOf(measured).length, 'election', limit.name]
-      : [
-          measured.runs.reduce((sum, { clients }) => sum + (clients?.sent ?? 0), 0),
-          'write',
-          `p${100 * share}`,
-        ];
-  // The tail above a percentile should hold at least three samples.
-  const needed = Math.round(3 / (1 - share));
-  const text = `it rests on ${counted(count, noun)}, and a reliable ${name} needs ${needed.toLocaleString('en')}`;
-  return count < needed ? { doubt: needed / count, text } : null;
-}
-
 function latencyReservation(
   latencies: readonly number[],
   { share, max }: Extract<Limit, { figure: 'latency' }>,
@@ -94,10 +73,7 @@ function latencyReservation(
   const basis = `it rests on ${counted(length, 'election')}`;
   if (share === null) {
     const [, high = Infinity] = summarize(latencies).meanCi95 ?? [];
-    const why =
-      high === Infinity
-        ? 'a confidence interval needs 3'
-        : `its 95 % confidence interval reaches ${inMs(high)}`;
+    const why = `its 95 % confidence interval reaches ${inMs(high)}`;
     return high <= max ? null : { doubt: high, text: `${basis}, and ${why}` };
   }
   const bound = shareBound(latencies.filter((ms) => ms > max).length, length);

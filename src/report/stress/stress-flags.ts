@@ -35,7 +35,7 @@ const special = new Set([
   'electionTimeoutMs',
   'seed',
   ...optionsWhere('simulatedCase', false),
-  ...optionsWhere('simulatedCase', 'warn'),
+  ...optionsWhere('simulatedCase', 'unused'),
 ]);
 
 /** Names an option of these cases that `stress` has no flag for, or returns null. */

@@ -1,4 +1,4 @@
-/** An option that only a rule uses is accepted without that rule, with a warning. */
+/** An option that only a rule uses causes a warning without that rule, and an experiment refuses it. */
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
 import { Cluster, type ClusterOptions } from '../../../src/index.js';
@@ -43,8 +43,14 @@ for (const [cluster, expected] of [
   [{ ...all, rules: { quorumCheck: false, lease: false } }, ['quorumPatience']],
   [{ ...all, rules: { runningClock: false } }, ['stallGraceMs']],
 ] as [ClusterOptions, string[]][]) {
-  test.serial(`a benchmark of ${JSON.stringify(cluster)} warns once of [${expected}]`, async (t) => {
-    t.deepEqual(await idleIn(() => bench([cluster, cluster])), expected);
+  test.serial(`a benchmark of ${JSON.stringify(cluster)} refuses [${expected}]`, async (t) => {
+    const [first] = expected;
+    if (first === undefined) await t.notThrowsAsync(bench([cluster, cluster]));
+    else
+      await t.throwsAsync(bench([cluster, cluster]), {
+        code: 'invalidOption',
+        message: new RegExp(`^Expected \`${first}\` to be omitted without the rule`, 'u'),
+      });
   });
 }
 
@@ -59,7 +65,7 @@ test.serial(
   },
 );
 
-test.serial('a cluster and a replica warn too', async (t) => {
+test.serial('a cluster and a replica warn', async (t) => {
   const options = { successorSlotMs: 3, rules: { rankedSuccessors: false, resendVoteRequests: false } };
   const start = async (): Promise<void> =>
     (await Cluster.start({ ...options, nodes: 1, engine: 'simulation' })).stop();

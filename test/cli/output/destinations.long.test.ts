@@ -199,7 +199,7 @@ test('`up` ends when the reader of its recording closes', async (t) => {
 });
 
 test('the reason why a limit failed goes to stderr while the CSV goes to stdout', async (t) => {
-  const { stdout, stderr } = await run(t, `${bench} --json out --csv - --fail-above 0.001ms`, 1);
+  const { stdout, stderr } = await run(t, `${bench} --json out --csv - --fail-above max=0.001ms`, 1);
   t.regex(stderr, /exceeds the limit/u);
   t.notRegex(stdout, /limit/u);
 });

@@ -93,8 +93,8 @@ test('a saved simulated stress test has the same report, its CSV, its limits and
     longestStallMs: '',
   });
   t.false(checkResult(saved, 'false-elections=0').passed);
-  t.true(checkResult(stable, 'false-elections=0,write-p99=100ms').passed);
-  t.false(checkResult(stable, 'write-p99=50ms').passed);
+  t.true(checkResult(stable, 'false-elections=0,write-p50=100ms').passed);
+  t.false(checkResult(stable, 'write-max=50ms').passed);
   const same = compareCases([stable], [stable], 0);
   t.true(hasPassed(same));
   t.notRegex(renderText(comparisonReport(same, 0)), /--runs|per minute/u);

@@ -178,9 +178,9 @@ function checkTotals(
   const means = latencies.map((all) => all.reduce((sum, ms) => sum + ms, 0) / all.length);
   if (!/no effective contention/u.test(report) && means.every(Number.isFinite))
     check.says(
-      'the mean that the limit is applied to',
-      /Election latency mean of ([\d.]+)/u,
-      Math.max(...means),
+      'the figure that the limit is applied to',
+      /Election latency (?:mean|max) of ([\d.]+)/u,
+      Math.max(...(scenario.command === 'stress' ? latencies.flat() : means)),
     );
 }
 

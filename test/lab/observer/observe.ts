@@ -111,7 +111,8 @@ export async function observe(scenario: Scenario): Promise<Observed> {
 function argumentsOf(scenario: Scenario): string[] {
   const { command, fault } = scenario;
   const has = (factor: Factor): boolean => scenario.factors.includes(factor);
-  const limit = fault !== null && '--fail-above mean=600000ms';
+  // A stress run of two seconds has too few faults for a mean.
+  const limit = fault !== null && `--fail-above ${command === 'stress' ? 'max' : 'mean'}=600000ms`;
   const contention = scenario.contention ?? (has('pause') ? `stop:${pauseMs}/${pauseEveryMs}` : 'none');
   const own = {
     bench: [

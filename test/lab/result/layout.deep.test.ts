@@ -71,8 +71,8 @@ test('regression: a limit that each case of a mixed result measures applies unde
 });
 
 test('regression: a stress case without a fault has no election latency to exceed a limit', (t) => {
-  t.like(checkResult(resultOf('bench', [elections, stressed]), 'p50=1s'), {
+  t.like(checkResult(resultOf('bench', [elections, stressed]), 'max=1s'), {
     passed: false,
-    message: '✗ Election latency p50 was not measured (burners:4x).',
+    message: '✗ Election latency max was not measured (burners:4x).',
   });
 });

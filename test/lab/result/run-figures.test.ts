@@ -48,7 +48,7 @@ for (const { column, source, only, table, limit, compared } of runFigures)
     }
     if (table !== null) t.true(JSON.stringify(reportOf(result).blocks).includes(`"${table.head}"`));
     if (limit !== null) {
-      const complete = caseOf(pause, { clients: clientsOf(5, 7, 11) });
+      const complete = caseOf(pause, { clients: { ...clientsOf(5, 7, 11), sent: 300, acknowledged: 300 } });
       const ms = Number(rowOf(resultOf('stress', [complete]))[column]);
       t.deepEqual([ms, ms - 1].map((max) => gate(`${limit.word}=${max}`, complete).passed), [true, false]); // prettier-ignore
     }

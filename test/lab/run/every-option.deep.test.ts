@@ -1,6 +1,6 @@
 /**
  * Tries every option with every fault, engine, placement and kind of case. Each combination is honored or
- * warned of, or else refused.
+ * refused.
  * `every-option.long.test.ts` checks the effects on real threads and processes.
  */
 import test from 'ava';
@@ -9,7 +9,7 @@ import { faultNames, type FaultName } from '../../../src/lab/model/faults.js';
 import type { Cell } from '../../../src/lab/model/cell.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 import type { CellOptions } from '../../../src/lab/run/cell-options.js';
-import { ineffectiveOptions } from '../../../src/lab/run/ineffective-options.js';
+import { refuseIneffectiveOptions } from '../../../src/lab/run/ineffective-options.js';
 import { createWorld } from '../../../src/lab/run/simulated-world.js';
 import { electionJob } from '../../../src/lab/run/simulated.js';
 import { merged, optionsOf, rows, type Context } from './option-rows.js';
@@ -31,7 +31,9 @@ function isPossible({ engine, placement, kind, fault }: Context): boolean {
 /** Returns the cell, or the error if it gives a rule that an option breaks. */
 function tryCell(options: CellOptions): Cell | ElectorateError {
   try {
-    return resolveCell(options);
+    const cell = resolveCell(options);
+    refuseIneffectiveOptions([cell]);
+    return cell;
   } catch (error) {
     if (error instanceof ElectorateError && /^Expected `[\w.]+` to .{8,}, got /u.test(error.message))
       return error;
@@ -55,16 +57,14 @@ test('each combination of fault, engine, placement and kind is recorded or refus
   }
 });
 
-test('each option is honored in every combination, or is warned of or refused where its row says so', (t) => {
-  const wrong = Object.entries(rows).flatMap(([option, { set, needs, isRefused, isWarnedOf }]) =>
+test('each option is honored in every combination, or is refused where its row says so', (t) => {
+  const wrong = Object.entries(rows).flatMap(([option, { set, needs, isRefused, isUnused }]) =>
     contexts.filter(isPossible).flatMap((context) => {
       const cell = tryCell(merged(optionsOf(context), needs, set));
       const where = `${option} in ${JSON.stringify(context)}`;
-      if (isRefused?.(context) === true) return cell instanceof Error ? [] : [`${where} is accepted`];
+      if (isRefused?.(context) === true || isUnused?.(context) === true)
+        return cell instanceof Error ? [] : [`${where} is accepted`];
       if (cell instanceof Error) return [`${where}: ${cell.message}`];
-      const named = ineffectiveOptions(cell).map((text) => text.split(' ')[0]);
-      if (named.join() !== (isWarnedOf?.(context) === true ? `\`${option}\`` : ''))
-        return [`${where} warns of [${named.join()}]`];
       const without = tryCell(merged(optionsOf(context), needs));
       return JSON.stringify(cell) === JSON.stringify(without) ? [`${where} is dropped`] : [];
     }),
@@ -89,12 +89,12 @@ const simulated = (fault: FaultName): Context => ({
   fault,
 });
 
-test('each option that a simulation accepts without a warning changes its elections, or reaches its nodes', (t) => {
+test('each option that a simulation accepts changes its elections, or reaches its nodes', (t) => {
   // Lost and late messages make rounds fail, so that the options for retries act too.
   const rough: CellOptions = { linkLoss: 0.15, linkDelay: { type: 'uniform', minMs: 1, maxMs: 12 } };
   // The amounts to measure are no properties of a single election.
   const { elections: _count, durationMs: _length, ...others } = rows;
-  for (const [option, { set, needs, isRefused, isWarnedOf, shows }] of Object.entries(others)) {
+  for (const [option, { set, needs, isRefused, isUnused, shows }] of Object.entries(others)) {
     if (shows === 'label') continue;
     if (shows === 'world') {
       const { core, mailbox } = createWorld(
@@ -106,7 +106,7 @@ test('each option that a simulation accepts without a warning changes its electi
       continue;
     }
     for (const context of (shows === undefined ? faultNames : [shows]).map(simulated)) {
-      if (!isPossible(context) || isRefused?.(context) === true || isWarnedOf?.(context) === true) continue;
+      if (!isPossible(context) || isRefused?.(context) === true || isUnused?.(context) === true) continue;
       // Without loss, a crash takes the simulation's fast path, which must honor the option too.
       const base = merged(
         optionsOf(context),

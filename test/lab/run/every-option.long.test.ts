@@ -35,7 +35,10 @@ for (const placement of ['threads', 'processes'] as const) {
       async (t) => {
         const context: Context = { engine: 'threads', placement, kind, fault };
         const sets = Object.entries(rows)
-          .filter(([name, { isRefused }]) => !apart.has(name) && isRefused?.(context) !== true)
+          .filter(
+            ([name, { isRefused, isUnused }]) =>
+              !apart.has(name) && !isRefused?.(context) && !isUnused?.(context),
+          )
           .filter(([name]) => !name.startsWith('adaptiveTimeout.'))
           .map(([, { set }]) => ({ cluster: set.cluster }));
         const folder = folderFor(t);
@@ -82,31 +85,12 @@ test.serial('keep leaves the temporary folder of every case', async (t) => {
   );
 });
 
-for (const [option, options] of [
-  ['priorities', { fault: 'start', elections: 2, cluster: { priorities: { n2: 1 } } }],
-  ['logs', { logs: 'different', clients: 1, elections: 2 }],
-  ['logs', { logs: 'different', contention: 'none', fault: 'crash', durationMs: 2500 }],
-] as const) {
-  test.serial(`${JSON.stringify(options)} is measured, with a warning`, async (t) => {
-    const warnings = watchWarnings(t);
-    const { cells } = await runExperiment('bench', [merged({ cluster: { nodes: 3 } }, options)]);
-    t.truthy(cells[0]?.elections.filter(isFaultInduced).some(isWon));
-    t.deepEqual(
-      warnings.map((text) => text.split(' ')[0]),
-      [`\`${option}\``],
-    );
-  });
-}
-
-test.serial('stress runs with `keep`, and warns of it and of its failed runs', async (t) => {
+test.serial('stress warns of its failed runs', async (t) => {
   const warnings = watchWarnings(t);
   const stateMachine = new URL('missing.js', import.meta.url);
-  await stress({ contentions: [], durationMs: 500, cluster: { nodes: 1, keep: true, stateMachine } });
-  t.is(warnings.length, 2);
-  t.regex(
-    warnings.join('\n'),
-    /^`keep` has no effect.*\nA run of benchmark case "none" failed: .*missing\.js/su,
-  );
+  await stress({ contentions: [], durationMs: 500, cluster: { nodes: 1, stateMachine } });
+  t.is(warnings.length, 1);
+  t.regex(warnings.join('\n'), /^A run of benchmark case "none" failed: .*missing\.js/su);
 });
 
 const scriptDelay = fixedDelay(3);

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 import { cellOptionTable, type CellOptions } from '../../../src/lab/run/cell-options.js';
-import { ineffectiveOptions } from '../../../src/lab/run/ineffective-options.js';
+import { resolveCells } from '../../../src/lab/run/cells.js';
 import { createWorld } from '../../../src/lab/run/simulated-world.js';
 import { clusterOptionTable, optionsWhere } from '../../../src/base/options/cluster-options.js';
 import { coreOptions } from '../../../src/base/options/core-options.js';
@@ -28,16 +28,13 @@ test('every option of a case or a cluster has a row', (t) => {
   for (const name of known) t.true(names.includes(name), `Remove the row of \`${name}\` from ${rowsFile}`);
 });
 
-test('a simulated case refuses or warns of the cluster options whose rows say so', (t) => {
-  for (const [option, { set, needs, isRefused, isWarnedOf }] of clusterRows) {
-    const warningsOf = (): string[] =>
-      ineffectiveOptions(resolveCell(merged(optionsOf(simulated), needs, set)));
+test('a simulated case refuses the cluster options whose rows say so', (t) => {
+  for (const [option, { set, needs, isRefused, isUnused }] of clusterRows) {
+    const resolve = (): unknown => resolveCells([merged(optionsOf(simulated), needs, set)]);
     const message = `\`applies.simulatedCase\` of \`${option}\` contradicts its row in ${rowsFile}`;
-    if (isRefused?.(simulated) === true) t.throws(warningsOf, { code: 'invalidOption' }, message);
-    else {
-      t.notThrows(warningsOf, message);
-      t.is(warningsOf().length, isWarnedOf?.(simulated) === true ? 1 : 0, message);
-    }
+    if (isRefused?.(simulated) === true || isUnused?.(simulated) === true)
+      t.throws(resolve, { code: 'invalidOption' }, message);
+    else t.notThrows(resolve, message);
   }
 });
 

@@ -1,4 +1,4 @@
-/** One row for each option of a case and of its cluster: a value other than the default, and where it is refused or warned of. */
+/** One row for each option of a case and of its cluster: a value other than the default, and where it is refused. */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { FaultName } from '../../../src/lab/model/faults.js';
@@ -19,10 +19,9 @@ export interface Row {
   readonly set: CellOptions;
   /** The options without which this one is refused or does nothing. */
   readonly needs?: CellOptions;
-  /** Only what no release has accepted may be refused. */
   readonly isRefused?: (context: Context) => boolean;
-  /** Where the option is accepted with a warning, because it has no effect. */
-  readonly isWarnedOf?: (context: Context) => boolean;
+  /** Where the option has no effect, so that only a sweep with a case that uses it accepts it. */
+  readonly isUnused?: (context: Context) => boolean;
   /**
    * How a simulation shows the option. By default, it changes the elections after `fault`, or after any fault.
    * `world` marks an option that acts only in a stall, a restart, an overload or a minority, so it must reach the simulated
@@ -40,7 +39,7 @@ const inCluster = (cluster: ClusterOptions, rest: Omit<Row, 'set'> = {}): Row =>
   ...rest,
 });
 const real = (cluster: ClusterOptions): Row => inCluster(cluster, { isRefused: isSimulated });
-const ofMachine = (cluster: ClusterOptions): Row => inCluster(cluster, { isWarnedOf: isSimulated });
+const ofMachine = (cluster: ClusterOptions): Row => inCluster(cluster, { isUnused: isSimulated });
 const adaptive = { cluster: { electionTimeoutMs: 'adaptive' } } as const;
 const unsafe = { cluster: { unsafeCombination: true } };
 const hosts = ['127.0.0.1:7500'];
@@ -74,7 +73,7 @@ export const rows: Readonly<Record<string, Row>> = {
       kind === 'writes' ||
       (kind === 'contention' && engine === 'simulation') ||
       (fault ?? (kind === 'elections' && 'crash')) !== 'crash',
-    isWarnedOf: ({ kind }) => kind === 'contention',
+    isUnused: ({ kind }) => kind === 'contention',
   },
   elections: { set: { elections: 2 }, isRefused: ({ kind }) => kind === 'writes' },
   valueBytes: { set: { valueBytes: 7 }, isRefused: ({ kind }) => kind !== 'writes' },
@@ -135,7 +134,7 @@ export const rows: Readonly<Record<string, Row>> = {
   stallGraceMs: inCluster({ stallGraceMs: 20 }, world),
   voteTimeoutMs: inCluster({ voteTimeoutMs: 120 }, { shows: 'crash' }),
   maxAppendEntries: inCluster({ maxAppendEntries: 64 }, world),
-  priorities: inCluster({ priorities: { n5: 2, n4: 1 } }, { isWarnedOf: ({ fault }) => fault === 'start' }),
+  priorities: inCluster({ priorities: { n5: 2, n4: 1 } }, { isUnused: ({ fault }) => fault === 'start' }),
   ...Object.fromEntries(
     Object.entries(standardRules).map(([rule, isOn]) => [
       `rules.${rule}`,
@@ -171,10 +170,7 @@ export const rows: Readonly<Record<string, Row>> = {
     { isRefused: (context) => isSimulated(context) || context.placement === 'processes' },
   ),
   dataDir: real({ dataDir: join(tmpdir(), 'never-created') }),
-  keep: inCluster(
-    { keep: true },
-    { isRefused: isSimulated, isWarnedOf: ({ kind }) => kind === 'contention' },
-  ),
+  keep: inCluster({ keep: true }, { isRefused: isSimulated, isUnused: ({ kind }) => kind === 'contention' }),
   seed: inCluster({ seed: 2 }),
   niceness: inCluster(
     { niceness: 19 },

@@ -1,4 +1,4 @@
-/** Tests the warnings of experiments: for options without an effect, and for what could not be measured. */
+/** Tests the warnings of experiments about what could not be measured. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
@@ -14,30 +14,6 @@ const hopeless = {
   fault: 'start',
   cluster: { nodes: 3, seed: 1 },
 } as const;
-
-const ineffective: readonly (readonly [lab.CellOptions, RegExp])[] = [
-  [{ cluster: { stateMachineTimeoutMs: 60_000 } }, /^`stateMachineTimeoutMs` has no effect/u],
-  [
-    { cluster: { snapshotAfter: 5, maxValueBytes: 2e6 } },
-    /^`snapshotAfter` and `maxValueBytes` have no effect/u,
-  ],
-  [{ fault: 'start', cluster: { priorities: { n2: 1 } } }, /^`priorities` has no effect/u],
-  [{ logs: 'different', clients: 1 }, /^`logs` cannot make the logs differ with `clients`/u],
-];
-
-for (const [options, warning] of ineffective) {
-  test.serial(`two cases run, and warn once: ${warning.source}`, async (t) => {
-    const warnings = watchWarnings(t);
-    const cell = { ...simulated, ...options };
-    const { cells } = await lab.runExperiment('bench', [cell, cell]);
-    t.deepEqual(
-      cells.map(({ summary }) => summary.electedMs?.count),
-      [2, 2],
-    );
-    t.is(warnings.length, 1);
-    t.regex(warnings.join(), warning);
-  });
-}
 
 test.serial('a case that gives up warns with the reason, before the experiment resolves', async (t) => {
   const warnings = watchWarnings(t);
@@ -76,17 +52,15 @@ test.serial('onElection gets the progress and the partial result', async (t) => 
   t.deepEqual(seen, [1, 1]);
 });
 
-test.serial('the command line names the flag in a warning, and reports a failed case once', (t) => {
+test.serial('the command line reports a failed case once', (t) => {
   const main = fileURLToPath(new URL('../../../src/cli/main.js', import.meta.url));
   const flags =
-    '--engine simulation --elections 50 --nodes 3 --seed 1 --fault start --link-loss 0,99% --priorities n1=1 --json -';
+    '--engine simulation --elections 50 --nodes 3 --seed 1 --fault start --link-loss 0,99% --json -';
   const { status, stderr } = spawnSync(process.execPath, [main, 'bench', ...flags.split(' ')], {
     encoding: 'utf8',
   });
   t.is(status, 1);
-  t.deepEqual(stderr.match(/^.*warning.*$/gimu), [
-    "warning: `--priorities <priorities>` has no effect with the fault 'start', because priorities do not affect the first election",
-  ]);
+  t.notRegex(stderr, /warning/iu);
   t.is(stderr.match(/None\s+of\s+the\s+first/gu)?.length, 1);
 });
 

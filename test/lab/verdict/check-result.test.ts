@@ -40,8 +40,8 @@ test('a wrong limit or result is refused by its name', (t) => {
 
 test('an exceeded limit says if it rests on too few samples', (t) => {
   for (const [of, limit, ending] of [
-    [kinds.bench, 'p99=50ms', '50 ms. It rests on 6 elections, and a reliable p99 needs 300.'],
-    [kinds.stress, 'write-p99=1ms', 'It rests on 4 writes, and a reliable p99 needs 300.'],
+    [kinds.bench, 'p99=50ms', '50 ms. It rests on 6 elections, and a reliable p99 needs 300 elections.'],
+    [kinds.stress, 'write-p99=1ms', 'It rests on 4 writes, and a reliable p99 needs 300 writes.'],
     [kinds.bench, 'p50=50ms', 'limit of 50 ms.'],
     [kinds.bench, 'max=50ms', 'limit of 50 ms.'],
   ] as const) {
@@ -52,6 +52,14 @@ test('an exceeded limit says if it rests on too few samples', (t) => {
 
 test('regression: a limit without evidence is not met', (t) => {
   for (const [result, limit, why] of [
+    [resultWith(kinds.bench), 'p99=9s', /does not confirm .* 6 elections, and a reliable p99 needs 300/u],
+    [resultWith(kinds.stress), 'write-p99=9s', /does not confirm .* needs 300 writes/u],
+    [resultWith(kinds.stress), 'false-elections=1/h', /does not confirm .* needs 3 hours/u],
+    [
+      resultWith({ ...kinds.bench, elections: kinds.bench.elections.slice(0, 2) }),
+      'mean=9s',
+      /needs 3 elections/u,
+    ],
     [resultWith(), '1s', /has no cases/u],
     [resultWith(withElections(kinds.systemFaultStress, leaderless)), 'interruptions=0', /elected no leader/u],
     [resultWith({ ...kinds.loadedBench, elections: [] }), 'client-wait=1s', /before its first fault/u],
@@ -121,9 +129,9 @@ test('regression: a stress result of 0.5.0 is judged by what it has, and says wh
 
 test('regression: the outages of a benchmark among stress cases meet no limit on the write latency', (t) => {
   const mixed = resultWith(kinds.stress, called('failover', kinds.bench));
-  t.like(checkResult({ ...mixed, experiment: 'stress' }, 'write-p99=9s'), {
+  t.like(checkResult({ ...mixed, experiment: 'stress' }, 'write-max=9s'), {
     passed: false,
-    message: '✗ Write latency p99 was not measured (failover).',
+    message: '✗ Write latency max was not measured (failover).',
   });
 });
 

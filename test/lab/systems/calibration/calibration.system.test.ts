@@ -8,7 +8,7 @@ const rows: readonly Row[] = [
     service: { needsContentType: true },
     command: 'bench',
     leaseMs: 400,
-    options: '--fault kill --elections 2 --fail-above 60s',
+    options: '--fault kill --elections 2 --fail-above max=60s',
     code: 0,
   },
   {
@@ -16,7 +16,7 @@ const rows: readonly Row[] = [
     service: { followers: 'answer 503', writes: 'leader' },
     command: 'bench',
     leaseMs: 400,
-    options: '--fault hang --elections 2 --fail-above 1ms',
+    options: '--fault hang --elections 2 --fail-above max=1ms',
     code: 1,
     says: [/exceeds the limit/u],
   },

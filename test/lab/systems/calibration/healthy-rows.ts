@@ -30,7 +30,7 @@ export const healthyRows: readonly Row[] = [
       service,
       command: 'bench',
       leaseMs: 500,
-      options: `--fault ${fault} --elections 3 --fail-above 60s`,
+      options: `--fault ${fault} --elections 3 --fail-above max=60s`,
       code: 0,
       // A starved leader can really lose so short a lease.
       check: (t, { measured, truth }) => t.true(Number(measured?.lostLeaders) <= truth.all('led').length - 4),
