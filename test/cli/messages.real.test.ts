@@ -1,7 +1,6 @@
 /** Runs commands in this process: the wording and the layout of their messages. */
 import test, { type ExecutionContext } from 'ava';
 import { inProcess } from './in-process.js';
-import { simulated } from './support.js';
 import { replace } from '../support/replace.js';
 
 for (const line of [
@@ -18,14 +17,18 @@ for (const line of [
 }
 
 /** Runs a command whose stderr looks like a terminal of 40 columns, and returns all that it writes there. */
-async function onTerminal(t: ExecutionContext, args: readonly string[]): Promise<string> {
+async function onTerminal(
+  t: ExecutionContext,
+  args: readonly string[],
+  interrupt?: { readonly at: string; readonly by: 'SIGINT' },
+): Promise<string> {
   t.teardown(replace(process.stderr, { isTTY: true, columns: 40 }));
-  return (await inProcess(args)).stderr;
+  return (await inProcess(args, interrupt && { interrupt })).stderr;
 }
 
 test.serial('warnings and errors about flags wrap at the width of a terminal', async (t) => {
-  const output = await onTerminal(t, 'stress --nodes 3 --nodes 5 --duration 3'.split(' '));
-  t.regex(output, /warning: --nodes.*error: Expected/su);
+  const output = await onTerminal(t, 'stress --json a --json b --duration 3'.split(' '));
+  t.regex(output, /warning: --json.*error: Expected/su);
   t.deepEqual(
     output.split('\n').filter((line) => line.length > 40),
     [],
@@ -35,7 +38,7 @@ test.serial('warnings and errors about flags wrap at the width of a terminal', a
 test.serial(
   'a warning during an experiment replaces the progress bar instead of continuing its line',
   async (t) => {
-    const output = await onTerminal(t, [...simulated, '--profile', 'vanilla', '--successor-slot', '5']);
+    const output = await onTerminal(t, ['bench', '--link-delay', '100'], { at: 'warning: ', by: 'SIGINT' });
     t.regex(output.replaceAll('\u001B[K', ''), /░ 0 %.*\rwarning: /su);
   },
 );
