@@ -44,10 +44,13 @@ async function followerWithSnapshot(cluster: Cluster, limit: CallOptions): Promi
   const { conditions, nodes } = clientOf(cluster);
   const id = cluster.nodeIds.find((each) => each !== leader.id && conditions.reaches(leader.id, each));
   if (id === undefined) return null;
-  if (cluster.options.isSnapshotAfterGiven !== true)
-    return (await nodes.remote(id).takeSnapshot(limit)) ? id : null;
-  const { snapshotIndex } = await cluster.node(id).status(limit);
-  return snapshotIndex > 0 ? id : null;
+  const hasSnapshot = async (): Promise<boolean> => (await cluster.node(id).status(limit)).snapshotIndex > 0;
+  if (await hasSnapshot()) return id;
+  if (cluster.options.isSnapshotAfterGiven === true) return null;
+  if (!(await nodes.remote(id).takeSnapshot(limit))) return null;
+  // The node reports the snapshot in a later turn, which the crash must not prevent.
+  while (!(await hasSnapshot())) await cluster.sleep(1, limit);
+  return id;
 }
 
 /** The supervisor limits the time of a start. */
