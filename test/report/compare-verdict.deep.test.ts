@@ -47,7 +47,6 @@ const defects: readonly [string, readonly CellResult[], (of: CellResult) => Cell
   ],
   ['had writes that failed', [stress], (of) => withRuns(of, { clients: { ...clients, acknowledged: 999 } })],
   ['most writes failed', [stress], (of) => withRuns(of, { clients: { ...clients, acknowledged: 1 } })],
-  ['stopped serving', [stress, faultStress], (of) => withRuns(of, { stoppedServing: true })],
   ['had write errors', [stress, systemStress], (of) => withRuns(of, { clients: retried })],
 ];
 

@@ -155,15 +155,15 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     impliedBy: ['failed'],
     isOverload: true,
   },
-  // The next two fail no comparison, so that a series of loads may go beyond the breaking point.
   clusterStoppedServing: {
     what: 'stopped serving',
     find: whyClusterStoppedServing,
-    fails: ['command', 'limits'],
+    fails: ['command', 'limits', 'comparison'],
     stress: 'broke',
     isError: true,
     isOverload: true,
   },
+  // This fails no comparison, so that a series of loads may go beyond the breaking point.
   mostWritesFailed: {
     what: 'had a run in which most writes failed',
     find: whyMostWritesFailed,

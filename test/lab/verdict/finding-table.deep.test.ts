@@ -73,7 +73,7 @@ nodeStuck             ELCW    ELCW    ELCW    ELCW    ELCWS   ELCWS   inside  in
 diverged              ELC     ELC     ELC     ELC     ELCS    ELCS    inside  inside  inside  inside  ELC
 halted                ELC     ELC     ELC     ELC     ELCS    ELCS    inside  inside  inside  inside  ELC
 allRejected           LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside  LC
-clusterStoppedServing runs    runs    runs    EL      ELS     ELS     inside  inside  inside  inside  runs
+clusterStoppedServing runs    runs    runs    ELC     ELCS    ELCS    inside  inside  inside  inside  runs
 snapshotFailed        ELC     ELC     ELC     ELC     ELCS    ELCS    inside  inside  inside  inside  ELC
 mostWritesFailed      runs    runs    runs    L       L       L       runs    L       LC      LC      runs
 failedWrites          runs    runs    runs    ok      ok      ok      runs    ok      C       C       runs
