@@ -3,7 +3,7 @@
  * and a blocked main thread. It exits with 1 unless the acknowledged shares agree within 5 percentage points, and the
  * write p99s within 25 % or 20 ms. A full run takes about two minutes.
  */
-import { execFileSync, fork, type ChildProcess } from 'node:child_process';
+import { spawnSync, fork, type ChildProcess } from 'node:child_process';
 import { on } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -41,7 +41,8 @@ for (const [contention, load] of Object.entries(loads)) {
 function byCommand(contention: string): WriteFigures {
   const main = fileURLToPath(new URL('../src/cli/main.js', import.meta.url));
   const line = `stress --store memory --nodes ${setup.nodes} --election-timeout ${setup.electionTimeoutMs} --duration ${setup.durationMs}ms --contention ${contention} --json -`;
-  const text = execFileSync(process.execPath, [main, ...line.split(' ')], {
+  // The command exits with 1 if the cluster does not withstand the load.
+  const { stdout: text } = spawnSync(process.execPath, [main, ...line.split(' ')], {
     encoding: 'utf8',
     stdio: 'pipe',
     maxBuffer: Infinity,

@@ -14,6 +14,7 @@ import { ownBuild, printHeader } from './support/harness.js';
 
 const guides = ['measuring.md', 'stress.md', 'systems.md', 'compare.md'];
 const commandTimeoutMs = 30 * 60_000;
+const outcomeNotice = /^Failed: /mu;
 /** A command that lacks a tool or a privilege prints such a line, and exits with 0. */
 const skipNotice = /^(?:Skipped:|Measuring without) .*|^.*(?:will\s+be|was)\s+skipped.*/mu;
 
@@ -97,5 +98,7 @@ async function run(command: string, cwd: string, log: string): Promise<string | 
   const [code, signal] = (await once(child, 'close')) as [number | null, string | null];
   forget();
   if (child.killed) return `timed out after ${commandTimeoutMs / 60_000} min`;
-  return code === 0 ? (skipNotice.exec(output)?.[0] ?? null) : `failed with ${code ?? signal}`;
+  // The results include loads that a cluster does not withstand, for which `stress` exits with 1.
+  const hasMeasured = code === 0 || (code === 1 && words.includes('stress') && outcomeNotice.test(output));
+  return hasMeasured ? (skipNotice.exec(output)?.[0] ?? null) : `failed with ${code ?? signal}`;
 }

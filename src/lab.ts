@@ -29,6 +29,7 @@ import * as experiment from './lab/run/experiment.js';
 import { warningOfFailures } from './lab/run/failure-warnings.js';
 import * as output from './report/output/write-report.js';
 import * as verdict from './lab/verdict/check-result.js';
+import { withRecomputedVerdict } from './lab/verdict/read-verdict.js';
 import { namesSystem, stressSystems } from './lab/systems/stress/stress.js';
 
 export type { ReportOptions } from './report/output/report-options.js';
@@ -110,7 +111,7 @@ export const stress: typeof stressTest.stress = checked(
 export const readResult: typeof results.readResult = checked(
   'readResult',
   { parameters: ['file'] },
-  results.readResult,
+  async (file) => withRecomputedVerdict(await results.readResult(file), String(file)),
 );
 export const runExperiment: typeof experiment.runExperiment = checked(
   'runExperiment',

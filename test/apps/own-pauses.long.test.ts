@@ -101,7 +101,7 @@ const allocating = `public class Service {
 
 const command = './node_modules/electorate/dist/src/cli/main.js';
 const replay =
-  'stress --engine simulation --contention stop:gc.log@current-leader --duration 1s --json result.json';
+  'stress --engine simulation --contention stop:gc.log@current-leader --duration 1s --election-timeout 60s --json result.json';
 
 for (const [collector, output] of [
   ['G1', 'gc,safepoint:gc.log::filecount=0'],

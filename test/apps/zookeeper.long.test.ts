@@ -2,7 +2,7 @@
 import { copyFileSync } from 'node:fs';
 import { readResult } from '../../src/lab.js';
 import { testRequiring } from '../support/requirements.js';
-import { folderFor, runnerOf } from '../lab/systems/run-command.js';
+import { exitCodeOf, folderFor, runnerOf } from '../lab/systems/run-command.js';
 import { packageRoot } from './program.js';
 import { pageTextOf } from '../report/page-text.js';
 
@@ -17,7 +17,7 @@ for (const fault of ['kill', 'hang'])
     // The second election needs a write through the member that the first fault hit.
     const line = `${system} --fault ${fault} --elections 2 --election-timeout 1000`;
     const { code, output, json } = await bench(t, line);
-    t.is(code, 0, output);
+    t.is(code, exitCodeOf(json), output);
     t.regex(pageTextOf(await readResult(json)), /version 3\.\d+\.\d+.*`tickTime=200` `syncLimit=5`/u);
     const [cell] = (await readResult(json)).cells;
     t.like(cell?.summary, { electedMs: { count: 2 }, outageMs: { count: 2 } });
@@ -29,7 +29,7 @@ withZooKeeper('a long pause of the leader interrupts ZooKeeper, and its epochs c
     t,
     `${system} --contention stop:4000/8000@leader --duration 8000 --election-timeout 1000 --client-interval 100`,
   );
-  t.is(code, 0, output);
+  t.is(code, exitCodeOf(json), output);
   const run = (await readResult(json)).cells[1]?.runs[0];
   t.like(run, { exerted: true, system: { stoppedServing: null, interruptions: { exact: true } } });
   t.true(Number(run?.system?.interruptions?.count) >= 1);

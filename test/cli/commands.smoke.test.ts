@@ -6,6 +6,7 @@ import { isFaultInduced } from '../../src/lab/result/election.js';
 import { readResult } from '../../src/lab/result/read.js';
 import { temporaryFolder } from '../cluster/support.js';
 import type { Ended } from './electorate.js';
+import { checkResult } from '../../src/lab/verdict/check-result.js';
 import { inProcess } from './in-process.js';
 import { brisk } from './support.js';
 
@@ -80,7 +81,8 @@ test.serial('bench prints the election latency, and writes it to a report with c
 
 test.serial('stress runs a cluster with clients, first undisturbed and then under CPU burners', async (t) => {
   const { code, stderr, left } = await runStress();
-  t.is(code, 0, stderr);
+  // The machine decides whether one burner has an effect.
+  t.is(code, checkResult(await readResult(pathOf('stress.json'))).passed ? 0 : 1, stderr);
   t.deepEqual(left, [], 'the disk stores were temporary');
   const { complete, cells } = await readResult(pathOf('stress.json'));
   t.true(complete);
@@ -96,13 +98,9 @@ test.serial('stress runs a cluster with clients, first undisturbed and then unde
 });
 
 test.serial('stress reports the false elections of each load, in the terminal and as CSV', async (t) => {
-  const { stdout } = await runStress();
+  const { code, stdout } = await runStress();
   // A busy machine may cause some. On one with an idle core, or outside Linux, one burner shows no effect.
-  const hasMissedLevel = /"exerted": ?false/u.test(await readFile(pathOf('stress.json'), 'utf8'));
-  t.regex(
-    stdout,
-    new RegExp(`^(?:${hasMissedLevel ? 'Inconclusive' : 'No false elections'}|\\d+ false election)`, 'mu'),
-  );
+  t.regex(stdout, code === 0 ? /^(?:Held|No margin): /mu : /^(?:Failed|Not tested): /mu);
   t.regex(stdout, /^burners:1 /mu);
   t.regex(
     await readFile(pathOf('stress.csv'), 'utf8'),

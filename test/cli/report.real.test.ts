@@ -40,7 +40,7 @@ test.serial('report reads every released benchmark and stress result', async (t)
   for (const name of releasedResults) {
     const file = releasedFile(name);
     const { code, stdout, stderr } = await inProcess(['report', file, '--svg', charts]);
-    t.is(code, 0, `${file}: ${stderr}`);
+    t.is(code, /^(?:Failed|Not tested): /mu.test(stdout) ? 1 : 0, `${file}: ${stderr}`);
     t.notRegex(stdout + (await readFile(charts, 'utf8')), /undefined|NaN/u, file);
   }
 });

@@ -11,17 +11,21 @@ export const timeoutAdvice: MutantsByFile = {
     ],
     ['combined loads get an exact timeout', 'loads.length === 1', 'loads.length >= 1'],
   ],
-  'report/stress/margin.ts': [
+  'lab/verdict/case-verdict.ts': [
     [
       'the seed decides the margin under a file',
-      ', worstReplayedGapShare(cell))',
-      ', 0 * worstReplayedGapShare(cell))',
+      ', worstGapShare(measured))',
+      ', 0 * worstGapShare(measured))',
     ],
   ],
-  'report/stress/timeout-advice.ts': [
-    ['a timeout that has failed is named', 'electionTimeoutMs <= failedMs', 'electionTimeoutMs <= -failedMs'],
+  'lab/verdict/timeout-to-use.ts': [
+    [
+      'a timeout that has failed is named',
+      'candidate.timeoutMs > testedMs(judged)',
+      'candidate.timeoutMs > -testedMs(judged)',
+    ],
   ],
-  'report/sweep/fastest-stable.ts': [
+  'lab/sweep/fastest-stable.ts': [
     ['a setting is as fast as under its best load', 'p50Of(b) - p50Of(a)', 'p50Of(a) - p50Of(b)'],
   ],
   'report/stress/confirmation.ts': [

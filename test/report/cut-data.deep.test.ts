@@ -125,9 +125,9 @@ const answers: Readonly<Record<string, readonly string[]>> = {
   ],
   stress: [
     'Nothing was measured.',
-    'No false elections with no load injected.',
-    'No false elections under burners:4x.',
-    'The cluster did not hold under hog:100/500@leader and under disk:20: 1 false election in 40 s per case.',
+    'Not tested: the run ended early.',
+    'Not tested: the run ended early.',
+    'Failed: at a timeout of 150 ms, the cluster did not hold under hog:100/500@leader (1 false election in 40 s). Use a timeout of at least 250 ms for pauses of up to 100 ms. A failover then takes about 250 ms, and writes wait out each pause.',
   ],
   ablate: [
     'Nothing was measured.',

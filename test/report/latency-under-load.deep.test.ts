@@ -118,7 +118,7 @@ test('regression: `stress --fault` answers with the election latency, and claims
     const report = reportOf(resultOf('stress', cells));
     t.regex(
       renderText(report),
-      /^Election latency[^\n]* (?:longer|p50)\s.*faults can hide false\selections/su,
+      /^Held: (?:.(?!\n\n))*Election\slatency.* (?:longer|p50)\s.*faults can hide false\selections/su,
     );
     t.notRegex(JSON.stringify(report.blocks), /stable|No false|rate is below|per minute/u);
     t.true((await renderPictures(report)).has('election-latency-range'));
@@ -149,12 +149,12 @@ test("regression: a script's result gets the layout of its cases, whatever its l
     t.regex(textOf(counted), /^Election latency under burners:2.*failure detection/su);
     t.regex([...csvOf(counted)].join(''), /^case,fault,run,election,/u);
     const timed = resultOf(label, [cellOf(unnamed, [], [runOf()])]);
-    t.regex(textOf(timed), /^No false elections under burners:2/u);
+    t.regex(textOf(timed), /^Held: .* the cluster held under burners:2/u);
     t.true(judgeResult(timed, []).passed);
     const crashed = resultOf(label, [
       cellOf({ ...unnamed, fault: 'crash' }, electionsAround(150), [runOf()]),
     ]);
-    t.regex(textOf(crashed), /^Election latency: p50 .* with burners:2/u);
+    t.regex(textOf(crashed), /^Held: .* Election latency: p50 .* with burners:2/u);
   }
 });
 

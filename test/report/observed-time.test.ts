@@ -34,13 +34,13 @@ const reports: readonly [string, CellResult[], RegExp][] = [
   ['a benchmark of a system', [{ ...kinds.systemBench, lostLeaders: 2 }], /2 lost leaders in 6\.1 s/u],
   ['a stress test of a system', [withSystemRuns(kinds.systemStress, { interruptions: { count: 1, exact: true } })], /2 interruptions in 40 s/u],
   ['a stress test with faults', [unstable(kinds.faultStress)], /1 false election in 40 s/u],
-  ['one load that broke', [caseOf('none'), caseOf('disk:5', broke), caseOf(pause)], /under disk:5: 1 false election in 20 s/u],
-  ['two loads that broke', [caseOf('disk:5', broke), caseOf(pause, broke)], /under disk:5 and under \S+ 1 false election in 20 s per case/u],
-  ['a load that bounds no rate', [caseOf('disk:5', throttled)], /No false elections in 20 s/u],
+  ['one load that broke', [caseOf('none'), caseOf('disk:5', broke), caseOf(pause)], /under disk:5 \(1 false election in 20 s/u],
+  ['two loads that broke', [caseOf('disk:5', broke), caseOf(pause, broke)], /did not hold under .*\(1 false election in 20 s/u],
+  ['a load that bounds no rate', [caseOf('disk:5', throttled)], /0 false elections in 20 s/u],
   ['a recovery', [recovering], /recovery after the load had 1 false election in 10 s/u],
-  ['a quiet control', [caseOf('none')], /No false elections with no load injected.* in 20 s/su],
-  ['a control that broke', [caseOf('none', broke)], /with no load injected: 1 false election in 20 s/u],
-  ['timeouts of a control', sweep({ none: [broke, {}] }), /timeout with no load injected is 200 ms \(0 false elections in 20 s/u],
+  ['a quiet control', [caseOf('none')], /without an injected load .* in 20 s/u],
+  ['a control that broke', [caseOf('none', broke)], /without an injected load \(1 false election in 20 s/u],
+  ['timeouts of a control', sweep({ none: [broke, {}] }), /200 ms, the cluster held without an injected load \(0 false elections in 20 s/u],
 ];
 
 for (const [title, cases, expected] of reports)

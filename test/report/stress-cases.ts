@@ -41,20 +41,6 @@ export function writes(
   };
 }
 
-export function percentiles(p50Ms: number, p99Ms: number): Partial<Run> {
-  return writes(p99Ms, 1000, 1000, p50Ms);
-}
-
-/** The slowest write of each step of a run. */
-export function steps(...clientMs: (number | null)[]): Partial<Run> {
-  const zeros = clientMs.map(() => 0);
-  const load = { stalled: zeros, cpuWait: zeros, throttled: zeros, writing: zeros, mainBusy: zeros };
-  const leader = clientMs.map(() => 'n1');
-  return {
-    series: { stepMs: 1000, load, gapMs: zeros, sharedGapMs: zeros, timedOutMs: zeros, clientMs, leader },
-  };
-}
-
 export function led(
   contention: string,
   ledMs: number,
@@ -95,4 +81,14 @@ export function gate(limits: string, ...cells: CellResult[]): { passed: boolean;
   const parsed = parseLimits([limits], 'stress', [{ fault: 'crash' }]).limits;
   const { passed, sentences } = checkLimits(resultOf('stress', cells), parsed);
   return { passed, text: sentences.map(({ text }) => text).join('\n') };
+}
+
+/** The slowest write of each step of a run. */
+export function steps(...clientMs: (number | null)[]): Partial<Run> {
+  const zeros = clientMs.map(() => 0);
+  const load = { stalled: zeros, cpuWait: zeros, throttled: zeros, writing: zeros, mainBusy: zeros };
+  const leader = clientMs.map(() => 'n1');
+  return {
+    series: { stepMs: 1000, load, gapMs: zeros, sharedGapMs: zeros, timedOutMs: zeros, clientMs, leader },
+  };
 }

@@ -130,8 +130,8 @@ test('the terminal has the threshold and the timeout to use, and the page has th
   const report = reportOf(resultOf('stress', withCommands(ladder)));
   const text = renderText(report, { columns: 1000 });
   const page = await renderPage(report);
-  t.regex(text, /^The 150 ms timeout held up to stop:100.* failed under stop:400.* timeout of 750 ms/mu);
-  for (const words of ['write max', 'no leader', 'below 9 per minute', '1 per hour'])
+  t.regex(text, /timeout of 750 ms.*\nThreshold: held up to stop:100.* failed under stop:400/u);
+  for (const words of ['write max', 'no leader'])
     t.deepEqual([text.includes(words), page.includes(words)], [false, true], words);
 });
 

@@ -50,6 +50,7 @@ function caseOf(
         longestOutageMs: 0,
         longestWaitMs: 30,
         latency,
+        method: { name: 'scheduled', deadlineMs: 10_000 },
       },
       system: {
         startMs: 900,
@@ -61,7 +62,8 @@ function caseOf(
     }),
   );
   const system = { name: varied.system ?? 'etcd', about: 'version 3', askEveryMs: 250 };
-  const { voters, learners, electionTimeoutMs, heartbeatMs, seed } = base.cell.cluster;
+  const { voters, learners, heartbeatMs, seed } = base.cell.cluster;
+  const { electionTimeoutMs = 150 } = varied;
   const cluster = { voters, learners, electionTimeoutMs, heartbeatMs, seed } as CellResult['cell']['cluster'];
   return measuredOf({ ...base, runs, cell: { ...base.cell, name: contention, varied, system, cluster } });
 }
@@ -80,16 +82,16 @@ function sweep(system: string, ...sketches: Sketch[]): CellResult[] {
 
 test('the headline and the table tell an exact count from a lower bound and from none', (t) => {
   for (const [sketch, headline, row] of [
-    [exact(0), /^No interruptions under/u, '0 10 20 0 12 30'],
+    [exact(0), /^Held: .* etcd .*\(0 interruptions in 60 s/u, '0 10 20 0 12 30 held'],
+    [{ ...exact(2), failed: 4 }, /^Failed: .* etcd .*\(6 interruptions in 60 s/u, '6 10 20 12 12 30 failed'],
+    [polled(0), /^Held: .*no interruption seen in 60 s.*polling can miss/u, '≥0 10 20 0 12 30 held'],
+    [polled(1), /^Failed: .*at least 3 interruptions/u, '≥3 10 20 0 12 30 failed'],
+    [unknown, /^Not tested: .* has no count of interruptions/u, '– 10 20 0 – not tested'],
     [
-      { ...exact(2), failed: 4 },
-      /^etcd did not hold under \S+ 6 interruptions in 60 s/mu,
-      '6 10 20 12 12 30',
+      stopped,
+      /no write was acknowledged.*^Failed: .* etcd .*it stopped serving/msu,
+      '0 10 20 0 12 30 failed',
     ],
-    [polled(0), /^No interruptions seen in 60 s under/u, '≥0 10 20 0 12 30'],
-    [polled(1), /^etcd did not hold under \S+ at least 3 interruptions/u, '≥3 10 20 0 12 30'],
-    [unknown, /^Inconclusive/mu, '– 10 20 0 –'],
-    [stopped, /no write was acknowledged.*^etcd stopped serving under/msu, '0 10 20 0 12 30'],
   ] as const) {
     const text = textOf(caseOf(sketch));
     t.regex(text, headline);
@@ -97,89 +99,64 @@ test('the headline and the table tell an exact count from a lower bound and from
     t.notRegex(text, /NaN|undefined|false election/iu);
     t.is(
       JSON.stringify(reportOf(resultOf('stress', [caseOf(sketch)])).blocks).includes('confidence'),
-      text.startsWith('No interruptions under'),
+      text.includes('(0 interruptions'),
     );
   }
 });
 
 test('a timeout is confirmed only if its system kept serving, and was seen to keep its leader', (t) => {
   for (const bad of [exact(1), polled(1), unknown, stopped]) {
-    t.regex(textOf(...sweep('etcd', bad, {})), /^The shortest stable timeout .* is 200 ms/mu);
-    t.regex(textOf(...sweep('etcd', {}, bad)), /^No (?:tested timeout was stable|timeout is confirmed)/mu);
+    t.regex(textOf(...sweep('etcd', bad, {})), /The shortest stable timeout is 200 ms/u);
+    t.regex(textOf(...sweep('etcd', {}, bad)), /No tested timeout is stable/u);
     t.regex(
       textOf(...sweep('a', {}, {}), ...sweep('b', bad, {}), ...sweep('c', bad, bad)),
-      /^Shortest stable timeout: 100 ms for a, 200 ms for b, none confirmed for c\./mu,
+      /^(?=.*with a is 100 ms)(?=.*with b is 200 ms)(?=.*No tested timeout is stable with c)/su,
     );
   }
 });
 
-test("regression: a system's threshold blames the timeout only for lost leaders, and gives its evidence", (t) => {
-  const lighter = (sketch: Sketch): CellResult => {
-    const { cell, ...rest } = caseOf(sketch);
-    return { ...rest, cell: { ...cell, name: 'quota:50@all', contention: 'quota:50@all' } };
-  };
-  const exit = { member: 'n2', code: 1, signal: null, afterFault: false, run: 1, output: '' };
-  const exited = { ...caseOf(exact(1)), exits: { last: [exit], count: 1 } };
-  for (const [heavier, headline] of [
-    [caseOf(exact(1)), /^The 150 ms timeout held up to .*\(3 interruptions in 60 s\)/u],
-    [caseOf({ failed: 1 }), /^etcd held up to .*\(3 failed writes in 60 s\)/u],
-    [caseOf(stopped), /^etcd held up to .*stopped serving\)/mu],
-    [exited, /^etcd held up to .*a member exited\)/mu],
-  ] as const) {
-    t.regex(textOf(lighter({}), heavier), headline);
-    t.regex(textOf(lighter({}), heavier), /in 60 s under quota:50@all, the rate is below 3 per minute/u);
-    t.regex(textOf(lighter(polled(0)), heavier), /60 s under quota:50@all rules out no rate .* polling/u);
+test('a system has a threshold, and gets no timeout to use', (t) => {
+  const { cell, ...rest } = caseOf({});
+  const lighter = { ...rest, cell: { ...cell, name: 'quota:50@all', contention: 'quota:50@all' } };
+  for (const heavier of [exact(1), { failed: 1 }, stopped]) {
+    const text = textOf(lighter, caseOf(heavier));
+    t.regex(text, /^Threshold: held up to quota:50@all, and failed under quota:100m@all/mu);
+    t.notRegex(text, /Use a timeout/u);
   }
-  t.regex(textOf(...sweep('etcd', {}, stopped)), /200 ms cannot be judged, as etcd stopped serving/u);
 });
 
-test('several systems are ranked by their clients, and each gets its own verdict', (t) => {
-  t.regex(
-    textOf(...pair({ ...exact(1), p99Ms: 900 }, {})),
-    /^Under .*, etcd held, and electorate did not hold\.\nClients did better with etcd .*\n\nelectorate .* 3 interruptions.*\netcd: No interruptions/u,
-  );
-  t.regex(
-    textOf(...pair({ p99Ms: 30 }, {})),
-    /etcd held\.\nWrite p99 .* 30.0 ms for electorate and 20.0 ms for etcd, .* no clear winner/u,
-  );
-  t.regex(textOf(...pair({ p99Ms: 900 }, stopped)), /^etcd stopped serving/mu);
-  t.regex(textOf(...pair({ p99Ms: 900 }, unknown)), /^Inconclusive/mu);
+test('each of several systems must hold', (t) => {
+  t.regex(textOf(...pair(exact(1), {})), /^Failed: .* electorate did not hold/u);
+  t.regex(textOf(...pair({ p99Ms: 900 }, {})), /^Held: /u);
+  t.regex(textOf(...pair({}, stopped)), /^Failed: .* etcd .*it stopped serving/mu);
+  t.regex(textOf(...pair({}, unknown)), /^Not tested: /u);
 });
 
 test('a headline says if its stable timeout rests on polls', (t) => {
-  t.regex(textOf(...sweep('a', polled(1), polled(0))), /^.* is 200 ms, but polling can miss interruptions/u);
-  t.regex(
-    textOf(...sweep('a', { ...polled(1), p99Ms: 900 }, { ...polled(0), p99Ms: 900 })),
-    /^.*were slow and polling can miss/u,
-  );
-  t.regex(
-    textOf(...sweep('a', {}, {}), ...sweep('b', polled(0), polled(0))),
-    /^.* for b, but polling can miss interruptions of b\./u,
-  );
+  t.regex(textOf(...sweep('a', polled(1), polled(0))), /^.*but polling can miss interruptions.* is 200 ms/u);
 });
 
-test("a system's verdict names it once, and the setup claims no logs", (t) => {
+test('the setup of a system claims no logs', (t) => {
   const text = textOf(
     ...pair(stopped, {}).map((each) => ({
       ...each,
       cell: { ...each.cell, name: `${contention}, ${each.cell.system?.name}` },
     })),
   );
-  t.regex(text, /\nelectorate stopped serving.*\netcd: No interruptions under quota:100m@all \(/u);
   t.notRegex(text, /logs/u);
 });
 
 test('a case that ended before its first fault has no latency, and meets no limit', (t) => {
   const quiet = caseOf(polled(0));
   const spared: CellResult = { ...quiet, cell: { ...quiet.cell, fault: 'kill' } };
-  t.regex(textOf(spared), /^No election latency was measured.*No fault was injected/su);
+  t.regex(textOf(spared), /^Not tested: .*No election latency was measured.*No fault was injected/su);
   const { limits } = parseLimits(['client-wait=1s'], 'stress', [{ system: 'etcd' }]);
   t.false(checkLimits(resultOf('stress', [spared]), limits).passed);
 });
 
 test('each of two systems under a quota has one row of 80 columns', (t) => {
   const text = renderText(reportOf(resultOf('stress', pair({ p99Ms: 10_000, failed: 900 }, {}))));
-  t.regex(text, /^quota:100m@all +electorate +0 +5000 +10000 +2700 +12 +30\nquota:100m@all +etcd /mu);
+  t.regex(text, /^quota:100m@all +electorate +0 +10000 +2700 +(?:30 +)?failed\nquota:100m@all +etcd /mu);
 });
 
 test('a limit fails on an unknown count and on a system that stopped serving, and names a lower bound', (t) => {

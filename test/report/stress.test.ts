@@ -56,7 +56,7 @@ const contended = (changes: Partial<Result> = {}): Report =>
   );
 
 test('contention: false elections are counted separately from those that pre-vote prevented', (t) => {
-  t.deepEqual(rowsOf(contended(), /false elections/u)['burners:4x'], ['2', '70', '1', '8', '200']);
+  t.deepEqual(rowsOf(contended(), /false elections/u)['burners:4x'], ['2', '70', 'failed', '1', '8', '200']);
   t.true(
     blocksOf(contended(), 'sentence')
       .find(({ tone }) => tone === 'answer')
@@ -144,7 +144,7 @@ test('the text of a stress report has no identifiers or formula symbols for opti
 test('columns that hold only zeros are left out, except the false elections', (t) => {
   const cell = cellOf({ contention: 'none' }, [], [runOf({ nearMisses: 0, withoutLeaderMs: 0 })]);
   const [table] = blocksOf(reportOf(resultOf('stress', [cell])), 'table');
-  t.deepEqual(table?.head, ['Contention', 'false elections', 'max gap, %']);
+  t.deepEqual(table?.head, ['Contention', 'false elections', 'max gap, %', 'outcome']);
 });
 
 test('the grid has false elections per minute by timeout, and marks what was not tested', (t) => {
@@ -152,11 +152,10 @@ test('the grid has false elections per minute by timeout, and marks what was not
   const [grid] = blocksOf(report, 'grid');
   t.deepEqual(grid?.columns, ['100', '200', '300', '400']);
   const tiles = grid?.rows.find(({ label }) => label === 'disk:20')?.tiles ?? [];
-  t.deepEqual(tiles.map(({ value, text }) => [value, text]), [[3, '3 (1)'], [0, '0'], [null, '0*'], [null, '–']]); // prettier-ignore
+  t.deepEqual(tiles.map(({ value, text }) => [value, text]), [[3, '3 (1)'], [0, '0'], [null, 'not tested'], [null, 'not tested']]); // prettier-ignore
   const text = renderText(report);
   t.regex(text, /^disk:20 +100 +1\b.*\ndisk:20 +200 +0 .*\ndisk:20 +300 +– /mu);
   t.true(text.split('\n').every(({ length }) => length <= 80));
-  t.regex(JSON.stringify(report.blocks), /in 20 s, the rate is below 9 per minute.*1 per hour/u);
 });
 
 function gridFor(variants: readonly Record<string, string | number>[]): string[][] {
@@ -247,10 +246,10 @@ test('slowLeaderHandover is suggested only if a loaded leader stays, writes are 
 test('regression: a tile of the grid takes its words from the finding', (t) => {
   const died = led('disk:20', 1, 0, { exerted: false, died: 'a process was killed' });
   for (const [sketch, text, about] of [
-    [{ elections: [electionOf(140, unwon)] }, 'broke', /elected no leader after any fault/u],
-    [{ violations: 1 }, 'unsafe', /had a safety violation/u],
-    [{ ...broke, violations: 1 }, 'unsafe', /had a safety violation/u],
-    [{ ...broke, ...idle, ...died }, 'untested', /was not tested.*a process was killed/u],
+    [{ elections: [electionOf(140, unwon)] }, 'failed', /elected no leader after any fault/u],
+    [{ violations: 1 }, 'failed', /had a safety violation/u],
+    [{ ...broke, violations: 1 }, 'failed', /had a safety violation/u],
+    [{ ...broke, ...idle, ...died }, 'not tested', /was not tested/u],
   ] as const) {
     const [grid] = blocksOf(reportOf(resultOf('stress', sweep({ 'disk:20': [sketch, {}] }))), 'grid');
     const tile = grid?.rows[0]?.tiles[0];

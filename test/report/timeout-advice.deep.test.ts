@@ -32,9 +32,7 @@ for (const design of designNames)
       const options = { engine: 'simulation', contentions } as const;
       const cluster = { design, nodes: seed % 3 === 0 ? 5 : 3, seed };
       const report = textOf(await stress({ ...options, clients: 0, cluster }));
-      const electionTimeoutMs = Number(
-        /election timeout of ([\d,]+) ms/u.exec(report)?.[1]?.replace(',', ''),
-      );
+      const electionTimeoutMs = Number(/Use a timeout of ([\d,]+) ms/u.exec(report)?.[1]?.replace(',', ''));
       for (const clients of [0, 2]) {
         const { cells } = await stress({ ...options, clients, cluster: { ...cluster, electionTimeoutMs } });
         const { cell, stability } = cells[1] ?? {};

@@ -10,7 +10,7 @@ import { parseLimits } from '../../src/lab/verdict/limits.js';
 import { reportOf } from '../../src/report/report.js';
 import { pauseFile, rowsOf } from '../lab/contention/pause-files.js';
 import { resultOf } from './fixture.js';
-import { broke, caseOf, gap, sweep } from './stress-cases.js';
+import { broke, caseOf, sweep } from './stress-cases.js';
 import { pageTextOf, textOf } from './sweep-cases.js';
 import { pageMarkupOf } from './page-text.js';
 
@@ -62,7 +62,8 @@ for (const [title, longestMs, cluster, named, flags] of [
 ] as const)
   test(`a file names its timeout in three lines, and its command tests that: ${title}`, async (t) => {
     const result = await replay([`stop:${fileOf(t, longestMs)}@current-leader`], [cluster]);
-    t.true(firstLines(result).includes(`lasted ${longestMs} ms, so use an election timeout of ${named} ms.`));
+    t.true(firstLines(result).includes(`Use a timeout of ${named} ms`));
+    t.true(textOf(result).includes(`for pauses of up to ${longestMs} ms.`));
     const timeout = flags === null ? '' : ` --election-timeout ${named.replace(',', '')}`;
     t.true(commandsOf(result)[0]?.includes(`${timeout} --nodes 3${flags ?? ''} --clients 0 --seed 1`));
   });
@@ -73,8 +74,8 @@ test('regression: neither the seed nor the clients decide the verdict on a file'
     for (const clients of [0, 1]) {
       const clusters = timeouts(500, 1000).map((cluster) => ({ ...cluster, seed }));
       const result = await replay(contentions, clusters, { clients });
-      t.regex(firstLines(result), /^The shortest stable timeout is 1,000 ms.* timeout of 640 ms\./u);
-      t.regex(textOf(result), /A timeout of 500 ms had no margin, as a heartbeat gap can reach 86 %/u);
+      t.like(result.verdict?.timeouts, [{ stableMs: 1000, toUse: { timeoutMs: 640 } }]);
+      t.like(result.verdict?.cases[2], { outcome: 'noMargin', gapShare: 0.86 });
       t.true(Number(result.cells[2]?.stability?.longestGapShare) < 0.86);
     }
 });
@@ -88,7 +89,8 @@ test('a stable timeout below the named one leaves no room for a busy machine', a
 test('each design of a sweep gets its own timeout and command', async (t) => {
   const designs = (['standard', 'vanilla', 'hashicorp'] as const).map((design) => ({ design }));
   const result = await replay([`stop:${fileOf(t, 840)}@current-leader`], designs);
-  t.regex(firstLines(result), /timeout of 1,500 ms, or 2,600 ms with hashicorp\./u);
+  t.regex(textOf(result), /Use a timeout of 1,500 ms with design=standard/u);
+  t.regex(textOf(result), /Use a timeout of 2,600 ms with design=hashicorp/u);
   t.regex(commandsOf(result).join('\n'), /--design hashicorp --election-timeout 2600 /u);
 });
 
@@ -98,56 +100,46 @@ test('a heartbeat interval that equals the default of the longest timeout is sti
   t.regex(commandsOf(result).join('\n'), /--election-timeout 1200 .*--heartbeat 30 /u);
 });
 
-test('under an adaptive timeout, a file names the fixed one', async (t) => {
+test('under an adaptive timeout, a file names the lower bound', async (t) => {
   const result = await replay([`stop:${fileOf(t, 840)}@current-leader`], [{ electionTimeoutMs: 'adaptive' }]);
-  t.regex(firstLines(result), /^The adaptive timeout lost .* a fixed timeout needs 1,500 ms\./u);
+  t.regex(firstLines(result), /^Failed: at an adaptive timeout.* Use a lower bound of 1,500 ms/u);
 });
 
 for (const load of ['stop:FILE@all', 'stop:FILE@leader', 'stop:FILE@current-leader+hog:10/500@all'])
   test(`the timeout is a lower bound under ${load}`, async (t) => {
     const result = await replay([load.replace('FILE', fileOf(t, 840))], [{}], { durationMs: 6000 });
-    t.regex(firstLines(result), /so use a timeout of at least 1,500 ms\./u);
+    t.regex(textOf(result), /Use a timeout of at least 1,500 ms/u);
   });
 
 test('the timeout is a lower bound with link delays', async (t) => {
   const contention = `stop:${fileOf(t, 840)}@current-leader`;
   const result = await runExperiment('bench', [{ engine, contention, linkDelay: 10, elections: 1 }]);
-  t.regex(textOf(result), /so use a timeout of at least 1,500 ms\./u);
+  t.regex(textOf(result), /Use a timeout of at least 1,500 ms/u);
 });
 
 for (const target of ['', '@follower'])
   test(`a file that pauses no leader alone names no timeout: stop:FILE${target}`, async (t) => {
-    t.notRegex(textOf(await replay([`stop:${fileOf(t, 840)}${target}`])), /so use/u);
+    t.notRegex(textOf(await replay([`stop:${fileOf(t, 840)}${target}`])), /Use a timeout/u);
   });
 
 test('if no timeout is stable under pauses of a fixed length, both engines name one', async (t) => {
   const contention = 'hog:400/2000@current-leader';
   const simulated = await replay([contention], timeouts(150, 300), { durationMs: 4000 });
-  const real = resultOf('stress', sweep({ none: [{}, {}], [contention]: [broke, gap(0.9)] }));
-  for (const result of [simulated, real]) t.regex(textOf(result), /so use an election timeout of 750 ms\./u);
+  const real = resultOf('stress', sweep({ none: [{}, {}], [contention]: [broke, broke] }));
+  for (const result of [simulated, real]) t.regex(textOf(result), /Use a timeout of 750 ms/u);
   t.regex(commandsOf(simulated).join('\n'), / --election-timeout 750 /u);
-  t.notRegex(textOf(resultOf('stress', sweep({ [contention]: [broke, {}] }))), /so use/u);
-});
-
-test('if the rule gives nothing above the tested timeouts, or no length, a longer one is needed', async (t) => {
-  const results = [
-    resultOf('stress', sweep({ 'hog:20/100@all': [broke, broke] })),
-    await replay(['hog:~400/1000@current-leader'], [{}], { durationMs: 5000 }),
-    await replay([`disk:${fileOf(t, 1900)}@current-leader`]),
-  ];
-  for (const result of results)
-    t.regex(
-      textOf(result),
-      /No tested timeout held, so use a longer one\.|Use an election timeout above 150 ms\./u,
-    );
+  t.notRegex(
+    textOf(resultOf('stress', sweep({ 'hog:70/2000@current-leader': [broke, {}] }))),
+    /Use a timeout/u,
+  );
 });
 
 test('regression: the named timeout allows for the loads that held at a longer one', async (t) => {
   const short = `stop:${fileOf(t, 100)}@current-leader`;
   for (const [other, expected] of [
-    ['stop:900/2000@current-leader', 'an election timeout of 1,600 ms'],
+    ['stop:900/2000@current-leader', 'Use a timeout of 1,600 ms'],
     ['stop:~20/2000@current-leader', 'a timeout of at least 250 ms'],
-    [`disk:${fileOf(t, 900)}@current-leader`, 'a timeout of at least 250 ms'],
+    [`disk:${fileOf(t, 900)}@current-leader`, 'Use a timeout of 1,600 ms'],
   ] as const)
     t.true(
       textOf(await replay([short, other], timeouts(2000), { durationMs: 6000 })).includes(expected),
@@ -155,18 +147,13 @@ test('regression: the named timeout allows for the loads that held at a longer o
     );
 });
 
-test('regression: no timeout is named beside random lengths that have cost a leader', async (t) => {
-  const contentions = [`stop:${fileOf(t, 350)}@current-leader`, 'stop:~900/2000@current-leader'];
-  t.regex(
-    textOf(await replay(contentions, [{}], { durationMs: 6000 })),
-    /\. Use an election timeout above 150 ms\.\n/u,
-  );
-});
-
 test('regression: a timeout below the tested ones names the heartbeat interval that it assumes', async (t) => {
   const clusters = [{ electionTimeoutMs: 2000, heartbeatMs: 400 }];
   const result = await replay([`stop:${fileOf(t, 350)}@current-leader`], clusters);
-  t.regex(textOf(result), /timeout of 670 ms\.\nThat assumes the default heartbeat interval, 134 ms\./u);
+  t.regex(
+    textOf(result),
+    /timeout of 670 ms.*\nThat timeout assumes the default heartbeat interval, 134 ms\./u,
+  );
 });
 
 test('a load that pauses no node names no timeout', (t) => {

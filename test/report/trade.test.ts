@@ -73,7 +73,7 @@ for (const [what, other] of Object.entries({
 
 test('a sweep names the fastest stable case, and prints its 0 with a bound', (t) => {
   const cells = [caseOf('standard', 140, 50), caseOf('hashicorp', 290, 0), caseOf('etcd', 170, 0)];
-  t.regex(headlineOf(...cells), /more false elections.* Fastest stable: etcd\.$/u);
+  t.regex(headlineOf(...cells), /more false elections.* Fastest stable setting in 30 minutes: etcd,/u);
   t.regex(textOf(benchOf(...cells)), /^etcd .* 0\n.*A 0 means a rate below 6 per hour/mu);
 });
 
@@ -252,18 +252,18 @@ const withTimeout = (ms: number, count: number, longestGapShare: number): CellRe
   caseOf('standard', ms - 10, count, {
     electionTimeoutMs: ms,
     longestGapShare,
-    contention: 'stop:980/3000@current-leader',
+    contention: 'stop:680/3000@current-leader',
   });
 
 test('regression: the fastest stable setting has the margin of stress, and a command confirms it', (t) => {
   const cells = [withTimeout(1000, 0, 0.98), withTimeout(1500, 0, 0.65)];
   t.regex(headlineOf(...cells), /^Fastest stable setting .*timeout=1500 ms/u);
-  t.regex(textOf(benchOf(...cells)), /timeout=1000 ms, the cluster had no margin.* 98 %/u);
+  t.regex(textOf(benchOf(...cells)), /No margin with timeout=1000 ms: .* 98 %/u);
   t.regex(
     textOf(benchOf(...cells)),
     /\nnpx electorate stress .* --election-timeout 1000,1500 --clients 0 --seed \d+$/u,
   );
-  t.regex(textOf(benchOf(withTimeout(1000, 0, 0.98))), /The margin was small/u);
+  t.regex(textOf(benchOf(withTimeout(1000, 0, 0.98))), /No margin: .* 98 %/u);
 });
 
 test('no setting is stable below a longer timeout that is not', (t) => {
@@ -280,7 +280,7 @@ test('regression: a sweep of loads names its threshold, and no fastest load', (t
     underPauses('standard', 80, 140, 0),
     underPauses('standard', 200, 140, 9),
   ];
-  t.regex(headlineOf(...cells), /^The 150 ms timeout held up to stop:80\/.*, and failed under stop:200\//u);
+  t.regex(headlineOf(...cells), /^Threshold.*: held up to stop:80\/.*, and failed under stop:200\//u);
   t.notRegex(textOf(benchOf(...cells)), /Fastest/u);
 });
 
@@ -293,15 +293,15 @@ test('with several loads, each setting gets its threshold, and is stable only un
   const text = textOf(
     benchOf(
       underPauses('standard', 50, 140, 0),
-      underPauses('standard', 200, 140, 9),
+      underPauses('standard', 80, 140, 9),
       underPauses('etcd', 50, 170, 0),
-      underPauses('etcd', 200, 170, 0),
+      underPauses('etcd', 80, 170, 0),
     ),
   );
   t.regex(text, /Fastest stable.*: etcd\b/u);
   t.regex(
     text,
-    /With design standard: .* failed under stop:200\/.*\nWith design etcd: No false elections up to stop:200\//u,
+    /design=standard: .* failed under stop:80\/.*\n.*design=etcd: not reached, held up to stop:80\//u,
   );
 });
 

@@ -2,11 +2,14 @@
 import { maxDurationMs } from '../../base/limits.js';
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import { medianDelayMs } from '../../base/options/delay.js';
-import { loadsOf, pausesOf, type Load } from '../contention/loads.js';
+import { declaredLoads, loadsOf, pausesOf, type Load } from '../contention/loads.js';
 import { caseDefaults } from '../model/case-defaults.js';
 import type { Cell } from '../model/cell.js';
 import { hasPlainLinks } from '../model/network.js';
 import { withTimeout } from './case-design.js';
+import { isOnFollowers, loadsByRun } from './loads.js';
+import type { CellResult } from './result.js';
+import type { RunLoad } from './run.js';
 import { discountsOwnPauses, toleratedShare } from './tolerance.js';
 
 /** The share of the tolerated silence from which a heartbeat gap is a near miss, and the timeout has no margin. */
@@ -19,23 +22,43 @@ const busyMachineMs = 50;
 /** A busy machine alone causes false elections at shorter timeouts. */
 const minTimeoutMs = 150;
 
-/** Returns the loads that can pause a leader while a follower's timeout runs. The rules of a system are unknown. */
-export function leaderPausesOf(cell: Cell): Load[] {
-  if (cell.system !== undefined || cell.cluster.voters.length < 2) return [];
-  return pausesOf(cell).filter(({ kind, selector }) => {
-    if (kind === 'disk' || selector === 'follower') return false;
-    return selector !== null || !discountsOwnPauses(cell);
-  });
+/**
+ * Returns the longest pause that a leader had apart from its followers, or 0. That of a file is the file's longest,
+ * wherever the run has ended.
+ */
+export function longestLeaderPauseMs(measured: CellResult): number {
+  const { cell } = measured;
+  const declared = declaredLoads(cell.contention ?? 'none', cell.cluster.voters);
+  const shared = declared.filter(({ pauses }) => pauses === 'together' && discountsOwnPauses(cell));
+  const loads = pausesOf(cell).filter(
+    ({ kind, text }) => kind !== 'disk' && !shared.some((each) => each.text === text),
+  );
+  return longestOnLeaderMs(loads, measured);
+}
+
+/** Returns the longest time for which a load on the disk held up a leader's write, or 0. */
+export function longestDiskStallMs(measured: CellResult): number {
+  const loads = loadsOf(measured.cell).filter(({ kind }) => kind === 'disk' || kind === 'flushes');
+  if (loads.every(({ isPause }) => isPause)) return longestOnLeaderMs(loads, measured);
+  return Math.max(0, ...measured.runs.map(({ longestWriteMs = 0 }) => longestWriteMs));
 }
 
 /**
- * Returns the longest heartbeat gap that the files of a case can cause, as a share of its fixed timeout, or 0. A replay
- * meets the longest pause at only one phase of the heartbeats, and writes can shorten that gap further.
+ * Returns the longest heartbeat gap that the pauses of a case can cause, as a share of its fixed timeout, or 0. A run
+ * meets its longest pause at only one phase of the heartbeats, and writes can shorten that gap further.
  */
-export function worstReplayedGapShare(cell: Cell): number {
-  const files = leaderPausesOf(cell).flatMap(({ file }) => file ?? []);
-  if (files.length === 0 || cell.cluster.adaptiveTimeout) return 0;
-  return gapShareAfter(Math.max(...files.map(({ longestMs }) => longestMs)), cell.cluster);
+export function worstGapShare(measured: CellResult): number {
+  const { cluster } = measured.cell;
+  const pauseMs = longestLeaderPauseMs(measured);
+  return pauseMs === 0 || cluster.adaptiveTimeout ? 0 : gapShareAfter(pauseMs, cluster);
+}
+
+/** Returns the shortest timeout of two significant digits at which a gap keeps its margin, or null if none does. */
+export function timeoutForGap(gapMs: number, cluster: ResolvedClusterOptions): number | null {
+  for (let timeoutMs = 10; timeoutMs <= maxDurationMs; timeoutMs += secondDigitOf(timeoutMs)) {
+    if (!isNearMiss(gapMs / timeoutMs, withTimeout(cluster, timeoutMs))) return timeoutMs;
+  }
+  return null;
 }
 
 /**
@@ -64,12 +87,31 @@ export function dependsOnLongestPauseOnly(cell: Cell): boolean {
   const loads = loadsOf(cell);
   const isOnLeaderOnly =
     loads.length === 1 &&
-    leaderPausesOf(cell).some(
-      ({ followsLeader, longestPauseMs }) => followsLeader && longestPauseMs < Infinity,
+    loads.every(
+      ({ isPause, followsLeader, longestPauseMs }) => isPause && followsLeader && longestPauseMs < Infinity,
     );
   const linkDelayMs = cell.linkDelay === null ? 0 : medianDelayMs(cell.linkDelay);
   const hasFastLinks = hasPlainLinks(cell) && linkDelayMs <= caseDefaults.simulatedMs.linkDelay;
   return isOnLeaderOnly && hasFastLinks;
+}
+
+/** The rules of a system are unknown, and a single voter has no follower. */
+function longestOnLeaderMs(loads: readonly Load[], measured: CellResult): number {
+  const { system, cluster } = measured.cell;
+  if (system !== undefined || cluster.voters.length < 2) return 0;
+  let longestMs = 0;
+  for (const applied of loadsByRun(measured).flat()) {
+    const load = loads.find(({ text }) => text === applied.text);
+    if (load === undefined || !applied.exerted || isOnFollowers(applied)) continue;
+    longestMs = Math.max(longestMs, load.file?.longestMs ?? measuredPauseMs(load, applied));
+  }
+  return longestMs;
+}
+
+/** A run with a fault counts no pauses, and neither does one of an early release. */
+function measuredPauseMs({ cycle }: Load, { pauseCounts }: RunLoad): number {
+  if (pauseCounts === undefined) return cycle?.forMs ?? 0;
+  return pauseCounts.onLeader > 0 ? pauseCounts.longestMs : 0;
 }
 
 /** Returns the share of the timeout that every heartbeat gap must stay below. */

@@ -3,17 +3,20 @@ import { refuseOption } from '../../base/options/option-table.js';
 import { layoutOf } from '../result/layout.js';
 import { expectResult, restoreResult } from '../result/restore.js';
 import type { Result } from '../result/result.js';
+import type { StressVerdict } from '../result/stress-verdict.js';
 import { checkLimits, failureSentence, type Sentence } from './check-limits.js';
 import { describeCoverage } from './coverage.js';
 import { findingRules } from './finding-table.js';
 import type { Check } from './finding-types.js';
 import { findingsOf, type Finding } from './findings.js';
 import { optionsOf, parseLimits, type Limit } from './limits.js';
+import { describeOutcome } from './outcome-words.js';
+import { verdictIfStress } from './stress-verdict.js';
 import { withReason } from './words.js';
 
 /** Whether a result passes, and why. */
 export interface Verdict {
-  /** Whether every case meets every limit, and no finding fails the command or the limits. */
+  /** Whether every case meets every limit, and no finding fails the command or the limits. Without limits, a stress test must pass too. */
   readonly passed: boolean;
   /**
    * The reasons to fail, with a warning for each finding that may explain them. If the result passes, one line for each
@@ -23,11 +26,14 @@ export interface Verdict {
   readonly message: string;
   /** All findings, including those that fail nothing. An exceeded limit is not a finding. */
   readonly findings: readonly Finding[];
+  /** The outcomes, timeouts and thresholds of a stress test. Absent for other experiments. */
+  readonly stress?: StressVerdict | undefined;
 }
 
 /**
  * Checks that a result is sound and within limits. With limits, `passed` matches the exit code of `report
- * --fail-above`. Without, it is false if a finding would fail every limit, such as a load that was skipped.
+ * --fail-above`. Without, a stress test passes if each load has a setting that held. Another result then passes unless a
+ * finding would fail every limit, such as a load that was skipped.
  *
  * @param result The result of an experiment, or of `readResult`.
  * @param limits The text of `--fail-above`, such as `p50=250ms,false-elections=0`.
@@ -49,7 +55,9 @@ export function checkResult(result: Result, limits?: string): Verdict {
   const restored = restoreResult(result, 'The result', findingsOf);
   const cases = restored.cells.map(({ cell }) => optionsOf(cell));
   const parsed = parseLimits(limits === undefined ? [] : [limits], layoutOf(restored), cases, 'limits');
-  const { passed, sentences } = judgeResult(restored, parsed.limits, ['command', 'limits']);
+  const stress = verdictIfStress(restored);
+  const checks: Check[] = stress === null ? ['command', 'limits'] : ['command'];
+  const { passed, sentences } = judgeResult(restored, parsed.limits, checks);
   const findings = findingsOf(restored);
   const lines = sentences.map(({ text, reason }) => (reason ? withReason(`${text} Reason`, reason) : text));
   if (lines.length === 0) lines.push('✓ No finding fails the result. No limit was checked.');
@@ -57,7 +65,8 @@ export function checkResult(result: Result, limits?: string): Verdict {
     passed ? !sentences.some(({ covers }) => covers?.includes(type)) : findingRules[type].mayExplainFailure,
   );
   lines.push(...describeCoverage(restored), ...warnings.map(({ message }) => `Warning: ${message}`));
-  return { passed, message: lines.join('\n'), findings };
+  const verdict = { passed, message: lines.join('\n'), findings };
+  return stress === null ? verdict : { ...verdict, stress };
 }
 
 /**
@@ -72,9 +81,12 @@ export function judgeResult(
   const ofLimits = checkLimits(result, limits);
   if (!ofLimits.passed) return ofLimits;
   const failing = withoutConsequences(findingsOf(result, ...checks));
-  return failing.length === 0
-    ? ofLimits
-    : { passed: false, sentences: failing.map(({ message }) => failureSentence(message)) };
+  if (failing.length > 0)
+    return { passed: false, sentences: failing.map(({ message }) => failureSentence(message)) };
+  // Limits take the place of the verdict of a stress test.
+  const stress = limits.length === 0 ? verdictIfStress(result) : null;
+  if (stress === null || stress.passed) return ofLimits;
+  return { passed: false, sentences: [failureSentence(describeOutcome(result, stress))] };
 }
 
 /** Keeps the first kind of finding of each case. A failed case also explains what the whole result lacks. */

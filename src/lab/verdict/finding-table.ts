@@ -21,6 +21,7 @@ import {
   testsContention,
   whyNotTested,
 } from '../result/loads.js';
+import { worstGapShare } from '../result/margin.js';
 import type { CellResult, Result } from '../result/result.js';
 import {
   describeLateClient,
@@ -42,7 +43,12 @@ import {
   unequalFlushes,
 } from './machine-findings.js';
 import { describeMixedPlacements } from './placements.js';
-import { describeMemberExits, describeOlderInterruptions, describeUnworkableTiming } from './stability.js';
+import {
+  describeMemberExits,
+  describeOlderInterruptions,
+  describeUnworkableTiming,
+  whyIdleClusterFails,
+} from './stability.js';
 import {
   countTrouble,
   describeRejections,
@@ -59,7 +65,7 @@ import { unansweredFailovers } from './unanswered.js';
 import { discountsOwnPauses } from '../result/tolerance.js';
 import { countLeaderless, hasKeptLeader, keptTimeouts } from '../result/kept-leader.js';
 
-/** The order matters: a failed check names the first finding that fails it, and the first `stress` outcome counts. */
+/** The order matters: a failed check names the first finding that fails it, and the first `outcome` counts. */
 export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>>> = {
   unsafe: {
     what: 'had a safety violation',
@@ -67,7 +73,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
       troubleReasons(measured, 'unsafe')[0] ??
       (measured.runs.some(({ violations }) => violations > 0) && 'two leaders in one term'),
     fails: ['command', 'limits', 'comparison', 'ranking'],
-    stress: 'broke',
+    outcome: 'failed',
     warns: true,
     isError: true,
     severity: (measured) => countTrouble(measured, 'unsafe'),
@@ -76,7 +82,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'had several leaders',
     find: ({ runs }) => whySeveralLeaders(runs),
     fails: ['command', 'limits', 'comparison', 'ranking'],
-    stress: 'broke',
+    outcome: 'failed',
     warns: true,
     isError: true,
     impliedBy: ['failed'],
@@ -86,7 +92,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'had a node that failed',
     find: failedNodes,
     fails: ['command', 'limits', 'comparison'],
-    stress: 'broke',
+    outcome: 'failed',
     isError: true,
     severity: (measured) => countTrouble(measured, 'failure'),
   },
@@ -94,7 +100,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'had diverging state machines',
     find: (measured) => troubleReasons(measured, 'divergence'),
     fails: ['command', 'limits', 'comparison'],
-    stress: 'broke',
+    outcome: 'failed',
     isError: true,
     severity: (measured) => countTrouble(measured, 'divergence'),
   },
@@ -102,7 +108,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'had a state machine that halted',
     find: haltsAtUserCommands,
     fails: ['command', 'limits', 'comparison'],
-    stress: 'broke',
+    outcome: 'failed',
     isError: true,
     severity: (measured) => countTrouble(measured, 'halt'),
   },
@@ -110,7 +116,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'had a state machine whose `snapshot` failed',
     find: failedUserSnapshots,
     fails: ['command', 'limits', 'comparison'],
-    stress: 'broke',
+    outcome: 'failed',
     isError: true,
     severity: (measured) => countTrouble(measured, 'trouble'),
   },
@@ -118,7 +124,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'had a stuck node',
     find: stuckNodes,
     fails: ['command', 'limits', 'comparison'],
-    stress: 'broke',
+    outcome: 'failed',
     warns: true,
     isError: true,
     severity: (measured) => countTrouble(measured, 'failure'),
@@ -149,7 +155,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'stopped serving',
     find: ({ runs }) => whyStoppedServing(runs),
     fails: ['command', 'limits', 'comparison', 'ranking'],
-    stress: 'broke',
+    outcome: 'failed',
     warns: true,
     isError: true,
     impliedBy: ['failed'],
@@ -159,7 +165,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'stopped serving',
     find: whyClusterStoppedServing,
     fails: ['command', 'limits', 'comparison'],
-    stress: 'broke',
+    outcome: 'failed',
     isError: true,
     isOverload: true,
   },
@@ -168,6 +174,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'had a run in which most writes failed',
     find: whyMostWritesFailed,
     fails: ['limits'],
+    outcome: 'failed',
     isError: true,
     impliedBy: ['stoppedServing', 'clusterStoppedServing'],
     severity: ({ runs }) => Math.max(...runs.map(failedShareOf)),
@@ -176,7 +183,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'had a state machine that rejected every command',
     find: (measured) => rejectedEveryCommand(measured) && describeRejections(measured),
     fails: ['limits', 'comparison'],
-    stress: 'ineffective',
+    outcome: 'notTested',
     isError: true,
     severity: ({ rejectedWrites }) => rejectedWrites?.count ?? 0,
   },
@@ -185,7 +192,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'was not tested',
     find: ({ runs }) => runs.flatMap((run) => whyNotTested(run) ?? []),
     fails: ['limits', 'comparison', 'ranking'],
-    stress: 'ineffective',
+    outcome: 'notTested',
     warns: true,
   },
   // This fails a comparison only if the second side alone has it: see `caseProblems`.
@@ -195,14 +202,14 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
       hasKeptLeader(measured) &&
       `this design keeps a leader whose disk hangs, so the case ended after ${keptTimeouts} election timeouts`,
     fails: ['limits', 'ranking'],
-    stress: 'broke',
+    outcome: 'failed',
   },
   // A comparison has figures for the next three, so that a result can improve on a baseline that has them.
   noLeader: {
     what: 'elected no leader after any fault',
     find: (measured) => countLeaderless(measured) > 0 && measured.summary.electedMs === null,
     fails: ['limits'],
-    stress: 'broke',
+    outcome: 'failed',
     isError: true,
     isShownByFigures: true,
   },
@@ -210,7 +217,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'had a fault without a new leader',
     find: (measured) => countLeaderless(measured) > 0,
     fails: [],
-    stress: 'broke',
+    outcome: 'failed',
     isError: true,
     isShownByFigures: true,
   },
@@ -224,14 +231,14 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
       );
     },
     fails: [],
-    stress: 'broke',
+    outcome: 'failed',
     severity: (measured) => unansweredFailovers(measured).length / latenciesOf(measured).length,
   },
   unstable: {
     what: 'lost a leader without an injected fault',
     find: (measured) => falseElectionsOf(measured).count > 0,
     fails: ['ranking'],
-    stress: 'broke',
+    outcome: 'failed',
     isShownByFigures: true,
   },
   // The lost leaders themselves are the finding `unstable`.
@@ -251,7 +258,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     find: ({ cell, runs, elections }) =>
       cell.fault !== null && completedRuns(runs).length > 0 && !elections.some(isFaultInduced),
     fails: ['limits', 'comparison'],
-    stress: 'unmeasured',
+    outcome: 'notTested',
     isShownByFigures: true,
   },
   notMeasured: {
@@ -261,7 +268,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
       !elections.some(isFaultInduced) &&
       (cell.fault !== null || stability === undefined),
     fails: ['limits', 'comparison'],
-    stress: 'unmeasured',
+    outcome: 'notTested',
     isError: true,
     impliedBy: ['failed', 'endedEarly'],
   },
@@ -276,7 +283,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
       );
     },
     fails: [],
-    stress: 'unmeasured',
+    outcome: 'notTested',
     isShownByFigures: true,
   },
   suspended: {
@@ -312,7 +319,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
       measured.cell.system !== undefined &&
       completedRuns(stressRunsOf(measured)).some((run) => interruptionsOf([run]) === null),
     fails: ['countLimits'],
-    stress: 'unmeasured',
+    outcome: 'notTested',
     isShownByFigures: true,
   },
   idleRun: {
@@ -321,7 +328,15 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     find: (measured) =>
       loadRecordsOf(measured).some((run) => !testsContention(measured.cell.contention, run)),
     fails: [],
-    stress: 'ineffective',
+    outcome: 'notTested',
+  },
+  savedByClients: {
+    what: 'would lose leaders without the default clients',
+    find: whyIdleClusterFails,
+    fails: ['countLimits'],
+    outcome: 'failed',
+    severity: worstGapShare,
+    remedy: 'Try `--clients 0`.',
   },
   // The next two hide nothing from nodes that count their own pauses toward the timeout.
   sharedPause: {
@@ -383,6 +398,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'had writes that failed',
     find: (measured) => whyMostWritesFailed(measured) === null && whyWritesFailed(measured),
     fails: [],
+    outcome: 'failed',
     impliedBy: ['stoppedServing', 'clusterStoppedServing'],
     mayExplainFailure: true,
     severity: ({ runs }) => Math.max(...runs.map(failedShareOf)),
@@ -416,6 +432,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'had false elections in its recovery',
     find: (measured) => falseElectionsOf(measured).inRecovery > 0,
     fails: [],
+    outcome: 'failed',
   },
   unworkableTiming: {
     what: 'may get no stable leader',
@@ -429,7 +446,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     isAboutMeasurement: true,
     find: ({ cell, runs }) =>
       cell.contention !== 'none' && runs.some((run) => !run.exerted && testsContention(cell.contention, run)),
-    fails: [],
+    fails: ['timeout'],
   },
   // An injected fault makes some attempts fail in every sound run.
   retriedWrites: {

@@ -30,6 +30,7 @@ export type CaseFindingType =
   | 'noEffect'
   | 'uncounted'
   | 'idleRun'
+  | 'savedByClients'
   | 'sharedPause'
   | 'commandQuota'
   | 'leftLeader'
@@ -77,9 +78,6 @@ export type ResultFindingType =
  */
 export type Check = 'command' | 'limits' | 'countLimits' | 'comparison' | 'ranking' | 'timeout';
 
-/** Whether a case of `stress` withstood its load, did not, lacks measurements, or was not put to the test. */
-export type StressOutcome = 'held' | 'broke' | 'unmeasured' | 'ineffective';
-
 /** One row of the table. */
 export interface FindingRule<Subject> {
   /** The predicate of a sentence about the subject, such as `was skipped`. */
@@ -96,7 +94,7 @@ export interface FindingRule<Subject> {
   /** A sentence that says what to do, unless the reason does. */
   readonly remedy?: string;
   /** What the finding makes of a case of `stress`. */
-  readonly stress?: Exclude<StressOutcome, 'held'>;
+  readonly outcome?: 'failed' | 'notTested';
   /** Set if a heavy load causes the finding in sound nodes too, so that it marks a threshold and no defect. */
   readonly isOverload?: true;
   /** Set if the finding is about a case's settings, load or instruments, and not about its nodes or writes. */

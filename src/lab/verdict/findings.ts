@@ -2,13 +2,7 @@
 import { withLabels } from '../result/labels.js';
 import type { CellResult, Result } from '../result/result.js';
 import { caseRules, resultRules } from './finding-table.js';
-import type {
-  CaseFindingType,
-  Check,
-  FindingRule,
-  ResultFindingType,
-  StressOutcome,
-} from './finding-types.js';
+import type { CaseFindingType, Check, FindingRule, ResultFindingType } from './finding-types.js';
 import { caseNoun, withReason } from './words.js';
 
 /** A defect of a benchmark case, or of a whole result. */
@@ -71,14 +65,6 @@ export function resultFindingsOfType(result: Result, types: readonly ResultFindi
 /** Whether a case has one particular finding. */
 export function hasFinding(measured: CellResult, type: CaseFindingType): boolean {
   return reasonsOf(caseRules[type], measured).length > 0;
-}
-
-/** A case has held only if it ran, and no finding says otherwise. */
-export function stressOutcomeOf(measured: CellResult): StressOutcome {
-  const [first] = matchRules(rulesFor(measured), measured, ({ stress }) => stress !== undefined);
-  return (
-    first?.stress ?? (measured.runs.length > 0 || measured.stability !== undefined ? 'held' : 'unmeasured')
-  );
 }
 
 const defaultLoadRules = Object.fromEntries(

@@ -1,8 +1,11 @@
 /** Words the leaders and members that a case lost although no fault had hit them. No side effects. */
-import { counted } from '../../base/text/format.js';
+import { isDeepStrictEqual } from 'node:util';
+import { counted, inMs } from '../../base/text/format.js';
 import { whyNoLeader } from '../analysis/no-leader.js';
-import { isLoadedBench } from '../model/cell.js';
+import { caseDefaults } from '../model/case-defaults.js';
+import { isLoadedBench, isStressCase } from '../model/cell.js';
 import { falseElectionsOf } from '../result/false-elections.js';
+import { longestLeaderPauseMs, worstGapShare } from '../result/margin.js';
 import type { CellResult } from '../result/result.js';
 import { countLeaderless } from '../result/kept-leader.js';
 
@@ -38,4 +41,18 @@ export function describeUnworkableTiming(measured: CellResult): string | null {
   return (countLeaderless(measured) > 0 || hasLostLeaders) && failure === undefined
     ? whyNoLeader(cell)
     : null;
+}
+
+/**
+ * Says why the default clients, whose writes act as heartbeats, may hide false elections. A pause that exceeds the
+ * timeout by itself costs its leader with any clients, so a count above 0 then needs no such finding.
+ */
+export function whyIdleClusterFails(measured: CellResult): string | null {
+  const { cell } = measured;
+  const hasDefaultClients = isStressCase(cell) && isDeepStrictEqual(cell.clients, caseDefaults.stressClients);
+  if (!hasDefaultClients || cell.fault !== null || worstGapShare(measured) <= 1) return null;
+  const pauseMs = longestLeaderPauseMs(measured);
+  const { electionTimeoutMs } = cell.cluster;
+  if (pauseMs > electionTimeoutMs && falseElectionsOf(measured).count > 0) return null;
+  return `their writes act as heartbeats, and a pause of ${inMs(pauseMs)} plus a heartbeat interval exceeds the timeout`;
 }

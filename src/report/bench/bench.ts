@@ -25,8 +25,9 @@ import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, describeFault, titleOf, unelectedAlert } from '../setup/conditions.js';
 import { loadWarnings } from '../findings/load-warnings.js';
 import { pauseDescriptions } from '../setup/pauses.js';
-import { judge } from '../stress/cases.js';
-import { describeMargin } from '../stress/margin.js';
+import { judgeCase, withoutTrials } from '../../lab/verdict/case-verdict.js';
+import { whyNoMargin } from '../../lab/verdict/outcome-words.js';
+import { stressVerdictOf } from '../../lab/verdict/stress-verdict.js';
 import { loadEvidence } from '../stress/runs.js';
 import {
   timedInOrder,
@@ -52,7 +53,7 @@ import {
   type Watched,
 } from '../false-election-rate.js';
 import { replaysFile } from '../../lab/contention/loads.js';
-import { describeAdvice, describeConditions, timeoutAdvice } from '../stress/timeout-advice.js';
+import { describeTimeouts } from '../stress/timeout-advice.js';
 
 const minHistogramSamples = 20;
 /** A smaller delay than this share of an election's latency is not worth a sentence in the terminal. */
@@ -70,7 +71,7 @@ export function benchReport(result: Result, measured: CellResult): Report {
       say(headline(measured), 'answer'),
       say(describeFault([measured]), 'quiet'),
       ...onPage(...latencyParts(measured)),
-      ...(hasRate(measured) ? [runWithoutFault(measured)] : []),
+      ...(hasRate(measured) ? [runWithoutFault(result, measured)] : []),
       ...pausesOfBenchmark([measured]),
       ...loadWarnings(result),
       ...caseDetails(measured, won, [
@@ -87,20 +88,19 @@ export function benchReport(result: Result, measured: CellResult): Report {
 }
 
 /** Gives the rate of false elections, and qualifies it as `stress` does. */
-function runWithoutFault(measured: Watched): Block {
-  const judged = judge(measured);
-  const isQuiet = judged.falseElections === 0;
-  const advice = replaysFile(measured.cell) ? timeoutAdvice([judged], true) : [];
-  const remarks = [
-    ...describeMargin(isQuiet ? [judged] : []),
-    ...describeAdvice(advice, [judged]),
-    ...describeConditions(advice),
-    ...describeRecordedTime([measured]),
-  ];
+function runWithoutFault(result: Result, measured: Watched): Block {
+  const run = { ...result, cells: [withoutTrials(measured)] };
+  const judged = judgeCase(withoutTrials(measured));
+  const isQuiet = measured.stability.falseElections === 0;
+  const remarks = judged.outcome === 'noMargin' ? [`No margin: ${whyNoMargin(judged)}.`] : [];
+  if (replaysFile(measured.cell)) {
+    const advice = describeTimeouts(run, stressVerdictOf(run));
+    remarks.push(...advice.answer, ...advice.remarks, ...describeRecordedTime([measured]));
+  }
   const pageText = [`Without a fault: ${describeRate(measured)}.`, ...remarks].join(' ');
   const hasBound = isQuiet && !isUntestedZero(measured) && !replaysFile(measured.cell);
   if (!hasBound || !isTooShortForBound(measured)) return say(pageText);
-  const text = [describeShortRun(judged.minutes), ...remarks].join(' ');
+  const text = [describeShortRun(measured.stability.durationMs / 60_000), ...remarks].join(' ');
   return { ...say(text), pageText };
 }
 

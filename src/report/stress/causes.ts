@@ -4,7 +4,7 @@ import { explain } from '../../lab/analysis/explain.js';
 import type { BlameCause, Election } from '../../lab/result/election.js';
 import { say, type Block } from '../blocks.js';
 import { causeWords, outcomeWords, percent } from '../words.js';
-import { areSystems, worstFirst, worstOf, type Contended } from './cases.js';
+import { areSystems, worstFirst, type Contended } from './cases.js';
 
 /** The number of false elections that the report explains in words. */
 const maxExplained = 3;
@@ -12,7 +12,7 @@ const maxExplained = 3;
 /** Names the main cause of the false elections of the worst case, and says how many the machine caused. */
 export function causeNote(cases: readonly Contended[]): Block[] {
   const hit = cases.filter(({ falseElections }) => falseElections > 0);
-  const worst = worstOf(hit);
+  const [worst] = hit.toSorted((a, b) => b.falseElections - a.falseElections || a.minutes - b.minutes);
   if (worst === undefined || areSystems(cases)) return [];
   const elections = worst.suspicions.filter(({ outcome }) => outcome !== 'saved');
   const causes = causesOf(elections);

@@ -8,10 +8,11 @@ import type { Cell } from '../../lab/model/cell.js';
 import { loadsByRun } from '../../lab/result/loads.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import type { RunLoad } from '../../lab/result/run.js';
+import type { TimeoutVerdict } from '../../lab/result/stress-verdict.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { hasLoad } from '../false-election-rate.js';
 import { optionWithoutFlag, stressFlags } from './stress-flags.js';
-import type { TimeoutAdvice } from './timeout-advice.js';
+import { advisedOptions } from './timeout-advice.js';
 import { repetitionPeriodMs } from '../../lab/contention/engine-limits.js';
 
 /** The default duration of `stress`, which the command keeps unless a load needs more periods than fit. */
@@ -25,26 +26,20 @@ const restTimeouts = 4;
 /**
  * Returns nothing unless all cases were simulated to their end, and some under a load. A stored result may have no
  * record of its pauses.
- * @param advice A timeout that it names takes the place of those that were tested.
+ * @param timeouts A timeout that they advise takes the place of those that were tested.
  */
-export function confirmation(
-  { cells, complete }: Pick<Result, 'cells' | 'complete'>,
-  advice: readonly TimeoutAdvice[],
-): Block[] {
+export function confirmation(whole: Result, timeouts: readonly TimeoutVerdict[]): Block[] {
+  const { cells, complete } = whole;
   if (!complete) return [];
   const loaded = cells.filter((each) => hasLoad(each) && each.stability?.longestGapShare !== undefined);
   if (loaded.length === 0 || cells.some(({ cell }) => cell.engine !== 'simulation')) return [];
   const confirming = loaded.map((result) => {
-    const cluster = clusterToConfirm(result, advice);
+    const variant = timeouts.find(({ cellIndexes }) => cellIndexes.includes(cells.indexOf(result)));
+    const cluster = (variant && advisedOptions(whole, variant)) ?? result.cell.cluster;
     const clients = clientsToConfirm(result.cell);
     return { ...result, cell: { ...result.cell, cluster, clients } };
   });
   return [...onPage({ type: 'heading', text: 'Confirm on threads' }), ...commandsFor(confirming)];
-}
-
-function clusterToConfirm({ cell }: CellResult, advice: readonly TimeoutAdvice[]): Cell['cluster'] {
-  const matching = advice.find(({ cases }) => cases.some(({ of }) => of.cell.cluster === cell.cluster));
-  return matching?.recommended?.cluster ?? cell.cluster;
 }
 
 /** Writes would hide the gaps that a file's pauses cause. Its disk stalls delay only writes, and on threads bring none. */

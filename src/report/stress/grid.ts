@@ -1,10 +1,10 @@
 /** Arranges the cases of a `stress` sweep by load and option value, and charts their false elections. */
 import { rateUnitOf, type RateUnit } from '../../lab/result/observed-time.js';
-import { caseFindings } from '../../lab/verdict/findings.js';
-import { reasonSuffix } from '../../lab/verdict/words.js';
+import { holds } from '../../lab/verdict/case-verdict.js';
+import { describeCase, outcomeTerms } from '../../lab/verdict/outcome-words.js';
 import { formatRate } from '../../base/text/format.js';
 import type { Block } from '../blocks.js';
-import { areSystems, describeCount, worstFirst, type Contended } from './cases.js';
+import { areSystems, worstFirst, type Contended } from './cases.js';
 import { formatValue, optionWords } from '../words.js';
 
 type Value = string | number | boolean | null;
@@ -13,8 +13,6 @@ type Tile = Extract<Block, { type: 'grid' }>['rows'][number]['tiles'][number];
 /** The cases of a stress test, by load and by the value of one option. */
 export interface Grid {
   readonly option: string;
-  /** Whether the option configures the nodes. Others, such as the fault, are conditions of the test. */
-  readonly isSetting: boolean;
   readonly values: readonly Value[];
   readonly rows: readonly Row[];
 }
@@ -22,9 +20,6 @@ export interface Grid {
 interface Row {
   /** The contention, followed by any further options that vary. */
   readonly label: string;
-  readonly contention: string;
-  /** Those of the further options that configure the nodes, with their values. */
-  readonly variant: string;
   /** The case for each value. It is undefined if the experiment ended before it, or does not have it. */
   readonly cases: readonly (Contended | undefined)[];
 }
@@ -52,7 +47,7 @@ export function gridOf(cases: readonly Contended[]): Grid | null {
   const sweepsOnlyTimeout = option === timeoutOption && rowOptions.length === 0;
   const isSparse = 3 * placed < 2 * rows.length * values.length;
   if (isSparse && !sweepsOnlyTimeout) return null;
-  return { option, isSetting: configuresNodes(option, cases), values, rows };
+  return { option, values, rows };
 }
 
 function columnOption(options: readonly string[]): string | undefined {
@@ -72,24 +67,14 @@ function rowsOf(
   values: readonly Value[],
   rowOptions: readonly string[],
 ): Row[] {
-  const settingOptions = rowOptions.filter((name) => configuresNodes(name, cases));
-  const samples = new Map<string, Contended>();
-  for (const judged of cases) samples.set(labelOf(judged, rowOptions), judged);
-  return [...samples].map(([label, sample]) => {
+  const labels = new Set(cases.map((each) => labelOf(each, rowOptions)));
+  return [...labels].map((label) => {
     const inRow = cases.filter((each) => labelOf(each, rowOptions) === label);
     return {
       label,
-      contention: sample.contention,
-      variant: describeOptions(sample, settingOptions).join(', '),
       cases: values.map((value) => inRow.find((each) => valueOf(each, option) === value)),
     };
   });
-}
-
-function configuresNodes(option: string, cases: readonly Contended[]): boolean {
-  const [group = ''] = option.split('.');
-  const clusters = cases.map(({ of }) => of.cell.cluster);
-  return clusters.some((cluster) => group in { ...cluster, ...cluster.rules });
 }
 
 function labelOf(judged: Contended, rowOptions: readonly string[]): string {
@@ -114,7 +99,7 @@ function numbersFirst(a: Value, b: Value): number {
 }
 
 /** Names an option with its value, such as `nodes=3`. The name of a system stands alone. */
-export function describeValue(option: string, value: Value): string {
+function describeValue(option: string, value: Value): string {
   if (option === 'system') return formatValue(value);
   const name = optionWords(option).words.replaceAll(' ', '-');
   return `${name}=${formatValue(value)}`;
@@ -124,11 +109,10 @@ export function gridChart({ option, values, rows }: Grid): Block {
   const all = casesIn(rows);
   const unit = rateUnitOf(all.map(({ of }) => of));
   const tiled = rows.map(({ label, cases }) => ({ label, tiles: cases.map((each) => tileOf(each, unit)) }));
-  const allTiles = tiled.flatMap(({ tiles }) => tiles);
   return {
     type: 'grid',
     title: `${areSystems(all) ? 'Interruptions' : 'False elections'} per ${unit.name}`,
-    note: chartNote(all, allTiles, unit),
+    note: chartNote(all),
     x: `${optionWords(option).words}${option.endsWith('Ms') ? ' in ms' : ''}`,
     y: 'Contention',
     columns: values.map(formatValue),
@@ -138,50 +122,20 @@ export function gridChart({ option, values, rows }: Grid): Block {
 
 function tileOf(judged: Contended | undefined, unit: RateUnit): Tile {
   if (judged === undefined) return { value: null, text: '–', about: 'not measured' };
-  const { name, verdict, failures, falseElections, counting, stoppedServing, severalLeaders } = judged;
-  const withoutRate = (text: string, why: string): Tile => ({ value: null, text, about: `${name}: ${why}` });
-  if (stoppedServing !== null) return withoutRate('stopped', stoppedServing);
-  if (severalLeaders !== null) return withoutRate('2 leaders', severalLeaders);
-  if (verdict === 'unmeasured')
-    return withoutRate('–', `a run${counting === 'unknown' ? ' or its count' : ''} is missing`);
-  const failure = verdict === 'broke' ? failures[0] : undefined;
-  const finding = failure ?? caseFindings(judged.of).find(({ stress }) => stress === verdict);
-  const reason = `the case ${finding?.what}${reasonSuffix(finding?.reason ?? null)}`;
-  if (finding?.type === 'unsafe') return withoutRate('unsafe', reason);
-  if (finding?.type === 'notTested' || finding?.type === 'allRejected')
-    return withoutRate('untested', reason);
-  if (verdict === 'ineffective') return withoutRate('0*', 'the load did not take effect');
-  if (verdict === 'broke' && (failures.length > 0 || falseElections === 0))
-    return withoutRate('broke', reason);
-  return rateTile(judged, unit);
-}
-
-function rateTile(judged: Contended, unit: RateUnit): Tile {
-  const { name, minutes, suspicions, falseElections, counting } = judged;
+  const { name, outcome, reason, minutes, suspicions, falseElections, counting } = judged;
+  const about = `${name}: ${describeCase(judged.of)}`;
+  // A rate would make a case look quiet that failed in another way.
+  if (!holds(judged) && reason !== 'unstable') return { value: null, text: outcomeTerms[outcome], about };
   const rate = falseElections === 0 ? 0 : (falseElections * unit.minutes) / minutes;
   const sign = counting === 'exact' ? '' : '≥';
   const count = falseElections === 0 ? '' : ` (${falseElections})`;
-  return {
-    value: rate,
-    text: `${sign}${formatRate(rate)}${count}`,
-    about: `${name}: ${describeCount([judged])}`,
-    election: suspicions.toSorted(worstFirst)[0],
-  };
+  const [election] = suspicions.toSorted(worstFirst);
+  return { value: rate, text: `${sign}${formatRate(rate)}${count}`, about, election };
 }
 
-/** Explains the signs that the tiles show. */
-function chartNote(cases: readonly Contended[], tiles: readonly Tile[], unit: RateUnit): string {
-  const failures = new Set<string>();
-  for (const judged of cases) {
-    const [failure] = judged.failures;
-    if (failure !== undefined && tileOf(judged, unit).text === 'broke') failures.add(failure.what);
-  }
-  const texts = new Set(tiles.map(({ text }) => text));
-  const notes: string[] = [];
-  if (cases.some(({ falseElections }) => falseElections > 0)) notes.push('The count is in parentheses.');
-  notes.push('A rate of 0 does not show that clients were served; the table does.');
-  if (failures.size > 0) notes.push(`broke: the case ${[...failures].join(', or ')}.`);
-  if (texts.has('0*')) notes.push('0*: none, but the load did not take effect.');
-  if (texts.has('–')) notes.push('–: a run was skipped, failed or is missing.');
-  return notes.join(' ');
+function chartNote(cases: readonly Contended[]): string {
+  const note = 'A rate of 0 does not show that clients were served; the table does.';
+  return cases.some(({ falseElections }) => falseElections > 0)
+    ? `The count is in parentheses. ${note}`
+    : note;
 }

@@ -1,25 +1,24 @@
-/** Finds the ladders of a stress test, which are its loads of one kind that differ in one number, and charts them. */
+/** Charts the ladders of a stress test, which are its loads of one kind that differ in one number. */
 import { counted } from '../../base/text/format.js';
 import { intensityScales, type IntensityScale } from '../../lab/contention/intensity.js';
+import { weightOn } from '../../lab/verdict/thresholds.js';
 import type { Block, Panel } from '../blocks.js';
 import { areSystems, contentionsOf, eventOf, isTested, withoutControls, type Contended } from './cases.js';
-import { serviceOf } from './clients.js';
+import { writeP99Ms } from './clients.js';
 import { describeOthers, independentOptions, sampleOptions, sweptOptions } from '../sweep/swept-options.js';
 import { digits } from '../words.js';
 
 /** The cases of one setting under the loads of one scale. */
-export interface Ladder {
+interface Ladder {
   readonly scale: IntensityScale;
   /** The other options that the test varies, or an empty string. */
   readonly setting: string;
   /** The control, if there is one, and then the loads from the lightest to the heaviest. */
   readonly cases: readonly Contended[];
-  /** Whether the test has no load outside the ladder. */
-  readonly hasAllLoads: boolean;
 }
 
 /** Returns a ladder for each scale and setting that has at least two loads, and each of them once. */
-export function laddersOf(all: readonly Contended[], cores: number): Ladder[] {
+function laddersOf(all: readonly Contended[], cores: number): Ladder[] {
   const cells = all.map(({ of }) => of);
   const swept = sweptOptions(cells);
   // Any other option that changes with the load would share in its threshold.
@@ -30,13 +29,11 @@ export function laddersOf(all: readonly Contended[], cores: number): Ladder[] {
   const settings = cells.map((each) => describeOthers(each, options, 'contention'));
   const ladders: Ladder[] = [];
   for (const scale of intensityScales(contentionsOf(all), cores)) {
-    const hasAllLoads = withoutControls(all).every(({ contention }) => scale.intensities.has(contention));
     for (const setting of new Set(settings)) {
       const withSetting = all.filter((_, at) => settings[at] === setting);
       const cases = casesOnScale(withSetting, scale);
       const hasEachLoadOnce = contentionsOf(cases).length === cases.length;
-      if (withoutControls(cases).length > 1 && hasEachLoadOnce)
-        ladders.push({ scale, setting, cases, hasAllLoads });
+      if (withoutControls(cases).length > 1 && hasEachLoadOnce) ladders.push({ scale, setting, cases });
     }
   }
   return ladders;
@@ -47,13 +44,7 @@ function casesOnScale(cases: readonly Contended[], scale: IntensityScale): Conte
   const onScale = cases.filter(
     ({ contention }) => contention === 'none' || scale.intensities.has(contention),
   );
-  return onScale.toSorted((a, b) => severityOf(a, scale) - severityOf(b, scale));
-}
-
-function severityOf({ contention }: Contended, scale: IntensityScale): number {
-  if (contention === 'none') return -Infinity;
-  const intensity = scale.intensities.get(contention) ?? 0;
-  return scale.isReversed ? -intensity : intensity;
+  return onScale.toSorted((a, b) => weightOn(scale, a.contention) - weightOn(scale, b.contention));
 }
 
 /** Returns one chart for each scale, with a line for each setting. It leaves out the cases that were not tested. */
@@ -87,7 +78,7 @@ function panelsOf(ladders: readonly Ladder[], event: string): Panel[] {
   const counts = panelOf(ladders, `${event}s`, ({ counting, falseElections }) =>
     counting === 'unknown' ? null : falseElections,
   );
-  const delays = panelOf(ladders, 'write p99, ms', (judged) => serviceOf([judged])?.delayMs ?? null);
+  const delays = panelOf(ladders, 'write p99, ms', ({ runs }) => writeP99Ms(runs));
   const panels = [{ ...gaps, limit: 100 }, counts, delays];
   return panels.filter(({ lines }) => lines.some(({ points }) => points.length > 0));
 }

@@ -151,7 +151,7 @@ function missedLongestPauseNote(cases: readonly Contended[], isComplete: boolean
 }
 
 /** Whether chance has kept every pause of a run from the leader. */
-export function hasMissedLeader({ limitation, loads }: Contended): boolean {
+function hasMissedLeader({ limitation, loads }: Contended): boolean {
   return limitation === 'followersOnly' && loads.flat().some(hasMissedLeaderByChance);
 }
 
@@ -202,13 +202,4 @@ function escapablyLoadedNodes(run: Run, voters: readonly string[]): Set<string> 
 function meanOf(values: readonly (number | null)[]): number {
   const known = values.filter((value) => value !== null);
   return known.reduce((sum, value) => sum + value, 0) / Math.max(1, known.length);
-}
-
-/** Qualifies the claim that these cases had no false election. */
-export function loadCaveat(quiet: readonly Contended[]): string {
-  if (quiet.every(hadSharedPause)) return ', but all nodes paused together';
-  if (quiet.some(hasMissedLeader)) return ', but a load missed the leader';
-  if (quiet.some(({ of }) => hasFinding(of, 'missedLongestPause')))
-    return ', but the longest pause hit no leader';
-  return quiet.some((each) => each.limitation === 'leftLeader') ? ', but a load left the leader' : '';
 }

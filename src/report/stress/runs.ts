@@ -1,9 +1,10 @@
 /** The part of the `stress` report that shows the course of each run over time. */
 import type { CellResult } from '../../lab/result/result.js';
 import type { Run } from '../../lab/result/run.js';
+import { describeCase } from '../../lab/verdict/outcome-words.js';
 import { inMs } from '../../base/text/format.js';
 import { onPage, say, type Block } from '../blocks.js';
-import { describeCount, isTested, judge, type Contended } from './cases.js';
+import { judge, type Contended } from './cases.js';
 import { formatPercent } from './table.js';
 
 /** A chart adds about 50 kB to the page. Beyond this number, only the worst cases get one. */
@@ -25,7 +26,7 @@ export function runBlocks(cells: readonly Contended[]): { worst: Block[]; others
     if (isShownAbove) blocks.push(say('The chart of this case is shown above.', 'quiet'));
     else blocks.push(...(charts.get(judged) ?? []));
     blocks.push(...runTables(judged));
-    return { type: 'fold', label: headingOf(judged), blocks };
+    return { type: 'fold', label: `${judged.name}: ${describeCase(judged.of)}`, blocks };
   });
   return { worst: worstChart, others: folds };
 }
@@ -39,17 +40,6 @@ function worstRuns(cases: readonly Contended[]): RunOfCase[] {
     if (worstRun !== undefined) worst.push(worstRun);
   }
   return worst;
-}
-
-/** Names a case with its count, and with any other reason why it broke. */
-function headingOf(judged: Contended): string {
-  const why = judged.failures[0]?.what ?? null;
-  const parts: string[] = [];
-  // A count of zero would make a broken case look quiet.
-  if (why === null || judged.falseElections > 0) parts.push(describeCount([judged]));
-  if (why !== null) parts.push(why);
-  if (!isTested(judged)) parts.push('not fully tested');
-  return `${judged.name}: ${parts.join(', ')}`;
 }
 
 /** Tabulates what the load of a benchmark did in each turn. Returns nothing for a case without a load. */

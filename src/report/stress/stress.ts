@@ -6,6 +6,8 @@ import { inObservedTime } from '../../lab/result/observed-time.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { describeRetries } from '../../lab/verdict/client-findings.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
+import { describeCount } from '../../lab/verdict/outcome-words.js';
+import { stressVerdictOf } from '../../lab/verdict/stress-verdict.js';
 import { caseNoun } from '../../lab/verdict/words.js';
 import { aboutCases, onPage, say, type Block, type Report } from '../blocks.js';
 import { caseAlert } from '../findings/alerts.js';
@@ -20,7 +22,7 @@ import { electionLatency, latencyHeadline, latencyTable } from '../sweep/latency
 import { compareSweep } from '../../lab/sweep/pairs.js';
 import { differencesTable } from '../sweep/tables.js';
 import { counted } from '../words.js';
-import { areSystems, brieflyListed, describeCount, judge, withoutControls, type Contended } from './cases.js';
+import { areSystems, brieflyListed, judge, withoutControls, type Contended } from './cases.js';
 import { causeNote, causesTable, worstTable } from './causes.js';
 import { confirmation } from './confirmation.js';
 import { gridChart, gridOf } from './grid.js';
@@ -28,39 +30,36 @@ import { ladderCharts } from './ladder.js';
 import { reachNotes, slowLeaderNote } from './loads.js';
 import { runBlocks } from './runs.js';
 import { figureTable } from './table.js';
-import { timeoutAdvice } from './timeout-advice.js';
-import { severalLeadersVerdict, verdictBlocks } from './verdict.js';
+import { verdictBlocks } from './verdict.js';
 
 /** The number of cases whose write errors the report gives. */
 const maxRetryNotes = 3;
 
-/** A terminal gets the warnings, the verdict, the table and the setup. The page adds the details. */
+/** A terminal gets the verdict, the warnings, the table and the setup. The page adds the details. */
 export function stressReport(result: Result, planned: Result['cells']): Report {
   const cases = result.cells.map(judge);
   const measured = cases.filter(({ runs }) => runs.length > 0);
   // An injected fault replaces a leader before the load can, so only the other cases show how stable a cluster is.
   const undisturbed = cases.filter(({ of }) => of.cell.fault === null);
   const faulted = measured.filter(({ of }) => of.cell.fault !== null);
-  const judged = undisturbed.length > 0 ? undisturbed : cases;
   const isAboutLatency = undisturbed.length === 0 && faulted.length > 0;
-  const advice = timeoutAdvice(undisturbed, result.complete);
+  const whole = { ...result, cells: planned };
+  const verdict = stressVerdictOf(whole);
   const latency = latencyBlocks(faulted, planned, result);
   const table = measured.length === 0 ? [] : [figureTable(measured, gridOf(cases))];
   const pauses = pauseDescriptions(measured.map(({ of }) => of));
   const { worst, others } = runBlocks(measured);
 
   const blocks = [...severalLeadersWarnings(cases), ...unelectedAlert(result)];
-  const severalLeaders = severalLeadersVerdict(cases);
-  if (severalLeaders !== null) blocks.push(severalLeaders);
-  else if (isAboutLatency) blocks.push(...latency.headline);
-  else blocks.push(...verdictBlocks(judged, gridOf(judged), result, advice));
+  blocks.push(...verdictBlocks(whole, verdict, latency.headline));
   blocks.push(...stabilityCharts(undisturbed, planned, result));
   if (!isAboutLatency) blocks.push(...table);
   blocks.push(...latency.details);
   // A simulated verdict rests on nothing but its pauses, so it always shows them.
   const isSimulated = result.cells.every(({ cell }) => cell.engine === 'simulation');
   if (isSimulated) blocks.push(...pauses);
-  blocks.push(...loadNotes(measured, result));
+  const testing = measured.filter(({ of }) => of.cell.fault === null);
+  blocks.push(...reachNotes(measured, testing, result.complete));
   // The table of the election latency counts the false elections too.
   if (isAboutLatency) blocks.push(...table);
   blocks.push(...causeNote(measured), ...slowLeaderNote(measured), ...retryNotes(faulted));
@@ -73,7 +72,7 @@ export function stressReport(result: Result, planned: Result['cells']): Report {
     ...onPage(...failoverTables(measured), ...worst, ...worstTable(measured), ...causesTable(measured)),
   );
   if (measured.length > 0) blocks.push(...onPage({ type: 'heading', text: 'Each case in detail' }));
-  blocks.push(...others, ...conditions(result), ...confirmation(result, advice));
+  blocks.push(...others, ...conditions(result), ...confirmation(whole, verdict.timeouts));
   const title = isAboutLatency ? 'Election latency under contention' : 'Leader stability under contention';
   return { title, cells: result.cells, blocks };
 }
@@ -97,19 +96,21 @@ function latencyBlocks(
   faulted: readonly Contended[],
   planned: Result['cells'],
   { machine }: Result,
-): { headline: Block[]; details: Block[] } {
+): { headline: string[]; details: Block[] } {
   if (faulted.length === 0) return { headline: [], details: [] };
   const cells = faulted.map(withNamedCell);
   const plannedFaults = planned.filter(({ cell }) => cell.fault !== null);
   const sweep = compareSweep(cells, sweepGridOf(plannedFaults), electionLatency);
   const lines = [...describeSafety(faulted), describeFault(cells)];
+  const [first, ...others] = latencyHeadline(sweep);
   const details = [
+    ...onPage(...others),
     say(lines.join('\n'), 'quiet'),
     ...onPage(...aboutCases(plannedFaults, latencyCharts(cells, machine.cores))),
     ...latencyTable(sweep),
     ...differencesTable(sweep),
   ];
-  return { headline: latencyHeadline(sweep), details };
+  return { headline: first?.type === 'sentence' ? [first.text] : [], details };
 }
 
 function withNamedCell({ of: result, name }: Contended): CellResult {
@@ -121,18 +122,10 @@ function withNamedCell({ of: result, name }: Contended): CellResult {
 function describeSafety(faulted: readonly Contended[]): string[] {
   const hasFault = faulted.some(({ of }) => of.elections.some(({ fault }) => fault !== null));
   if (!hasFault) return [];
-  const hasFailed = faulted.some(
-    ({ failures, severalLeaders }) => failures.length > 0 || severalLeaders !== null,
-  );
-  if (hasFailed) return [];
+  if (faulted.some(({ outcome, reason }) => outcome === 'failed' && reason !== 'unstable')) return [];
   return areSystems(faulted)
     ? ['Safety held as far as polls show: no two members kept claiming to lead.']
     : ['Safety held: no term had two leaders. Stability is not tested with `--fault`.'];
-}
-
-function loadNotes(measured: readonly Contended[], { complete }: Result): Block[] {
-  const testing = measured.filter(({ of }) => of.cell.fault === null);
-  return reachNotes(measured, testing, complete);
 }
 
 /** Tabulates a system's client write outage, and the election latency after the load. */
@@ -171,11 +164,13 @@ function missingFaultWarning(cells: readonly Contended[]): Block[] {
   return caseAlert(cells, ['missedFault'], text);
 }
 
-/** The verdict of a sweep covers only the loads, so an unstable control must be named. */
+/** The first sentence may name a load, so an unstable control must be named too. */
 function controlWarning(cells: readonly Contended[]): Block[] {
-  const judged = withoutControls(cells);
-  const controls = cells.filter((each) => !judged.includes(each));
-  const text = `The control had ${describeCount(controls)}, so the load alone does not explain these figures. Close other programs, or raise \`--election-timeout\`.`;
+  const loaded = withoutControls(cells);
+  const controls = cells.filter((each) => !loaded.includes(each));
+  const [worst] = controls.toSorted((a, b) => b.falseElections - a.falseElections);
+  if (worst === undefined) return [];
+  const text = `The control had ${describeCount(worst.of)}, so the load alone does not explain these figures. Close other programs, or raise \`--election-timeout\`.`;
   return caseAlert(controls, ['unstable'], text);
 }
 

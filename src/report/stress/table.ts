@@ -1,11 +1,13 @@
 /** The table of the `stress` report, with one row for each case. */
 import { isSimulatedControl } from '../../lab/model/cell.js';
 import { appliesTo, runFigures, valueInCase } from '../../lab/result/run-figures.js';
+import { holds } from '../../lab/verdict/case-verdict.js';
+import { outcomeTerms } from '../../lab/verdict/outcome-words.js';
 import { faultsHide } from '../../lab/verdict/words.js';
 import { formatRate } from '../../base/text/format.js';
 import type { Block } from '../blocks.js';
 import { areSystems, eventOf, formatCount, hiddenGapMs, isTested, type Contended } from './cases.js';
-import { formatShare, serviceOf } from './clients.js';
+import { acknowledgedShare, formatShare } from './clients.js';
 import { timeoutOption, type Grid } from './grid.js';
 import { hadSharedPause } from './loads.js';
 import { digits, formatValue, optionWords } from '../words.js';
@@ -27,7 +29,7 @@ const layouts: Readonly<Record<string, Partial<Column>>> = {
   writeP50Ms: { omitted: 'ifTooWide' },
   writeMaxMs: { omitted: 'always' },
   longestWaitMs: { omitted: 'always' },
-  writesAcknowledged: { textOf: acknowledgedShare },
+  writesAcknowledged: { textOf: acknowledged },
   writesFailed: { isKept: true },
   saved: { omitted: 'always' },
   nearMisses: { omitted: 'always' },
@@ -41,6 +43,12 @@ const recoveryColumn: Column = {
   head: 'recovery p50, ms',
   meaning: 'Recovery p50: the election latency after the load had ended.',
   textOf: ({ of }) => digits(of.summary.recoveredMs?.p50),
+};
+
+const outcomeColumn: Column = {
+  head: 'outcome',
+  meaning: '',
+  textOf: ({ outcome }) => outcomeTerms[outcome],
 };
 
 function columnsOf(cells: readonly Contended[]): Column[] {
@@ -61,16 +69,11 @@ export function formatPercent(value: number | null): string {
   return value > 0 && value < 0.1 ? '<0.1' : formatRate(value);
 }
 
-/** The signs that can stand in a cell, and what each means. */
-const signs: readonly (readonly [sign: RegExp, meaning: string])[] = [
-  [/^≥/u, '≥: a lower bound, because polling can miss an interruption.'],
-  [/^–$/u, '–: not measured, or not fully tested.'],
-  [/\*$/u, '*: a follower timed out.'],
-];
-
 /** Tabulates the figures of each case. A terminal gets those that the verdict rests on. */
 export function figureTable(cells: readonly Contended[], grid: Grid | null): Block {
-  const columns = [...columnsOf(cells), recoveryColumn].filter((column) => isShown(column, cells));
+  const columns = [...columnsOf(cells), recoveryColumn, outcomeColumn].filter((column) =>
+    isShown(column, cells),
+  );
   // A narrow page shows the first columns without scrolling.
   columns.sort((a, b) => Number(a.omitted === 'always') - Number(b.omitted === 'always'));
   const unknown = areSystems(cells) ? '–' : '';
@@ -83,7 +86,7 @@ export function figureTable(cells: readonly Contended[], grid: Grid | null): Blo
   const pageOnlyParts = pageOnlyHeads(columns, cells, head, rows);
   const glossary = glossaryOf(columns, cells);
   const table: Block = { type: 'table', head, rows, pageOnlyParts, glossary };
-  const notes = notesOf(columns, cells, cells.flatMap(figuresOf));
+  const notes = notesOf(columns, cells);
   return notes.length === 0 ? table : { ...table, note: notes.join(' ') };
 }
 
@@ -133,7 +136,8 @@ function pageOnlyHeads(
   const omitted: string[] = [];
   for (const column of columns) {
     // The share of acknowledged writes says nothing unless a write failed.
-    const saysNothing = cases.every((each) => column.textOf(each) === '100 %');
+    const saysNothing =
+      column.textOf === acknowledged && cases.every(({ runs }) => acknowledgedShare(runs) === 1);
     if (column.omitted === 'always' || saysNothing) omitted.push(column.head);
   }
   for (const column of columns) {
@@ -164,20 +168,20 @@ function glossaryOf(columns: readonly Column[], cases: readonly Contended[]): st
   return sentences.join(' ');
 }
 
-/** @param texts The figures of all cases, as the table shows them. */
-function notesOf(
-  columns: readonly Column[],
-  cases: readonly Contended[],
-  texts: readonly string[],
-): string[] {
+/** Explains the signs that the table shows. */
+function notesOf(columns: readonly Column[], cases: readonly Contended[]): string[] {
   const notes: string[] = [];
   if (columns.some(({ textOf }) => textOf === longestGap))
     notes.push('Gap: between heartbeats, in % of the timeout.');
-  for (const [sign, meaning] of signs) {
-    if (texts.some((text) => sign.test(text))) notes.push(meaning);
-  }
+  if (cases.filter(isTested).some(isLowerBound))
+    notes.push('≥: a lower bound, because polling can miss an interruption.');
+  if (cases.some(hasTimedOut)) notes.push('*: a follower timed out.');
   if (hasFaults(cases)) notes.push(`Injected ${faultsHide(eventOf(cases))}.`);
   return notes;
+}
+
+function isLowerBound({ counting, falseElections }: Contended): boolean {
+  return counting === 'polled' || (counting === 'unknown' && falseElections > 0);
 }
 
 function hasFaults(cases: readonly Contended[]): boolean {
@@ -193,7 +197,7 @@ function headOf(option: string): string {
 /** Names the longest gap that a stalled follower did not count. A shared pause has a note of its own. */
 function hiddenGapNote(cells: readonly Contended[]): string[] {
   const [longest] = cells
-    .filter((each) => each.verdict === 'held' && hiddenGapMs(each) > 0 && !hadSharedPause(each))
+    .filter((each) => holds(each) && hiddenGapMs(each) > 0 && !hadSharedPause(each))
     .toSorted((a, b) => hiddenGapMs(b) - hiddenGapMs(a));
   if (longest === undefined) return [];
   return [
@@ -201,10 +205,13 @@ function hiddenGapNote(cells: readonly Contended[]): string[] {
   ];
 }
 
-function longestGap({ runs, gapShare }: Contended): string {
-  if (gapShare === null) return '';
-  const hasTimedOut = runs.some(({ timedOutGaps = 0 }) => timedOutGaps > 0);
-  return `${Math.round(100 * gapShare)}${hasTimedOut ? '*' : ''}`;
+function longestGap(judged: Contended): string {
+  if (judged.gapShare === null) return '';
+  return `${Math.round(100 * judged.gapShare)}${hasTimedOut(judged) ? '*' : ''}`;
+}
+
+function hasTimedOut({ runs, gapShare }: Contended): boolean {
+  return gapShare !== null && runs.some(({ timedOutGaps = 0 }) => timedOutGaps > 0);
 }
 
 function countOf(judged: Contended): string {
@@ -212,8 +219,7 @@ function countOf(judged: Contended): string {
 }
 
 /** An external system has a column of failed writes instead. */
-function acknowledgedShare(judged: Contended): string {
-  const service = serviceOf([judged]);
-  if (service === null || judged.system !== null) return '';
-  return `${formatShare(service)} %`;
+function acknowledged({ runs, system }: Contended): string {
+  const share = acknowledgedShare(runs);
+  return share === null || system !== null ? '' : formatShare(share);
 }

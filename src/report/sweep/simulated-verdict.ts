@@ -2,20 +2,21 @@
  * Opens a simulated sweep with what its runs without a fault show: the threshold of a sweep of loads, or else the trade
  * between latency and false elections, and the fastest stable setting.
  */
-import { inTwoLines } from '../../base/text/two-lines.js';
+import { inMs } from '../../base/text/format.js';
 import { replaysFile } from '../../lab/contention/loads.js';
+import { inObservedTime } from '../../lab/result/observed-time.js';
 import type { Result } from '../../lab/result/result.js';
-import { summarizeCell } from '../../lab/result/summary.js';
-import { onPage, say, type Block } from '../blocks.js';
-import { hasRate, isWatched, type Watched } from '../false-election-rate.js';
-import { judge, type Contended } from '../stress/cases.js';
-import { confirmation } from '../stress/confirmation.js';
-import { laddersOf } from '../stress/ladder.js';
-import { describeAdvice, describeConditions, timeoutAdvice } from '../stress/timeout-advice.js';
-import { thresholdLines, verdictBlocks } from '../stress/verdict.js';
-import { fastestStable } from './fastest-stable.js';
+import { fastestStable } from '../../lab/sweep/fastest-stable.js';
 import type { ComparedSweep } from '../../lab/sweep/pairs.js';
-import { describeTrade } from './trade.js';
+import { withoutTrials } from '../../lab/verdict/case-verdict.js';
+import { whyNoMargin } from '../../lab/verdict/outcome-words.js';
+import { stressVerdictOf } from '../../lab/verdict/stress-verdict.js';
+import { onPage, say, type Block } from '../blocks.js';
+import { hasRate } from '../false-election-rate.js';
+import { confirmation } from '../stress/confirmation.js';
+import { describeTimeouts } from '../stress/timeout-advice.js';
+import { describeThresholds } from '../stress/verdict.js';
+import { describeTrade, nameOf } from './trade.js';
 
 interface SimulatedVerdict {
   /** The headline, its subtitle and what follows them. */
@@ -34,57 +35,52 @@ export function simulatedVerdict(
   latency: readonly Block[],
   subtitle: Block,
 ): SimulatedVerdict {
-  const { cells, comparisons } = sweep;
+  const { cells, options } = sweep;
   const unchanged = latency.toSpliced(1, 0, subtitle);
   if (!cells.some(hasRate)) return { opening: unchanged, ending: [] };
-  const judged = new Map(cells.filter(isWatched).map((each) => [each, judgeWithoutTrials(each)]));
-  const cases = [...judged.values()];
-  const ladders = laddersOf(cases, result.machine.cores);
-  const thresholds = thresholdLines(ladders).map(({ text }) => text);
-  // Below another headline, the one on latency needs no shortening.
-  const [first, ...others] = latency
-    .slice(-comparisons.length)
-    .map((block) => (block.type === 'sentence' ? say(block.pageText ?? block.text) : block));
-  const rest = [...(first === undefined ? [] : [first]), ...onPage(...others)];
-  if (thresholds.length > 0 && ladders[0]?.cases.length === cases.length)
-    return {
-      opening: [...verdictBlocks(cases, null, result, []), ...rest, subtitle],
-      ending: confirmation({ ...result, cells }, []),
-    };
+  const runs = { ...result, cells: cells.map(withoutTrials) };
+  const verdict = stressVerdictOf(runs);
+  const thresholds = describeThresholds(verdict);
+  const settingOptions = options.filter(({ name }) => name !== 'contention');
+  const { best, withoutMargin } = fastestStable(sweep);
 
-  const trades = describeTrade(sweep);
-  const { best, notes } = fastestStable(sweep, judged);
-  const advice = cells.some(({ cell }) => replaysFile(cell)) ? timeoutAdvice(cases, result.complete) : [];
-  const remarks = [...describeAdvice(advice, cases), ...describeConditions(advice), ...notes];
-  const details = [remarks.join(' '), thresholds.join('\n')]
+  const answer = describeTrade(sweep);
+  const details: string[] = [];
+  if (best !== null) {
+    const name = `${nameOf(best.slowest, settingOptions)}${best.isClear ? '' : ' (no clear lead)'}`;
+    answer.push(
+      `Fastest stable setting${inObservedTime([best.slowest])}: ${name}, with a p50 of ${inMs(best.p50)}.`,
+    );
+  }
+  if (withoutMargin !== null)
+    details.push(
+      `No margin with ${nameOf(withoutMargin.measured, settingOptions)}: ${whyNoMargin(withoutMargin)}.`,
+    );
+  // A benchmark advises a timeout only for a file, whose longest pause decides it.
+  const hasFile = cells.some(({ cell }) => replaysFile(cell));
+  if (hasFile) {
+    const advice = describeTimeouts(runs, verdict);
+    details.push([...advice.answer, ...advice.remarks].join(' '), ...advice.others);
+  }
+  if (settingOptions.length === 0) answer.push(...thresholds);
+  else details.push(...thresholds);
+
+  const hasClaim = best !== null || thresholds.length > 0 || hasFile;
+  const ending = hasClaim ? confirmation(runs, hasFile ? verdict.timeouts : []) : [];
+  const attached = details
     .filter((text) => text !== '')
     .map((text): Block => ({ ...say(text), isAttached: true }));
-  const hasClaim = best !== null || thresholds.length > 0 || advice.length > 0;
-  const ending = hasClaim ? confirmation({ ...result, cells }, advice) : [];
-  if (trades.length === 0 && best === null) return { opening: [...unchanged, ...details], ending };
-  const sentence = best && `Fastest stable setting${best.time}: ${best.name}, with a p50 of ${best.p50}.`;
-  const complete =
-    trades.length === 0
-      ? [sentence ?? '']
-      : trades.map((trade) => trade + (best === null ? '' : ` Fastest stable: ${best.name}.`));
-  const unnamed =
-    trades.length === 0 ? 'At least one setting is stable.' : 'A faster case has more false elections.';
-  const headline = inTwoLines(...complete, ...trades, unnamed);
-  const omitted = complete.includes(headline) ? [] : [headline === unnamed ? trades[0] : null, sentence];
-  return {
-    opening: [
-      say(headline, 'answer'),
-      subtitle,
-      ...omitted.flatMap((text) => (text ? say(text) : [])),
-      ...details,
-      ...rest,
-    ],
-    ending,
-  };
-}
-
-/** Judges the run without a fault as `stress` does. What the trials found says nothing about that run. */
-function judgeWithoutTrials(measured: Watched): Contended {
-  const run = { ...measured, cell: { ...measured.cell, fault: null }, elections: [] };
-  return judge({ ...run, summary: summarizeCell(run) });
+  if (answer.length === 0) return { opening: [...unchanged, ...attached], ending };
+  // Below another headline, the one on latency is a plain sentence.
+  const rest = latency.map((block): Block =>
+    block.type === 'sentence' ? { ...block, tone: 'plain' } : block,
+  );
+  const opening = [
+    say(answer.join(' '), 'answer'),
+    subtitle,
+    ...attached,
+    ...rest.slice(0, 1),
+    ...onPage(...rest.slice(1)),
+  ];
+  return { opening, ending };
 }

@@ -37,14 +37,14 @@ const timeouts = (...all: number[]): Entry[] => all.map((ms) => ({ cluster: { el
 test('regression: a simulated stress test names the timeout that threads name, on one screen', async (t) => {
   const result = await simulate(...timeouts(50, 100, 300));
   const text = textOf(result, 80);
-  t.regex(textOf(result), /^The shortest stable timeout under stop:90\/100@current-leader is 300 ms/u);
-  t.regex(textOf(result), /100 ms had no margin, as a heartbeat gap reached 90 % .* too short to show rare/u);
+  t.regex(textOf(result), /^Held: .* The shortest stable timeout is 300 ms/u);
+  t.regex(textOf(result), /too short to show rare.* 100" would lose leaders without the default clients/su);
   t.regex(text, /^The current leader pauses every 100 ms, for 90 ms; 10 pauses hit a leader\.$/mu);
   t.regex(
     text,
     /\nnpx electorate stress --contention \S+ --election-timeout 50,100,300 --nodes 3 --seed 1$/u,
   );
-  t.true(text.split('\n').length <= 20, text);
+  t.true(text.split('\n').length <= 24, text);
   t.deepEqual((await simulate(...timeouts(50, 100, 300))).cells, result.cells);
 });
 
@@ -105,7 +105,7 @@ test('a simulated sweep of loads names its threshold', async (t) => {
   const contentions = [60, 100, 200].map((ms) => `hog:${ms}/500@current-leader`);
   t.regex(
     textOf(await simulate({ contentions })),
-    /^The 150 ms timeout held up to hog:100\/500\S+ and failed under hog:200/u,
+    /^Threshold: held up to hog:100\/500\S+ and failed under hog:200/mu,
   );
 });
 
@@ -126,7 +126,7 @@ test('a run in which chance spared the leader confirms no timeout', async (t) =>
     const counts = cells.at(-1)?.stability?.loads?.[0]?.pauseCounts;
     return Number(counts?.all) > 0 && counts?.onLeader === 0;
   });
-  t.regex(textOf(spared as Result), /^No timeout is confirmed.*No pause hit a leader/su);
+  t.regex(textOf(spared as Result), /No tested timeout is stable.*No pause hit a leader/su);
 });
 
 for (const [entry, message] of [

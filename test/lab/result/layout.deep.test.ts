@@ -49,7 +49,7 @@ test('a mix of elections and stress runs keeps both under every label', (t) => {
     const { text, csv } = outputsOf(label, elections, stressed);
     t.deepEqual(checkResult(resultOf(label, [elections, stressed])).findings, [], label);
     t.regex(text, /Election latency: 140 ms .* in the case "idle"/u, label);
-    t.regex(text, /No false elections under burners:4x/u, label);
+    t.regex(text, /the cluster held under burners:4x/u, label);
     t.regex(csv, /\nidle,.*,140,.*\nburners:4x,.*,measured,/u, label);
   }
 });

@@ -76,7 +76,7 @@ test('regression: one run has one count of false elections, and those of its rec
   t.like(compareCases([result], [result], 0).cells[0]?.figures[0], { figure: 'needless', a: 3 });
   t.regex(
     JSON.stringify(reportOf(result).blocks),
-    /recovery after the load had 2 false.*: 1 false election in 20 s/u,
+    /1 false election in 20 s.*recovery after the load had 2 false/u,
   );
   t.regex(gate('false-elections=2/min', cluster).text, /rate of 3 per minute \(1 in 20 s\) exceeds/u);
   t.deepEqual([2, 3].map((max) => gate(`false-elections=${max}`, cluster).passed), [false, true]); // prettier-ignore

@@ -90,7 +90,7 @@ test('the one long pause of a file decides the timeout, and the result needs the
   const json = JSON.stringify(result);
   const text = textOf(parseResult(json, 'result'));
   t.is(text, textOf(result));
-  t.regex(text, /^The shortest stable timeout is 1,000 ms.* use an election timeout of 750 ms/u);
+  t.regex(text, /^Held: .* Use a timeout of 750 ms.* The shortest stable timeout is 1,000 ms/u);
   t.regex(text, /6 pauses in 5\.93 s from .+pauses\.csv \(lengths in ms\); the longest lasted 400 ms/u);
   t.regex(text, /--contention hog:400\/\d+@current-leader /u);
   t.deepEqual(
@@ -106,7 +106,7 @@ for (const [what, target, durationMs] of [
 ] as const)
   test(`no timeout is stable if the longest pause of a file ${what}`, async (t) => {
     const result = await simulate(`hog:${pauseFile(t, sixPauses)}${target}`, [1000, 2000], durationMs);
-    t.regex(textOf(result), /^(?=.*`@current-leader`).*No timeout is confirmed.* hog:400\//su);
+    t.regex(textOf(result), /^(?=.*`@current-leader`).*No tested timeout is stable.* hog:400\//su);
     t.true(checkResult(result).findings.some(({ type }) => type === 'missedLongestPause'));
   });
 

@@ -2,7 +2,7 @@
 import { readResult } from '../../../src/lab.js';
 import type { CellResult } from '../../../src/lab/result/result.js';
 import { testRequiring } from '../../support/requirements.js';
-import { runnerOf } from './run-command.js';
+import { exitCodeOf, runnerOf } from './run-command.js';
 
 const test = testRequiring('/proc');
 const service = '--system dist/test/lab/systems/slow-failover.js --fault hang --seed 1';
@@ -14,7 +14,7 @@ for (const [command, options] of [
 ] as const)
   test(`regression: a fault of ${command} ${options} may wait for longer than startTimeoutMs`, async (t) => {
     const { code, output, json } = await runnerOf(command)(t, `${service} ${options}`);
-    t.is(code, 0, output);
+    t.is(code, exitCodeOf(json), output);
     const { cell, elections } = (await readResult(json)).cells[0] as CellResult;
     t.true(cell.system?.spreadsFaults);
     const endsMs = elections.map(({ atMs, electedMs }) => atMs + Number(electedMs));
@@ -26,7 +26,7 @@ test('each run of stress gets its fault, although it is shorter than the waits',
     t,
     `${service} --duration 1500 --runs 4 --contention none`,
   );
-  t.is(code, 0, output);
+  t.is(code, exitCodeOf(json), output);
   t.deepEqual(
     (await readResult(json)).cells[0]?.elections.map(({ run }) => run),
     [1, 2, 3, 4],

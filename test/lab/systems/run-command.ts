@@ -5,6 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'no
 import { tmpdir } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
+import type { Result } from '../../../src/lab/result/result.js';
 import { ownCgroup } from '../../../src/base/cpu/cgroup.js';
 import { main } from '../../cli/electorate.js';
 import { testRequiring } from '../../support/requirements.js';
@@ -31,6 +32,12 @@ export function runnerOf(
   command: 'bench' | 'stress',
 ): (t: ExecutionContext, line: string, env?: NodeJS.ProcessEnv, signal?: string) => Promise<Outcome> {
   return (...args) => run(command, ...args);
+}
+
+/** Returns the exit code that the verdict of a saved stress test asks for, or 0 for a benchmark. */
+export function exitCodeOf(json: string): number {
+  const { verdict } = JSON.parse(readFileSync(json, 'utf8')) as Result;
+  return verdict?.passed === false ? 1 : 0;
 }
 
 /** Runs the command, signals its process group when it is stuck, and asserts that nothing is left of it. */

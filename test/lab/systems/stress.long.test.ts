@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { whyUnavailable } from '../../../src/lab/contention/availability.js';
 import { readResult } from '../../../src/lab.js';
 import { testRequiring } from '../../support/requirements.js';
-import { needing, runnerOf } from './run-command.js';
+import { exitCodeOf, needing, runnerOf } from './run-command.js';
 
 const stress = runnerOf('stress');
 const spinners = `--system ${fileURLToPath(new URL('spinners.js', import.meta.url))}`;
@@ -24,7 +24,7 @@ for (const [system, program, exact] of [
       t,
       `--system ${system} --contention stop:2500/5000@leader --duration 5000 --election-timeout 300 --client-interval 100`,
     );
-    t.is(code, 0, output);
+    t.is(code, 1, output);
     t.notRegex(output, /undefined|null|NaN/u);
     const run = (await readResult(json)).cells[1]?.runs[0];
     t.like(run, { exerted: true, system: { stoppedServing: null, interruptions: { exact } } });
@@ -37,7 +37,7 @@ needing('etcd')('a hung leader is replaced although a load keeps pausing and res
     t,
     '--system etcd --fault hang --contention stop:10/50@all --duration 3s --election-timeout 300',
   );
-  t.is(code, 0, output);
+  t.is(code, exitCodeOf(json), output);
   t.like((await readResult(json)).cells[1]?.elections, [{ fault: 'hang', outcome: 'elected' }]);
 });
 
@@ -68,7 +68,7 @@ withShell('a system that stops serving is a result', async (t) => {
   const { code, output, json } = await stress(t, `${spinners} --contention stop:90/100@n1 --duration 1s`, {
     THEN: 'refuses',
   });
-  t.is(code, 0, output);
+  t.is(code, 1, output);
   const run = (await readResult(json)).cells[1]?.runs[0];
   t.regex(run?.system?.stoppedServing ?? '', /no write was acknowledged in 10 s .*out of order/u);
   t.true(Number(run?.clients?.acknowledged) < Number(run?.clients?.sent));

@@ -155,7 +155,10 @@ test('regression: a passing message names each finding once', (t) => {
   ] as const)
     for (const limits of [undefined, limit]) {
       const { passed, message } = checkResult(resultWith(of), limits);
-      t.true(passed);
+      // Without limits, a load that had no effect leaves a stress test open.
+      const isOpen = limits === undefined && of.runs.some(({ exerted }) => !exerted);
+      t.is(passed, !isOpen);
+      if (isOpen) continue;
       t.regex(message, /^✓ .*\n.*$/u);
       t.regex(message.split('\n')[1] ?? '', words);
     }
@@ -179,5 +182,8 @@ test('regression: the heading of a stress case says why the case broke', (t) => 
       [withElections(of, leaderless, 5), 'had a fault without a new leader'],
       [withRuns(of, { violations: 1 }), 'had a safety violation'],
     ] as const)
-      t.regex(JSON.stringify(reportOf(resultWith(broken))), new RegExp(`"label":"disk:5: ${words}"`, 'u'));
+      t.regex(
+        JSON.stringify(reportOf(resultWith(broken))),
+        new RegExp(`"label":"disk:5: failed, ${words}"`, 'u'),
+      );
 });

@@ -4,6 +4,7 @@ import test from 'ava';
 import { fixedDelay } from '../../../src/base/options/delay.js';
 import { compareCases } from '../../../src/lab/comparison/compare.js';
 import { hasPassed } from '../../../src/lab/comparison/outcome.js';
+import { caseDefaults } from '../../../src/lab/model/case-defaults.js';
 import type { Cell } from '../../../src/lab/model/cell.js';
 import { stressRunsOf } from '../../../src/lab/result/completed-runs.js';
 import { expectsIdleMachine } from '../../../src/lab/result/machine-stalls.js';
@@ -12,7 +13,8 @@ import type { Run } from '../../../src/lab/result/run.js';
 import { warningOfFailures } from '../../../src/lab/run/failure-warnings.js';
 import { checkResult, judgeResult } from '../../../src/lab/verdict/check-result.js';
 import { findingRules } from '../../../src/lab/verdict/finding-table.js';
-import { caseFindings, stressOutcomeOf } from '../../../src/lab/verdict/findings.js';
+import { caseFindings } from '../../../src/lab/verdict/findings.js';
+import { holds as hasHeld, judgeCase } from '../../../src/lab/verdict/case-verdict.js';
 import { awaitsWrites } from '../../../src/lab/verdict/unanswered.js';
 import { isAlert } from '../../../src/report/findings/findings.js';
 import { renderText } from '../../../src/report/render/text.js';
@@ -44,20 +46,21 @@ failed                ELCWR   ELCWR   ELCWR   ELCWR   ELCWRS  ELCWRS  ELCWR   EL
 skipped               runs    runs    runs    ELCW    ELCWS   ELCWS   runs    ELCW    ELCWS   ELCWS   runs
 runFailed             runs    runs    runs    ELCWR   ELCWRS  ELCWRS  runs    ELCWR   ELCWRS  ELCWRS  runs
 stoppedServing        runs    runs    runs    system  system  system  runs    ELCWR   ELCWRS  ELCWRS  runs
-notTested             runs    runs    runs    LCWR    LCWRS   LCWRS   runs    LCWR    LCWRS   LCWRS   runs
-keptLeader            LCR     LCR     LCR     LCR     faults  LCRS    inside  inside  inside  inside  LCR
-noLeader              ELC     ELC     faults  ELC     faults  LCS     ELC     ELC     faults  LCS     ELC
-unelected             ok      ok      faults  ok      faults  S       ok      ok      faults  S       ok
-noWrite               C       C       faults  C       faults  wait    C       C       faults  CS      C
-unstable              R       R       R       R       RS      RS      R       R       RS      RS      R
+notTested             runs    runs    runs    LCWR    ELCWRS  ELCWRS  runs    LCWR    ELCWRS  ELCWRS  runs
+keptLeader            LCR     LCR     LCR     LCR     faults  ELCRS   inside  inside  inside  inside  LCR
+noLeader              ELC     ELC     faults  ELC     faults  ELCS    ELC     ELC     faults  ELCS    ELC
+unelected             ok      ok      faults  ok      faults  ES      ok      ok      faults  ES      ok
+noWrite               C       C       faults  C       faults  wait    C       C       faults  ECS     C
+unstable              R       R       R       R       ERS     ERS     R       R       ERS     ERS     R
 droppedTrials         ok      ok      faults  ok      faults  ok      ok      ok      faults  ok      ok
-missedFault           runs    runs    runs    ELC     faults  LCS     runs    ELC     faults  LCS     runs
-notMeasured           ELC     ELC     LC      ELC     LCS     LCS     ELC     ELC     LCS     LCS     ELC
-partial               runs    runs    runs    ELCWR   S       S       runs    ELCWR   S       S       runs
+missedFault           runs    runs    runs    ELC     faults  ELCS    runs    ELC     faults  ELCS    runs
+notMeasured           ELC     ELC     LC      ELC     ELCS    ELCS    ELC     ELC     ELCS    ELCS    ELC
+partial               runs    runs    runs    ELCWR   ES      ES      runs    ELCWR   ES      ES      runs
 suspended             ok      ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
-noEffect              runs    runs    runs    LC      LCS     LCS     runs    LC      LCS     LCS     LC
-uncounted             runs    runs    runs    system  system  system  runs    count   LCS     LCS     runs
-idleRun               runs    runs    runs    ok      S       S       runs    ok      S       S       LC
+noEffect              runs    runs    runs    LC      ELCS    ELCS    runs    LC      ELCS    ELCS    LC
+uncounted             runs    runs    runs    system  system  system  runs    count   ELCS    ELCS    runs
+idleRun               runs    runs    runs    ok      ES      ES      runs    ok      ES      ES      LC
+savedByClients        runs    runs    runs    bench   ELS     faulted runs    inside  inside  inside  runs
 sharedPause           runs    runs    runs    ok      S       S       runs    ok      S       S       ok
 commandQuota          runs    runs    runs    ok      S       S       runs    ok      S       S       runs
 leftLeader            runs    runs    runs    ok      S       S       runs    ok      S       S       ok
@@ -72,19 +75,19 @@ nodeFailed            ELC     ELC     ELC     ELC     ELCS    ELCS    inside  in
 nodeStuck             ELCW    ELCW    ELCW    ELCW    ELCWS   ELCWS   inside  inside  inside  inside  ELCW
 diverged              ELC     ELC     ELC     ELC     ELCS    ELCS    inside  inside  inside  inside  ELC
 halted                ELC     ELC     ELC     ELC     ELCS    ELCS    inside  inside  inside  inside  ELC
-allRejected           LC      LC      LC      LC      LCS     LCS     inside  inside  inside  inside  LC
+allRejected           LC      LC      LC      LC      ELCS    ELCS    inside  inside  inside  inside  LC
 clusterStoppedServing runs    runs    runs    ELC     ELCS    ELCS    inside  inside  inside  inside  runs
 snapshotFailed        ELC     ELC     ELC     ELC     ELCS    ELCS    inside  inside  inside  inside  ELC
-mostWritesFailed      runs    runs    runs    L       L       L       runs    L       LC      LC      runs
-failedWrites          runs    runs    runs    ok      ok      ok      runs    ok      C       C       runs
+mostWritesFailed      runs    runs    runs    L       ELS     ELS     runs    L       ELCS    ELCS    runs
+failedWrites          runs    runs    runs    ok      ES      ES      runs    ok      ECS     ECS     runs
 nodeTrouble           ok      ok      ok      ok      ok      ok      inside  inside  inside  inside  ok
 rejectedWrites        ok      ok      ok      ok      ok      ok      inside  inside  inside  inside  ok
 haltedAtPlaceholder   ok      ok      map     ok      ok      ok      inside  inside  inside  inside  ok
 memberExited          system  system  system  system  system  system  ok      ok      ok      ok      system
 interrupted           system  system  system  system  system  system  runs    ok      stress  stress  system
-unstableRecovery      runs    runs    runs    bench   ok      ok      inside  inside  inside  inside  runs
-unworkableTiming      ok      ok      faults  ok      faults  S       inside  inside  inside  inside  ok
-unusedQuota           runs    runs    runs    ok      ok      ok      runs    ok      ok      ok      runs
+unstableRecovery      runs    runs    runs    bench   ES      ES      inside  inside  inside  inside  runs
+unworkableTiming      ok      ok      faults  ok      faults  ES      inside  inside  inside  inside  ok
+unusedQuota           runs    runs    runs    ok      S       S       runs    ok      S       S       runs
 retriedWrites         runs    runs    runs    faulted ok      faulted runs    faulted ok      faulted runs
 lateClient            runs    runs    runs    ok      ok      ok      runs    ok      ok      ok      runs
 pausedRun             writes  writes  ok      writes  writes  writes  writes  writes  writes  writes  writes
@@ -112,7 +115,7 @@ const impossible: Record<string, readonly [reason: string, holds: (of: CellResul
   map: ['a throughput case has the built-in map and no load', ({ cell }) => cell.writes !== null],
   writes: ['the case measures no throughput', ({ cell }) => cell.writes === null],
   stress: ['a stress test counts interruptions', ({ cell }) => cell.runs !== null],
-  bench: ['a benchmark has no recovery', ({ cell }) => cell.runs === null],
+  bench: ['a benchmark has no recovery and no default clients', ({ cell }) => cell.runs === null],
   faulted: ['the fault explains it', ({ cell }) => cell.fault !== null],
   load: ['the case does not expect an idle machine', (of) => !expectsIdleMachine(of)],
   virtual: ['a simulation uses no thread and no disk', ({ cell }) => cell.engine === 'simulation'],
@@ -300,6 +303,14 @@ const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | 
   noEffect: [(of) => withoutEffect(of, 0), /too light to slow the \w+\.|load had no effect/u],
   uncounted: [(of) => withSystemRuns(of, { interruptions: null })],
   idleRun: [(of) => withoutEffect(of, 1), /too light to slow the \w+ in 1 of 2|load had no effect/u],
+  savedByClients: [
+    (of) => {
+      const contention = 'hog:130/500@current-leader';
+      const paused = withCell(of, { contention, clients: caseDefaults.stressClients });
+      return withLoad(paused, { text: contention });
+    },
+    /writes act as heartbeats/u,
+  ],
   sharedPause: [(of) => withLoad(of, { pauses: 'together' })],
   commandQuota: [(of) => withRuns(of, { commandQuota: { cpus: 1, throttled: 0.5 } })],
   leftLeader: [(of) => withLoad(of, { nodes: ['n1'], othersLedMs: 500 }), /left the leader/u],
@@ -377,9 +388,7 @@ async function outcomeOf(result: Result, sound: CellResult, warnings: string[]):
     R: result.cells.some((each) => caseFindings(each, 'ranking').length > 0),
     S:
       isStress &&
-      result.cells.some(
-        (each) => stressOutcomeOf(each) !== 'held' || caseFindings(each, 'timeout').length > 0,
-      ),
+      result.cells.some((each) => !hasHeld(judgeCase(each)) || caseFindings(each, 'timeout').length > 0),
   };
   return (
     Object.entries(effects)

@@ -1,6 +1,7 @@
 /** The rows of services and adapters with a known defect. The command must name it, and no gate may pass it. */
 import type { ExecutionContext } from 'ava';
 import { electorate } from '../../../cli/electorate.js';
+import { exitCodeOf } from '../run-command.js';
 import type { Row, Seen } from './row.js';
 
 const gate = '--fail-above interruptions=0';
@@ -130,10 +131,11 @@ export const costlyRows: readonly Row[] = (['at once', 'after an await'] as cons
   command: 'stress',
   leaseMs: 2000,
   options: '--contention stop:90/100@current-leader --duration 3s',
-  code: 0,
+  code: null,
   says: [/a client that fell behind/u],
   mayBe: 'not tested',
-  check(t, { run, truth }) {
+  check(t, { code, json, run, truth }) {
+    t.is(code, exitCodeOf(json));
     // The first write was due before it was sent, and one more was due every 10 ms.
     const sentMs = [...truth.clientWrites().values()].map(([first]) => Number(first?.fromMs));
     const lateMs = Number(sentMs.at(-2)) - Number(sentMs[0]) - 10 * (sentMs.length - 1);

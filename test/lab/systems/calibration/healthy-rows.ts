@@ -115,9 +115,10 @@ export const loadedHealthyRows: readonly Row[] = [
     command: 'stress',
     leaseMs: longLeaseMs,
     options: '--contention stop:50/100@current-leader --client-interval 200 --duration 5s --seed 1',
-    code: 0,
+    code: null,
     mayBe: 'not tested',
-    check(t, { run, truth }) {
+    check(t, { code, output, run, truth }) {
+      t.is(code, run?.exerted === true ? 0 : 1, output);
       t.true(Number(run?.clients?.sent) >= 49);
       t.true(Number(run?.clients?.latency?.maxMs) >= 25, 'No write met a pause');
       const sentMs = [...truth.clientWrites().values()].map(([first]) => Number(first?.fromMs));

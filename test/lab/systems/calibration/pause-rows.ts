@@ -2,7 +2,7 @@
 import type { ExecutionContext } from 'ava';
 import { readResult } from '../../../../src/lab.js';
 import { isFaultInduced } from '../../../../src/lab/result/election.js';
-import { folderFor, runnerOf } from '../run-command.js';
+import { exitCodeOf, folderFor, runnerOf } from '../run-command.js';
 import { KernelLog } from './kernel-log.js';
 import { adapter, type Row } from './row.js';
 
@@ -38,7 +38,7 @@ export async function calibratePauses(t: ExecutionContext, { command, options }:
   using log = new KernelLog(csv);
   const line = `${options} --fault kill --election-timeout 500 --heartbeat 50 --seed 1 --csv ${csv}`;
   const { code, output, json } = await runnerOf(command)(t, line, { CALIBRATION_LOGS: logs });
-  t.is(code, 0, output);
+  t.is(code, exitCodeOf(json), output);
   const measured = (await readResult(json)).cells.at(-1);
   t.is(measured?.faultTiming, 'spread');
   const { kills, ofKills, ofTime } = log.shares();

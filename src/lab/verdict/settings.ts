@@ -1,0 +1,93 @@
+/** Groups the cases of a stress test by the settings that a user chooses between, and finds the stable ones. No side effects. */
+import type { Cell } from '../model/cell.js';
+import type { SweptValues } from '../result/stress-verdict.js';
+import type { JudgedCase } from './case-verdict.js';
+
+/** The cases that differ only in their load and in the other conditions of the test. */
+export interface Setting {
+  /** The swept options other than the election timeout. */
+  readonly variant: SweptValues;
+  /** Null for an adaptive timeout. */
+  readonly timeoutMs: number | null;
+  readonly cases: readonly JudgedCase[];
+}
+
+/** These options describe the test and not the cluster, so a setting must hold under each of their values. */
+const conditions = new Set([
+  'contention',
+  'seed',
+  'runs',
+  'elections',
+  'durationMs',
+  'fault',
+  'recovery',
+  'clients',
+  'clientIntervalMs',
+  'clientCommands',
+]);
+
+/** Cases that differ in one of these options are never variants of one timeout sweep. */
+const subjects = new Set(['system', 'design', 'nodes']);
+
+/** Returns the settings from the shortest timeout to the longest, and then the adaptive ones. */
+export function settingsOf(cases: readonly JudgedCase[]): Setting[] {
+  const cells = cases.map(({ measured }) => measured.cell);
+  const swept = new Set(cells.flatMap(({ varied = {} }) => Object.keys(varied)));
+  // The design determines the profile.
+  if (swept.has('design')) swept.delete('profile');
+  const names = [...swept].filter((name) => !conditions.has(name) && !followsTimeout(name, cells));
+  const variantOf = ({ varied }: Cell): SweptValues =>
+    Object.fromEntries(names.map((name) => [name, varied?.[name] ?? null]));
+  const groups = groupBy(cases, ({ measured: { cell } }) => [variantOf(cell), fixedTimeoutOf(cell)]);
+  const settings = groups.map((group): Setting => {
+    const { cell } = group[0].measured;
+    return { variant: variantOf(cell), timeoutMs: fixedTimeoutOf(cell), cases: group };
+  });
+  return settings.toSorted((a, b) => (a.timeoutMs ?? Number.MAX_VALUE) - (b.timeoutMs ?? Number.MAX_VALUE));
+}
+
+/**
+ * Returns the settings that held with a margin under a load that tests the timeout, as did each longer timeout.
+ * @param settings The settings of one variant.
+ */
+export function stableAmong(settings: readonly Setting[]): Setting[] {
+  // An injected fault hides false elections.
+  const cases = settings.flatMap((each) => each.cases).filter(({ measured }) => measured.cell.fault === null);
+  const hasLoad = cases.some(({ load }) => load !== 'none');
+  const testedLoads = new Set(cases.filter(({ outcome }) => outcome !== 'notTested').map(({ load }) => load));
+  const isSound = (setting: Setting): boolean => {
+    const own = setting.cases.filter((each) => cases.includes(each) && testedLoads.has(each.load));
+    const isConfirmed = own.some(
+      ({ load, limitation }) => limitation === null && (load !== 'none' || !hasLoad),
+    );
+    return isConfirmed && own.every(({ outcome }) => outcome === 'held');
+  };
+  return settings.filter((setting) => {
+    const longer = settings.filter(({ timeoutMs }) => (timeoutMs ?? 0) > (setting.timeoutMs ?? Infinity));
+    return isSound(setting) && longer.every(isSound);
+  });
+}
+
+/** Groups items by a key of plain data, in the order in which the keys first occur. */
+export function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): [Item, ...Item[]][] {
+  const groups = new Map<string, [Item, ...Item[]]>();
+  for (const item of items) {
+    const key = JSON.stringify(keyOf(item));
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
+  return [...groups.values()];
+}
+
+/** Whether an option is the timeout, or has one value for each timeout, as a heartbeat of a tenth of it does. */
+function followsTimeout(name: string, cells: readonly Cell[]): boolean {
+  if (subjects.has(name)) return false;
+  const timeouts = groupBy(cells, fixedTimeoutOf);
+  const pairs = groupBy(cells, (cell) => [fixedTimeoutOf(cell), cell.varied?.[name] ?? null]);
+  return name === 'electionTimeoutMs' || pairs.length === timeouts.length;
+}
+
+function fixedTimeoutOf({ cluster }: Cell): number | null {
+  return cluster.adaptiveTimeout ? null : cluster.electionTimeoutMs;
+}
