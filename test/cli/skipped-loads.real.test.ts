@@ -18,7 +18,7 @@ testRequiring('posix').serial(
     const page = join(await folderOf(t), 'a.html');
     const { code, stdout, stderr } = await inProcess([...stress, '--report', page]);
     t.is(code, 1, stderr);
-    t.regex(stdout, /Nothing was measured/u);
+    t.regex(stdout, /^Not tested: .* was skipped/u);
     t.is(`${stderr}${stdout}`.match(reason)?.length, 1);
     t.truthy((await readFile(page, 'utf8')).match(reason));
     t.like(await inProcess([...stress, '--report', page, '--fail-above', 'false-elections=0']), { code: 1 });

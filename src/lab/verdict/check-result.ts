@@ -8,7 +8,7 @@ import { checkLimits, failureSentence, type Sentence } from './check-limits.js';
 import { describeCoverage } from './coverage.js';
 import { findingRules } from './finding-table.js';
 import type { Check } from './finding-types.js';
-import { findingsOf, type Finding } from './findings.js';
+import { caseFindings, findingsOf, type Finding } from './findings.js';
 import { optionsOf, parseLimits, type Limit } from './limits.js';
 import { describeOutcome } from './outcome-words.js';
 import { verdictIfStress } from './stress-verdict.js';
@@ -86,7 +86,11 @@ export function judgeResult(
   // Limits take the place of the verdict of a stress test.
   const stress = limits.length === 0 ? verdictIfStress(result) : null;
   if (stress === null || stress.passed) return ofLimits;
-  return { passed: false, sentences: [failureSentence(describeOutcome(result, stress))] };
+  const at = stress.cellIndex ?? -1;
+  const measured = result.cells[at];
+  const finding = measured && caseFindings(measured).find(({ type }) => type === stress.cases[at]?.reason);
+  const sentence = { ...failureSentence(describeOutcome(result, stress)), reason: finding?.reason ?? null };
+  return { passed: false, sentences: [sentence] };
 }
 
 /** Keeps the first kind of finding of each case. A failed case also explains what the whole result lacks. */

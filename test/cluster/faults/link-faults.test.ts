@@ -104,7 +104,11 @@ const cases: [title: string, act: (bench: Bench) => Bench, blocked: string][] = 
     (on) => on.set(a, '*', { cut: true }).set(a, b, { cut: false }),
     'ac',
   ],
-  ['an undefined field changes nothing', (on) => on.set(a, b, lossy).set(a, b, { loss: undefined, delay: 5 }), 'ab'],
+  [
+    'an undefined field changes nothing',
+    (on) => on.set(a, b, lossy).set(a, b, { loss: undefined, delay: 5 }),
+    'ab',
+  ],
   [
     'the end of a delay keeps an earlier loss',
     (on) => on.set(a, b, lossy).set(a, b, { delay: 5 }).end(2),
