@@ -72,7 +72,8 @@ for (const placement of ['threads', 'processes'] as const) {
     declare.serial(
       `${JSON.stringify(options)} on ${placement} causes no trouble and no stuck node, and sends only the user's commands`,
       async (t) => {
-        const writing = options.fault === 'start' ? {} : { clients: 1, clientCommands: ['accept'] };
+        const refusesClients = options.fault === 'start' || options.logs === 'different';
+        const writing = refusesClients ? {} : { clients: 1, clientCommands: ['accept'] };
         const result = await runExperiment('bench', [
           { ...options, ...writing, cluster: { ...troubled, placement } },
         ]);
