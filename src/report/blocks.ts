@@ -134,6 +134,8 @@ export type Chart = {
         /** One tile per column. A `value` of 0 is good, more is worse, and null means that it is unknown. */
         readonly tiles: readonly {
           readonly value: number | null;
+          /** Whether a tile without a value is bad nonetheless. */
+          readonly isFailed?: boolean;
           readonly text: string;
           /** The tooltip. */
           readonly about: string;

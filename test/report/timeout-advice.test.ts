@@ -196,3 +196,20 @@ test('regression: a file gets the caveat of the etcd model that the same pauses 
   t.is(caveatOf(fileOf(t, 1000)), 'pauses about as long as the timeout');
   t.is(caveatOf(fileOf(t, 300)), null);
 });
+
+test('regression: the confirming command keeps an adaptive timeout', async (t) => {
+  const result = await replay([`stop:${fileOf(t, 400)}@current-leader`], [{ electionTimeoutMs: 'adaptive' }]);
+  t.regex(commandsOf(result).join(), /--election-timeout adaptive --nodes 3 --adaptive-min 750 --clients 0/u);
+});
+
+test('regression: with random timeouts, a failover can take longer than the timeout', async (t) => {
+  const result = await replay([`stop:${fileOf(t, 400)}@current-leader`], [{ design: 'hashicorp' }]);
+  t.regex(textOf(result), /A failover then takes about [\d,]+ ms or longer/u);
+});
+
+test('regression: the heat map tells a failure without false elections from an untested case', async (t) => {
+  const options = { clients: undefined, durationMs: 5000 };
+  const result = await replay(['stop:140/1000@current-leader'], timeouts(150, 300), options);
+  const grid = reportOf(result).blocks.find((block) => block.type === 'grid');
+  t.like(grid?.rows.at(-1)?.tiles, [{ text: 'failed', isFailed: true }, { value: 0 }]);
+});

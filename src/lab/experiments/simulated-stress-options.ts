@@ -33,7 +33,7 @@ export function checkSimulatedStress({ contentions, fault, system, runs, recover
     refuse(
       'contentions',
       real,
-      `in a simulation to be pauses such as ${exampleLoad}, because virtual time has no CPU or disk to compete for`,
+      `in a simulation to be pauses such as ${exampleLoad} or disk:400/2000@all, because virtual time has no CPU or disk to compete for`,
       `stress ${flagOf(inRealTime)}`,
     );
   if (fault !== undefined && fault !== null)

@@ -33,7 +33,14 @@ export function withTimeout(
   cluster: ResolvedClusterOptions,
   electionTimeoutMs: number,
 ): ResolvedClusterOptions {
-  const retimed = { ...cluster, electionTimeoutMs, adaptiveTimeout: null };
+  return withDerived(cluster, { ...cluster, electionTimeoutMs, adaptiveTimeout: null });
+}
+
+/** Returns `retimed`, in which each time that had its default in `cluster` has its new default. */
+export function withDerived(
+  cluster: ResolvedClusterOptions,
+  retimed: ResolvedClusterOptions,
+): ResolvedClusterOptions {
   const formerDefaults = designDefaults(cluster);
   const derived = Object.entries(designDefaults(retimed)).filter(
     ([name, value]) =>

@@ -12,7 +12,8 @@ const tileHeight = 30;
 const fills = {
   good: ['var(--good)', 0.18, 'no false election'],
   bad: ['var(--alert)', 0.6, 'some; a stronger colour means more'],
-  unknown: ['var(--muted)', 0.12, 'not fully tested'],
+  failed: ['var(--alert)', 0.6, 'failed in another way'],
+  unknown: ['var(--muted)', 0.12, 'not tested'],
 } as const;
 
 export function drawGrid(
@@ -26,7 +27,7 @@ export function drawGrid(
   const tiles = rows.flatMap((row, at) =>
     row.tiles.map((tile, column) => {
       const { value } = tile;
-      const kind = value === null ? 'unknown' : value === 0 ? 'good' : 'bad';
+      const kind = kindOf(tile);
       // Rates differ by orders of magnitude, so the scale is logarithmic. The text stays readable on all of it.
       const strength = kind === 'bad' ? 0.35 + (0.65 * Math.log1p(value ?? 0)) / Math.log1p(most) : 1;
       const y = headHeight + at * rowHeight + nameHeight + tileHeight / 2;
@@ -82,4 +83,9 @@ export function drawGrid(
       ],
     },
   };
+}
+
+function kindOf({ value, isFailed }: { value: number | null; isFailed?: boolean }): keyof typeof fills {
+  if (value === null) return isFailed === true ? 'failed' : 'unknown';
+  return value === 0 ? 'good' : 'bad';
 }

@@ -125,7 +125,8 @@ function tileOf(judged: Contended | undefined, unit: RateUnit): Tile {
   const { name, outcome, reason, minutes, suspicions, falseElections, counting } = judged;
   const about = `${name}: ${describeCase(judged.of)}`;
   // A rate would make a case look quiet that failed in another way.
-  if (!holds(judged) && reason !== 'unstable') return { value: null, text: outcomeTerms[outcome], about };
+  if (!holds(judged) && reason !== 'unstable')
+    return { value: null, isFailed: outcome === 'failed', text: outcomeTerms[outcome], about };
   const rate = falseElections === 0 ? 0 : (falseElections * unit.minutes) / minutes;
   const sign = counting === 'exact' ? '' : '≥';
   const count = falseElections === 0 ? '' : ` (${falseElections})`;

@@ -4,7 +4,7 @@ import type { ResolvedClusterOptions } from '../../base/options/cluster-options.
 import { writeDeadlineMs } from '../../lab/client/scheduled-client.js';
 import { loadsOf } from '../../lab/contention/loads.js';
 import type { Cell } from '../../lab/model/cell.js';
-import { withTimeout } from '../../lab/result/case-design.js';
+import { withDerived, withTimeout } from '../../lab/result/case-design.js';
 import type { Result } from '../../lab/result/result.js';
 import type { StressVerdict, TimeoutToUse, TimeoutVerdict } from '../../lab/result/stress-verdict.js';
 import { withOptions } from '../../lab/verdict/outcome-words.js';
@@ -34,7 +34,7 @@ export function describeTimeouts(result: Result, { timeouts, cellIndex }: Stress
   }
   const advised = advisedTimeout(main);
   if (advised === null) return { answer, remarks: [], others };
-  answer.splice(1, 0, describePrice(advised));
+  answer.splice(1, 0, describePrice(advised, cellsOf(result, main)));
   return { answer, remarks: describeConditions(result, main, advised), others };
 }
 
@@ -44,7 +44,10 @@ export function advisedOptions(result: Result, variant: TimeoutVerdict): Resolve
   if (advised === null) return null;
   const clusters = cellsOf(result, variant).map(({ cluster }) => cluster);
   const fixed = clusters.filter(({ adaptiveTimeout }) => !adaptiveTimeout);
-  return withTimeout(chosenOptions(advised.isAdaptive ? clusters : fixed), advised.timeoutMs);
+  const chosen = chosenOptions(advised.isAdaptive ? clusters : fixed);
+  if (!chosen.adaptiveTimeout) return withTimeout(chosen, advised.timeoutMs);
+  const adaptiveTimeout = { ...chosen.adaptiveTimeout, minMs: advised.timeoutMs };
+  return withDerived(chosen, { ...chosen, adaptiveTimeout });
 }
 
 function advisedTimeout({ toUse }: TimeoutVerdict): TimeoutToUse | null {
@@ -77,8 +80,10 @@ function describeAdvice(advised: TimeoutToUse, scope: string): string {
   return `Use ${timeout}${scope} for ${cause} of up to ${inWholeMs(basisMs)}.`;
 }
 
-function describePrice({ timeoutMs, basis, failsWrites }: TimeoutToUse): string {
-  const failover = `A failover then takes about ${inWholeMs(timeoutMs)}`;
+function describePrice({ timeoutMs, basis, failsWrites }: TimeoutToUse, cells: readonly Cell[]): string {
+  // Without ranked successors, a random wait adds to the timeout.
+  const isRanked = cells.every(({ cluster }) => cluster.rules.rankedSuccessors);
+  const failover = `A failover then takes about ${inWholeMs(timeoutMs)}${isRanked ? '' : ' or longer'}`;
   if (failsWrites)
     return `${failover}, and writes fail, because a pause outlasts their deadline of ${writeDeadlineMs / 1000} s.`;
   return basis === 'pause' ? `${failover}, and writes wait out each pause.` : `${failover}.`;
