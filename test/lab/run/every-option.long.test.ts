@@ -23,6 +23,8 @@ function folderFor(t: ExecutionContext): string {
 
 /** These rows exclude others or need a second machine. Other tests cover them. */
 const apart = new Set(['hosts', 'certificate', 'store', 'keep', 'niceness', 'nodes', 'profile']);
+/** Other options are refused without these rules. */
+const rules = { rankedSuccessors: true, lease: true, preVote: true, quorumCheck: true, runningClock: true };
 
 for (const placement of ['threads', 'processes'] as const) {
   for (const [kind, fault] of [
@@ -44,7 +46,7 @@ for (const placement of ['threads', 'processes'] as const) {
         const folder = folderFor(t);
         const files = { dataDir: join(folder, 'data'), voteLog: join(folder, 'votes') };
         const size = kind === 'writes' ? { runs: 2, durationMs: 500, clients: 2 } : { elections: 2 };
-        const options = merged(optionsOf(context), ...sets, size, { cluster: files });
+        const options = merged(optionsOf(context), ...sets, size, { cluster: { ...files, rules } });
         const started: Cluster['options'][] = [];
         await runExperiment('bench', [options], { onCluster: (cluster) => started.push(cluster.options) });
         const { seed: _, dataDir, stateMachine, ...same } = resolveCell(options).cluster;

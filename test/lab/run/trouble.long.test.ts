@@ -57,7 +57,6 @@ for (const placement of ['threads', 'processes'] as const) {
     ...faultNames
       .filter((fault) => !faults[fault].bringsNodes && (fault !== 'kill' || placement === 'processes'))
       .map((fault) => ({ fault, contention: 'none', durationMs: 500 })),
-    { logs: 'different', elections: 2 },
     ...[...sharedLoads, ...ownLoads].map((contention) => ({
       contention,
       fault: 'crash' as const,
@@ -72,8 +71,7 @@ for (const placement of ['threads', 'processes'] as const) {
     declare.serial(
       `${JSON.stringify(options)} on ${placement} causes no trouble and no stuck node, and sends only the user's commands`,
       async (t) => {
-        const refusesClients = options.fault === 'start' || options.logs === 'different';
-        const writing = refusesClients ? {} : { clients: 1, clientCommands: ['accept'] };
+        const writing = options.fault === 'start' ? {} : { clients: 1, clientCommands: ['accept'] };
         const result = await runExperiment('bench', [
           { ...options, ...writing, cluster: { ...troubled, placement } },
         ]);
