@@ -103,7 +103,8 @@ export const measureWideArea: typeof longLinks.measureWideArea = checked(
 );
 export const stress: typeof stressTest.stress = checked(
   'stress',
-  preset,
+  // The name `options` would rule out a list of variants.
+  { parameters: ['options or variants', run] },
   warningOfFailures((options = {}, callbacks = {}) =>
     namesSystem(options) ? stressSystems(options, callbacks) : stressTest.stress(options, callbacks),
   ),

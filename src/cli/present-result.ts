@@ -2,7 +2,8 @@
 import type { Result } from '../lab/result/result.js';
 import { judgeResult } from '../lab/verdict/check-result.js';
 import type { Limit } from '../lab/verdict/limits.js';
-import type { Report } from '../report/blocks.js';
+import { verdictIfStress } from '../lab/verdict/stress-verdict.js';
+import { say, type Report } from '../report/blocks.js';
 import { judgement } from '../report/findings/judgement.js';
 import { reportOf } from '../report/report.js';
 import { ResultOutputs } from '../report/output/result-outputs.js';
@@ -42,6 +43,7 @@ export async function presentResult(
   let report: Report;
   try {
     report = reportOf(result);
+    if (limits.length > 0) report = withDecisionOfLimits(report, result, verdict.passed);
     print(withReminders(report), screen);
     await outputs.writePages(report, verdictBlocks);
   } finally {
@@ -57,6 +59,16 @@ export async function presentResult(
   outputs.throwIfFailed();
   if (!result.complete) signal?.throwIfAborted();
   if (!verdict.passed) process.exitCode = 1;
+}
+
+/** Opens the report of a stress test with the decision of its limits, if its outcome suggests the opposite. */
+function withDecisionOfLimits(report: Report, result: Result, passed: boolean): Report {
+  const withoutLimits = verdictIfStress(result);
+  if (withoutLimits === null || withoutLimits.passed === passed) return report;
+  const text = passed
+    ? 'Passed: the test meets the limits of `--fail-above`. Without them, it would fail.'
+    : 'Failed: the test does not meet the limits of `--fail-above`. Without them, it would pass.';
+  return { ...report, blocks: [say(text, 'answer'), ...report.blocks] };
 }
 
 function withReminders(report: Report): Report {

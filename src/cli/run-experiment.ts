@@ -19,6 +19,7 @@ import { exitStatusOf, Interrupted, stderrLine, untilInterrupted } from './exit.
 import { resolveOutputs, type OutputFlags } from './output/flags.js';
 import { ResultFile } from '../report/output/result-file.js';
 import { showProgress } from './output/terminal.js';
+import { withLimitsApplied } from '../lab/verdict/check-result.js';
 import { presentResult } from './present-result.js';
 
 /** A turn that has ended: its case, and the function that builds the partial result. */
@@ -86,7 +87,7 @@ export async function runAndReport(
         report: file,
         force: flags.force === true,
         isPrivate,
-        saveJson: resultFile && (() => resultFile.save(result)),
+        saveJson: resultFile && (() => resultFile.save(withLimitsApplied(result, limits))),
       },
       limits,
       screen,

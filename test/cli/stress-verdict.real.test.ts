@@ -46,3 +46,36 @@ test.serial('the first sentence, the JSON, checkResult, report and the exit code
   });
   await fc.assert(property, { ...seeded(30, 4), includeErrorInReport: true });
 });
+
+const short = 'stress --engine simulation --nodes 3 --seed 1 --duration 3s'.split(' ');
+
+for (const [load, limit, passed, opening] of [
+  ['stop:400/1000@current-leader', 'false-elections=99', true, /^Passed: .*limits/u],
+  ['stop:20/1000@current-leader', 'write-max=1ms', false, /^Failed: .*limits/u],
+  ['stop:20/1000@current-leader', 'false-elections=0', true, /^Held: /u],
+] as const)
+  test.serial(`all outputs follow the limit ${limit}`, async (t) => {
+    const json = join(await folderOf(t), 'result.json');
+    const run = await inProcess([...short, '--contention', load, '--fail-above', limit, '--json', json]);
+    const stored = JSON.parse(readFileSync(json, 'utf8')) as Result;
+    t.is(stored.verdict?.passed, passed);
+    t.deepEqual(checkResult(stored, limit).stress, stored.verdict);
+    for (const { code, stdout } of [run, await inProcess(['report', json, '--fail-above', limit])]) {
+      t.is(code, passed ? 0 : 1);
+      t.regex(stdout, opening);
+    }
+  });
+
+test.serial('only clients that nobody asked for fail a timeout that they saved', async (t) => {
+  const json = join(await folderOf(t), 'result.json');
+  const saved = [...short, '--contention', 'stop:450/1000@current-leader', '--election-timeout', '500'];
+  for (const [flags, expected] of [
+    [[], 1],
+    [['--clients', '2'], 0],
+    [['--client-interval', '20'], 0],
+  ] as const) {
+    const { code, stdout } = await inProcess([...saved, ...flags, '--json', json, '--force']);
+    t.deepEqual([code, (await inProcess(['report', json])).code], [expected, expected], stdout);
+    t.is(/npx electorate stress .*--clients 2/u.test(stdout), expected === 0, stdout);
+  }
+});

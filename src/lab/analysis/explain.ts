@@ -16,10 +16,9 @@ import { lostMessages } from './lost-messages.js';
 import { checkOption } from '../../base/options/option-table.js';
 import { expectsIdleMachine, isDisturbed } from '../result/machine-stalls.js';
 import type { CellResult } from '../result/result.js';
-import { describeRefusals, mainCauses, splitVotesOf, stillFollowed } from './main-cause.js';
+import { describeRefusals, mainCause, splitVotesOf, stillFollowed } from './main-cause.js';
 import { stepsOf, type Step } from './steps.js';
 import { describeSilence, inMs, wallSilenceMs } from '../../base/text/format.js';
-import { inTwoLines } from '../../base/text/two-lines.js';
 import { followsUntilTimeout } from '../result/tolerance.js';
 
 /** A readable explanation of one election. */
@@ -92,20 +91,15 @@ export function explain(
   const votersWaited =
     timeline?.rounds.some(({ requests }) => requests.some(isRefusedUntilTimeout)) ??
     (followsUntilTimeout(cell) && election.refusals.leaseLive !== undefined);
-  const causes = mainCauses(election, { trigger, campaigns, delays, lost, summary, votersWaited });
+  const cause = mainCause(election, { trigger, campaigns, delays, lost, summary, votersWaited });
   // A node id keeps its letter case.
   const opening = outcome.replace(
     /^(?:no|the) (?!was |won )/u,
     (word) => `${word[0]?.toUpperCase()}${word.slice(1)}`,
   );
-  const sentences = causes.map((cause) => `${opening}; ${cause}.`);
   const { blame, fault } = election;
   return {
-    sentence: inTwoLines(
-      ...sentences.filter((text) => text.split(' ').length <= maxWords),
-      ...sentences.slice(-1),
-      `${opening}.`,
-    ),
+    sentence: cause === undefined ? `${opening}.` : `${opening}; ${cause}.`,
     findings: [
       ...[...trigger, ...(blame === null || fault !== null ? [] : [blame.evidence])].map(clause),
       ...unfitFindings(election),
@@ -128,9 +122,6 @@ export function explain(
     steps: timeline === null ? [] : stepsOf(election, timeline, paused),
   };
 }
-
-/** The sentence has the most detailed wording of the main cause that keeps it within this many words and two lines. */
-const maxWords = 32;
 
 function outcomeOf({
   outcome,

@@ -2,7 +2,7 @@
 import type { RefusalReason } from '../../raft/messages.js';
 import { inMs, refusalClause } from '../../base/text/format.js';
 import { firstPhaseName, losses } from '../model/losses.js';
-import { countOrNull, type Blame, type Election, type Phases, type UnfitDelay } from '../result/election.js';
+import { countOrNull, type Election, type Phases, type UnfitDelay } from '../result/election.js';
 import type { CellSummary } from '../result/result.js';
 import { describeUnfitDelay, type ElectionDelays } from './election-delays.js';
 import type { Clause } from './lost-campaigns.js';
@@ -29,21 +29,23 @@ const unfitShare = 0.2;
 /** A plain timeout varies at random, so its excess counts less than that of a part with a known cause. */
 const chanceWeight = 0.25;
 
-/** Returns clauses that name the main cause, from the most detailed wording to the shortest. */
-export function mainCauses(election: Election, evidence: Evidence): string[] {
+/** Returns a clause that names the main cause, if one is known. */
+export function mainCause(election: Election, evidence: Evidence): string | undefined {
   const { fault, blame, phases, rounds, outcome } = election;
   // This comes before the comparison with the median, which hides a wait that most elections of a case have.
   const unfit = mainUnfitDelay(election);
-  if (unfit !== null) return [unfit];
-  if (fault === null && blame !== null) return diagnosisOf(blame);
-  if (countOrNull(rounds) === null) return ['the cause is not visible from outside the processes'];
+  if (unfit !== null) return unfit;
+  if (fault === null && blame !== null) return blame.evidence;
+  if (countOrNull(rounds) === null) return 'the cause is not visible from outside the processes';
   const hasLateWinner = election.firstElectedMs !== null || (election.timeline?.leaders.length ?? 0) > 0;
-  if (phases === null && hasLateWinner) return [...evidence.trigger];
-  if (outcome === 'nobody') return [whyNobodyWon(election, evidence.votersWaited)];
+  if (phases === null && hasLateWinner) return evidence.trigger[0];
+  if (outcome === 'nobody') return whyNobodyWon(election, evidence.votersWaited);
   // The time of a false election says nothing about why it began.
   const isFalse = fault === null && (election.timeline?.takeovers.length ?? 0) === 0;
-  if (isFalse && evidence.trigger.length > 0) return [...evidence.trigger];
-  return phases === null ? refusalsOf(election, evidence.votersWaited) : mainPart(election, phases, evidence);
+  if (isFalse && evidence.trigger.length > 0) return evidence.trigger[0];
+  return phases === null
+    ? refusalsOf(election, evidence.votersWaited)[0]
+    : mainPart(election, phases, evidence);
 }
 
 /** Counts the split votes, or returns nothing if there were none. */
@@ -68,13 +70,6 @@ function mainUnfitDelay({ unfitDelays = [], electedMs }: Election): string | nul
 
 function totalMsOf(delays: readonly UnfitDelay[]): number {
   return delays.reduce((sum, { forMs }) => sum + forMs, 0);
-}
-
-/** Shortens the evidence step by step. Result files store it only as text. */
-function diagnosisOf({ cause, evidence }: Blame): string[] {
-  if (cause === 'unknown') return [evidence, 'no single delay explains the loss of contact'];
-  const delay = evidence.replace(/^.* without contact, /u, '');
-  return [evidence, evidence.replace(/^.*: (?=during )/u, ''), delay, delay.replace(/, .*/u, '')];
 }
 
 function whyNobodyWon(election: Election, votersWaited: boolean): string {
@@ -118,7 +113,7 @@ function mainPart(
   election: Election,
   phases: Phases,
   { trigger, campaigns, delays, lost, summary, votersWaited }: Evidence,
-): string[] {
+): string {
   const { detect, lostRounds } = phases;
   const voting = phases.preVote + phases.vote;
   const excess = excessOf(election, phases, summary);
@@ -134,7 +129,7 @@ function mainPart(
     votersWaited && lostRounds > 0 && election.termSteps === 1 && !election.refusals.staleLog;
   if (weights.detect * (isChance ? chanceWeight : 1) >= Math.max(weights.lostRounds, weights.voting))
     return onlyWaited && ofDetection.length === 0
-      ? [`${detectionName(election)} took ${inMs(detect)} of that, and then ${stillFollowed}`]
+      ? `${detectionName(election)} took ${inMs(detect)} of that, and then ${stillFollowed}`
       : part(detectionName(election), detect, [...ofDetection, ...trigger]);
   if (isVoting) return part('voting', voting, ofVoting);
   if (election.rounds <= 1 || delays.wait.length > 0)
@@ -171,12 +166,10 @@ function excessOf(
   return Math.max(...Object.values(excess)) >= minMs ? excess : null;
 }
 
-function part(name: string, ms: number, details: readonly string[]): string[] {
-  const share = `${name} took ${inMs(ms)}`;
-  return [
-    ...details.flatMap((detail) => [`${share} of that: ${detail}`, `${share}: ${detail}`]),
-    `${share} of that`,
-  ];
+/** @param details What may have happened in this part, from the best explanation. */
+function part(name: string, ms: number, [detail]: readonly string[]): string {
+  const share = `${name} took ${inMs(ms)} of that`;
+  return detail === undefined ? share : `${share}: ${detail}`;
 }
 
 function detectionName({ fault }: Election): string {

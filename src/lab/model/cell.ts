@@ -90,6 +90,8 @@ export interface Cell {
   } | null;
   /** The clients that wrote during the elections, or null if there were none. */
   readonly clients: ClientLoad | null;
+  /** Whether `stress` chose `clients` itself, because neither option was given. Absent in a benchmark, and before 2.0.0. */
+  readonly hasDefaultClients?: boolean | undefined;
   /** The commands that the measurement proposed in turn. Absent if the case does not set them. */
   readonly clientCommands?: readonly JsonValue[] | undefined;
   /**

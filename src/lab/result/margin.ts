@@ -27,13 +27,29 @@ const minTimeoutMs = 150;
  * wherever the run has ended.
  */
 export function longestLeaderPauseMs(measured: CellResult): number {
-  const { cell } = measured;
+  return longestOnLeaderMs(separatePauses(measured.cell), measured);
+}
+
+/** Whether each pause that a leader had apart from its followers is known to exceed the timeout by itself. */
+export function doesEveryPauseTimeOut(measured: CellResult): boolean {
+  return separatePauses(measured.cell)
+    .filter((load) => longestOnLeaderMs([load], measured) > 0)
+    .every((load) => shortestPauseMs(load) > measured.cell.cluster.electionTimeoutMs);
+}
+
+/** Returns 0 if the pauses differ in length, because a result does not store the shortest. */
+function shortestPauseMs({ file, cycle }: Load): number {
+  if (file !== undefined) return file.meanMs === file.longestMs ? file.longestMs : 0;
+  return cycle === null || cycle.hasRandomLength ? 0 : cycle.forMs;
+}
+
+/** Returns the loads that can pause a leader while its followers' timers run. */
+function separatePauses(cell: Cell): Load[] {
   const declared = declaredLoads(cell.contention ?? 'none', cell.cluster.voters);
   const shared = declared.filter(({ pauses }) => pauses === 'together' && discountsOwnPauses(cell));
-  const loads = pausesOf(cell).filter(
+  return pausesOf(cell).filter(
     ({ kind, text }) => kind !== 'disk' && !shared.some((each) => each.text === text),
   );
-  return longestOnLeaderMs(loads, measured);
 }
 
 /** Returns the longest time for which a load on the disk held up a leader's write, or 0. */

@@ -10,9 +10,12 @@
  */
 export type Outcome = 'held' | 'noMargin' | 'failed' | 'notTested';
 
-/** The verdict of a stress test. It takes no limits into account. */
+/** The verdict of a stress test. Limits affect only `passed`. */
 export interface StressVerdict {
-  /** Whether each load has a setting that held, with or without a margin, and no finding fails the command. */
+  /**
+   * Whether each load has a setting that held, with or without a margin, and no finding fails the command. The limits of
+   * `--fail-above` or `checkResult` decide instead of the loads. `readResult` applies no limits.
+   */
   readonly passed: boolean;
   /** The outcome of the whole test: that of the worst load at its best setting. */
   readonly outcome: Outcome;

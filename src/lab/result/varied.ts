@@ -41,6 +41,8 @@ export function effectiveOptions({
     varied: undefined,
     contention: cell.contention && comparableText(cell),
     pauseFiles: undefined,
+    isDefaultLoad: undefined,
+    hasDefaultClients: undefined,
     system: system?.name,
     rate: writes?.perSecond,
     clients: writes?.clients ?? clients?.count ?? 0,

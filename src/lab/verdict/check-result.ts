@@ -66,7 +66,13 @@ export function checkResult(result: Result, limits?: string): Verdict {
   );
   lines.push(...describeCoverage(restored), ...warnings.map(({ message }) => `Warning: ${message}`));
   const verdict = { passed, message: lines.join('\n'), findings };
-  return stress === null ? verdict : { ...verdict, stress };
+  return stress === null ? verdict : { ...verdict, stress: { ...stress, passed } };
+}
+
+/** Returns a result to save, whose `verdict.passed` follows the limits, as the exit code does. */
+export function withLimitsApplied(result: Result, limits: readonly Limit[]): Result {
+  if (result.verdict === undefined || limits.length === 0) return result;
+  return { ...result, verdict: { ...result.verdict, passed: judgeResult(result, limits).passed } };
 }
 
 /**

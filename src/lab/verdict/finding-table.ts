@@ -142,7 +142,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     what: 'was skipped',
     find: ({ runs }) => runs.flatMap(({ missing }) => (missing?.type === 'skipped' ? missing.reason : [])),
     fails: ['command', 'limits', 'comparison'],
-    failsIfDefaultLoad: ['comparison'],
+    failsIfDefaultLoad: [],
     warns: true,
   },
   runFailed: {

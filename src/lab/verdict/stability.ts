@@ -5,7 +5,7 @@ import { whyNoLeader } from '../analysis/no-leader.js';
 import { caseDefaults } from '../model/case-defaults.js';
 import { isLoadedBench, isStressCase } from '../model/cell.js';
 import { falseElectionsOf } from '../result/false-elections.js';
-import { longestLeaderPauseMs, worstGapShare } from '../result/margin.js';
+import { doesEveryPauseTimeOut, longestLeaderPauseMs, worstGapShare } from '../result/margin.js';
 import type { CellResult } from '../result/result.js';
 import { countLeaderless } from '../result/kept-leader.js';
 
@@ -44,15 +44,17 @@ export function describeUnworkableTiming(measured: CellResult): string | null {
 }
 
 /**
- * Says why the default clients, whose writes act as heartbeats, may hide false elections. A pause that exceeds the
- * timeout by itself costs its leader with any clients, so a count above 0 then needs no such finding.
+ * Says why the default clients, whose writes act as heartbeats, may hide false elections. If every pause exceeds the
+ * timeout by itself, they can hide none, so a count above 0 then needs no such finding.
  */
 export function whyIdleClusterFails(measured: CellResult): string | null {
   const { cell } = measured;
-  const hasDefaultClients = isStressCase(cell) && isDeepStrictEqual(cell.clients, caseDefaults.stressClients);
+  // An older result does not say whether its clients were asked for.
+  const hasDefaultClients =
+    cell.hasDefaultClients ??
+    (isStressCase(cell) && isDeepStrictEqual(cell.clients, caseDefaults.stressClients));
   if (!hasDefaultClients || cell.fault !== null || worstGapShare(measured) <= 1) return null;
+  if (doesEveryPauseTimeOut(measured) && falseElectionsOf(measured).count > 0) return null;
   const pauseMs = longestLeaderPauseMs(measured);
-  const { electionTimeoutMs } = cell.cluster;
-  if (pauseMs > electionTimeoutMs && falseElectionsOf(measured).count > 0) return null;
   return `their writes act as heartbeats, and a pause of ${inMs(pauseMs)} plus a heartbeat interval exceeds the timeout`;
 }

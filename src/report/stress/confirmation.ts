@@ -37,7 +37,8 @@ export function confirmation(whole: Result, timeouts: readonly TimeoutVerdict[])
     const variant = timeouts.find(({ cellIndexes }) => cellIndexes.includes(cells.indexOf(result)));
     const cluster = (variant && advisedOptions(whole, variant)) ?? result.cell.cluster;
     const clients = clientsToConfirm(result.cell);
-    return { ...result, cell: { ...result.cell, cluster, clients } };
+    const hasDefaultClients = replaysFile(result.cell) ? undefined : result.cell.hasDefaultClients;
+    return { ...result, cell: { ...result.cell, cluster, clients, hasDefaultClients } };
   });
   return [...onPage({ type: 'heading', text: 'Confirm on threads' }), ...commandsFor(confirming)];
 }

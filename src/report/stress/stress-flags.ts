@@ -96,6 +96,8 @@ function flagsOf(cell: Cell): Flag[] {
   const { cluster, clients } = cell;
   const { voters, adaptiveTimeout, electionTimeoutMs } = cluster;
   const { stressClients, simulatedMs } = caseDefaults;
+  // The same clients get another verdict if nobody asks for them.
+  const mustNameClients = cell.hasDefaultClients === false && isDeepStrictEqual(clients, stressClients);
   const numbered = voters.map((_, at) => `n${at + 1}`);
   return [
     flagOf('design', '--design', designOf(cluster), 'standard'),
@@ -108,7 +110,7 @@ function flagsOf(cell: Cell): Flag[] {
     flagOf('size', '--nodes', voters.length, plain.voters.length),
     flagOf('nodes', null, [...voters], numbered),
     ...tableFlags(cluster),
-    flagOf('clients', '--clients', clients?.count ?? 0, stressClients.count),
+    flagOf('clients', '--clients', clients?.count ?? 0, mustNameClients ? null : stressClients.count),
     flagOf('clientIntervalMs', '--client-interval', clients?.intervalMs, stressClients.intervalMs),
     flagOf('linkDelay', null, cell.linkDelay, fixedDelay(simulatedMs.linkDelay)),
     flagOf('storeDelay', null, cell.storeDelay, fixedDelay(simulatedMs.storeDelay)),

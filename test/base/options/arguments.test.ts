@@ -153,6 +153,13 @@ test.serial('a promise or a map does not pass for the default options', async (t
   }
 });
 
+test.serial('stress takes a list of options', async (t) => {
+  const options = { engine: 'simulation', contentions: ['hog:9/100@leader'], durationMs: 500 } as const;
+  const { cells } = await lab.stress([3, 5].map((nodes) => ({ ...options, cluster: { nodes } })));
+  t.is(cells.length, 4);
+  await t.throwsAsync(lab.stress([Promise.resolve({}) as never]), { message: /to be an object/u });
+});
+
 test.serial('the refusal of a promise or a map as `tls` does not show the key', (t) => {
   const replica = { id: 'a', group: 'g', members: { a: '127.0.0.1:7001' }, dataDir: 'a' };
   for (const tls of [Promise.resolve({ key: 'secret' }), new Map([['key', 'secret']])] as never[]) {

@@ -164,7 +164,10 @@ test('limits decide instead of the verdict, but the default clients save no time
   ]);
   t.like(checkResult(failed), { passed: false, stress: { outcome: 'failed' } });
   t.regex(checkResult(failed).message, /^✗ Failed: .* did not hold under hog/u);
-  t.like(checkResult(failed, 'false-elections=1'), { passed: true, stress: { passed: false } });
+  t.like(checkResult(failed, 'false-elections=1'), {
+    passed: true,
+    stress: { passed: true, outcome: 'failed' },
+  });
   const saved = resultOf('stress', [
     caseOf('hog:130/500@current-leader', { ...writes(9), ...withDefaultClients }),
   ]);
@@ -172,6 +175,21 @@ test('limits decide instead of the verdict, but the default clients save no time
   t.false(checkResult(saved, 'false-elections=9').passed);
   t.true(checkResult(saved, 'write-max=1s').passed);
 });
+
+// prettier-ignore
+for (const [contention, cell, isSaved] of [
+  ['hog:400/2000@current-leader', {}, false],
+  ['hog:~400/2000@current-leader', {}, true],
+  ['hog:400/2000@current-leader+stop:130/500@current-leader', {}, true],
+  ['hog:400/2000@current-leader+stop:130/500@follower', {}, false],
+  ['hog:130/500@current-leader', { hasDefaultClients: true }, true],
+  ['hog:130/500@current-leader', { hasDefaultClients: false }, false],
+] as const)
+  test(`a lost leader under ${contention} with ${JSON.stringify(cell)} ${isSaved ? 'fails' : 'meets'} a limit above the count`, (t) => {
+    const sketch = { ...broke, cell: { ...withDefaultClients.cell, ...cell } };
+    const { passed, findings } = checkResult(resultOf('stress', [caseOf(contention, sketch)]), 'false-elections=9');
+    t.deepEqual([passed, findings.some(({ type }) => type === 'savedByClients')], [!isSaved, isSaved]);
+  });
 
 test('a stored verdict is computed again', async (t) => {
   const result = withVerdict(resultOf('stress', [caseOf('none'), caseOf(load, broke)]));
