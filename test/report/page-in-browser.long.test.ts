@@ -26,10 +26,12 @@ for (const [name, html] of Object.entries(pages)) {
       async (t) => {
         await using shown = await showPage(html, width);
         const { page, errors } = shown;
+        // Only the secondary columns of a table may need scrolling.
         // The code is a string because this project is compiled without DOM types.
         const seen = await page.evaluate(`({
           width: document.documentElement.scrollWidth,
-          cut: [...document.querySelectorAll('.scroll')].filter((e) => e.scrollWidth > e.clientWidth).length,
+          cut: [...document.querySelectorAll('.scroll :is(th, td):not(.secondary)')]
+            .filter((e) => e.getBoundingClientRect().right > e.closest('.scroll').getBoundingClientRect().right + 1).length,
           invisible: [...document.querySelectorAll('.plot-area text')].filter((e) => getComputedStyle(e).fill === 'none').length,
           outside: [...document.querySelectorAll('svg text')].map((e) => e.getBoundingClientRect())
             .filter(({ width, height, left, right }) => width > 0 && (left < 0 || right > innerWidth || height < 10)).length,

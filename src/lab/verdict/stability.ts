@@ -54,7 +54,8 @@ export function whyIdleClusterFails(measured: CellResult): string | null {
     cell.hasDefaultClients ??
     (isStressCase(cell) && isDeepStrictEqual(cell.clients, caseDefaults.stressClients));
   if (!hasDefaultClients || cell.fault !== null || worstGapShare(measured) <= 1) return null;
-  if (doesEveryPauseTimeOut(measured) && falseElectionsOf(measured).count > 0) return null;
+  const { count } = falseElectionsOf(measured);
+  if (doesEveryPauseTimeOut(measured) && count > 0) return null;
   const pauseMs = longestLeaderPauseMs(measured);
-  return `their writes act as heartbeats, and a pause of ${inMs(pauseMs)} plus a heartbeat interval exceeds the timeout`;
+  return `their writes act as heartbeats, and a pause of ${inMs(pauseMs)} plus a heartbeat interval exceeds the timeout${count > 0 ? `, so the count of ${count} may be too low` : ''}`;
 }

@@ -7,7 +7,7 @@ export const pageStyle: string = `${paletteCss}
 * { box-sizing: border-box; }
 html { color-scheme: light dark; background: var(--paper); color: var(--ink); -webkit-text-size-adjust: 100%; }
 body { margin: 0 auto; max-width: 1360px; padding: 28px 20px 64px; font: 16px/1.5 system-ui, sans-serif; }
-h1 { font-size: clamp(1.4rem, 1.1rem + 1.2vw, 2rem); line-height: 1.2; margin: 0; max-width: 48ch; text-wrap: balance; }
+h1 { font-size: clamp(1.15rem, 1rem + 0.6vw, 1.5rem); line-height: 1.3; margin: 0; max-width: 68ch; text-wrap: balance; }
 h2 { font-size: 1.3rem; margin: 0; }
 h3 { font-size: 1.05rem; margin: 0; }
 p { margin: 0; max-width: 75ch; overflow-wrap: anywhere; }
