@@ -14,6 +14,7 @@ import { figure16Report } from './experiments/figure-16.js';
 import { memberExits } from './findings/member-exits.js';
 import { modelCaveat } from './setup/model-caveat.js';
 import { describeOlderHosts } from './setup/older-hosts.js';
+import { withMissingSafepoints } from './setup/pauses.js';
 import { simulationLimits } from './setup/simulation-limits.js';
 import { markSharedLoad } from './shared-load.js';
 import { stressReport } from './stress/stress.js';
@@ -47,7 +48,7 @@ export function reportOf(given: Result): Report {
     ...blocks.toSpliced(setup === -1 ? blocks.length : setup, 0, ...findingNotes(result), ...limits),
     ...memberExits(result),
   ]);
-  return { title, cells, result, blocks: markSharedLoad(all, cells) };
+  return { title, cells, result, blocks: markSharedLoad(withMissingSafepoints(all, cells), cells) };
 }
 
 /** Reports the cases that have data. Those of another kind than the rest get a section of their own. */

@@ -104,9 +104,9 @@ const replay =
   'stress --engine simulation --contention stop:gc.log@current-leader --duration 1s --election-timeout 60s --json result.json';
 
 for (const [collector, output] of [
-  ['G1', 'gc,safepoint:gc.log::filecount=0'],
+  ['G1', 'gc,safepoint:gc.log::filesize=0'],
   ['G1', 'gc*:file=gc.log:time,uptime,level,tags'],
-  ['Z', 'gc,safepoint:gc.log::filecount=0'],
+  ['Z', 'gc,safepoint:gc.log::filesize=0'],
   ['Z', 'gc*:file=gc.log:uptimenanos'],
 ])
   testRequiring('posix', { program: 'javac' }).serial(
@@ -127,9 +127,9 @@ for (const [collector, output] of [
       const { cells } = await readResult(join(cwd, 'result.json'));
       const [file] = cells.flatMap(({ cell }) => cell.pauseFiles ?? []);
       const { count = 0, meanMs = 0, longestMs = 0 } = file ?? {};
-      // Stops that overlap merge, and each is rounded to a microsecond.
+      // Stops merge across rests below 2 ms, and each is rounded to a microsecond.
       t.true(count > 5 && count <= loggedMs.length);
       t.true(longestMs >= Math.max(...loggedMs) - 0.001);
-      t.true(count * meanMs <= loggedMs.reduce((sum, ms) => sum + ms + 0.001, 0));
+      t.true(count * meanMs <= loggedMs.reduce((sum, ms) => sum + ms + 2, 0));
     },
   );

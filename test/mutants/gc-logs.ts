@@ -6,9 +6,17 @@ export const gcLogs: MutantsByFile = {
     ['a stop of a GC log begins at the time of its line', '= endMs - lengthMs', '= endMs'],
     ['the runs in a GC log are overlaid', ' || hasRestarted', ''],
     ['each step back in a GC log is a restart', 'maxStepBackMs = 1000', 'maxStepBackMs = 0'],
+    ['one safepoint in a GC log covers every collection', 'Collection = true', 'Collection = false'],
+  ],
+  'lab/contention/pause-file/jvm-switches.ts': [
+    ['each restart in a GC log is another JVM', ' && value > this.#lowest + this.#restartRange', ''],
   ],
   'lab/contention/pause-file/jvm-line.ts': [
-    ['the allocation stalls of a GC log are dropped', '(?:Allocation|Relocation)', 'Relocation'],
+    [
+      'the allocation stalls of a GC log are dropped',
+      '(?:Allocation|Relocation) Stall \\(.*',
+      'Relocation Stall \\(.*',
+    ],
   ],
   'lab/contention/pause-file/file-text.ts': [
     ['a line of a GC log is lost between two pieces', '(unfinished + piece)', 'piece'],

@@ -59,6 +59,11 @@ export function replaysFile({ pauseFiles = [] }: LoadedCase): boolean {
   return pauseFiles.length > 0;
 }
 
+/** Whether a case replays a JVM's log that understates its pauses, because it has no safepoint lines. */
+export function lacksSafepoints({ pauseFiles = [] }: LoadedCase): boolean {
+  return pauseFiles.some((file) => file.lacksSafepoints === true);
+}
+
 /**
  * Returns what a result stores about each load of a contention, in the order of its generators.
  * @param ids The cluster's nodes. Without them, pauses of single nodes are taken not to overlap.

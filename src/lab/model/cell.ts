@@ -5,7 +5,7 @@ import type { Delay } from '../../base/options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { FaultName } from './faults.js';
 
-/** What a result records about a file of pauses. Pauses that overlap count as one. */
+/** What a result records about a file of pauses. Pauses that overlap count as one, as do a JVM's stops less than 2 ms apart. */
 export interface PauseFile {
   /** The path as the load gives it. */
   readonly name: string;
@@ -21,6 +21,10 @@ export interface PauseFile {
   readonly meanMs: number;
   /** Whether the file is a table or the log of a JVM. */
   readonly format?: 'table' | 'jvm' | undefined;
+  /** Whether a JVM's log, or a part of it, has no safepoint lines, so that the real pauses may have been longer. */
+  readonly lacksSafepoints?: boolean | undefined;
+  /** How many lines of stops in a JVM's log were skipped because they are cut off or garbled. */
+  readonly damagedLines?: number | undefined;
   /** The name of the table's column of lengths, or null if the table has no header. */
   readonly lengthColumn?: string | null | undefined;
   /** The unit in which the table's lengths were read, such as `ms`, or null if its rows have different units. */

@@ -70,7 +70,7 @@ export interface TimeoutToUse {
   readonly basis: 'pause' | 'gap' | 'stable';
   /** The length of that pause, gap or timeout, in ms. */
   readonly basisMs: number;
-  /** Whether the load may need more, as under CPU load, overlapping pauses or pauses of random length. */
+  /** Whether the load may need more, as under CPU load, overlapping pauses, pauses of random length or a JVM's log without safepoints. */
   readonly isLowerBound: boolean;
   /** Whether `timeoutMs` is the value for `adaptiveTimeout.minMs`, because only an adaptive timeout was tested. */
   readonly isAdaptive: boolean;

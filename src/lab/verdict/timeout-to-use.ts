@@ -1,7 +1,7 @@
 /** Names the election timeout to use, from the pauses or the heartbeat gaps that a stress test measured. No side effects. */
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import { writeDeadlineMs } from '../client/scheduled-client.js';
-import { replaysFile } from '../contention/loads.js';
+import { lacksSafepoints, replaysFile } from '../contention/loads.js';
 import { designDefaults } from '../result/case-design.js';
 import { falseElectionsOf } from '../result/false-elections.js';
 import {
@@ -95,7 +95,9 @@ function forPauses(cases: readonly JudgedCase[]): Candidate | null {
     (each) => isTooShort(each) || replaysFile(each.measured.cell) || testedMs(each) > timeoutMs,
   );
   const loaded = open.filter(({ load }) => load !== 'none');
-  const isLowerBound = !loaded.every(({ measured }) => dependsOnLongestPauseOnly(measured.cell));
+  const isLowerBound = loaded.some(
+    ({ measured: { cell } }) => lacksSafepoints(cell) || !dependsOnLongestPauseOnly(cell),
+  );
   return { timeoutMs, basis: 'pause', basisMs, isLowerBound };
 }
 

@@ -1,12 +1,12 @@
 /** Says in words what each load of pauses does, and how many of its pauses hit a leader. */
 import { counted, listed } from '../../base/text/format.js';
 import type { DutyCycle } from '../../cluster/pause-schedule.js';
-import { pausesOf, type Load } from '../../lab/contention/loads.js';
+import { lacksSafepoints, pausesOf, type Load } from '../../lab/contention/loads.js';
 import { loadsByRun } from '../../lab/result/loads.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { say, type Block } from '../blocks.js';
 import { dayMs, hourMs } from '../../base/options/units.js';
-import { describePauseFile } from '../../lab/contention/pause-file/pause-file.js';
+import { describePauseFile, recordingFlags } from '../../lab/contention/pause-file/pause-file.js';
 import { pauseCharts } from './pause-chart.js';
 
 /**
@@ -15,6 +15,19 @@ import { pauseCharts } from './pause-chart.js';
  */
 export function pauseDescriptions(cells: readonly CellResult[]): Block[] {
   return [...paragraphsOf(cells), ...pauseCharts(cells)];
+}
+
+/** Says right after the answer of a report why a JVM's log without safepoint lines gives only a lower bound. */
+export function withMissingSafepoints(
+  blocks: readonly Block[],
+  cells: readonly CellResult[],
+): readonly Block[] {
+  if (!cells.some(({ cell }) => lacksSafepoints(cell))) return blocks;
+  const text =
+    'The JVM log lacks safepoint lines, so it omits the time that threads take to stop, and real pauses can be far longer. ' +
+    `Record with \`${recordingFlags.unified}\`, or on JDK 8 with \`${recordingFlags.older}\`.`;
+  const answer = blocks.findIndex((block) => block.type === 'sentence' && block.tone === 'answer');
+  return blocks.toSpliced(answer + 1, 0, { ...say(text), isAttached: true });
 }
 
 function paragraphsOf(cells: readonly CellResult[]): Block[] {

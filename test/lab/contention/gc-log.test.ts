@@ -88,7 +88,7 @@ test('lines that only have the words of a stop are skipped', (t) => {
     '[37.000s][INFO] Pause Consumer for 5000ms',
     `# ${uptime(38_000)}${young(900)}`,
   ];
-  t.is(read(t, plainLog + others.join('\n')).digest, read(t, table).digest);
+  t.like(read(t, plainLog + others.join('\n')), { digest: read(t, table).digest, damagedLines: 0 });
 });
 
 test("a JVM's log is found among the application's output", (t) => {
@@ -157,13 +157,112 @@ test('a stop whose time is garbled still counts', (t) => {
   t.is(read(t, `${log}21.000: 2${stopped(4000)}`).longestMs, 4020);
 });
 
+const upTo = (count: number): number[] => [...Array(count).keys()];
+const olderUptime = (ms: number): string => `${seconds(ms)}: `;
+const decoratorForms = Object.entries<typeof uptime>({
+  uptime,
+  time: (ms) => `[${date(ms)}] `,
+  uptimenanos: (ms) => `[${ms * 1e6}ns] `,
+  timemillis: (ms) => `[${bootMs + ms}ms] `,
+});
+
+for (const [form, decorators] of decoratorForms)
+  test(`with ${form}, stops are joined across a rest below 2 ms`, (t) => {
+    const series = [1300, 1601, 1902, 2204].map((endMs) => ({ endMs, lengthMs: 300 }));
+    t.like(read(t, logOf(decorators, young, series)), { count: 2, longestMs: 902, longestSingleMs: 300 });
+  });
+
+test('the rows of a table are not joined across a rest', (t) => {
+  t.is(read(t, '1,300\n1.301,300').count, 2);
+});
+
+/** Returns a log of JDK 8 in which only the collections with these indexes have a line on their stop. */
+function olderLogOf(collection: (secs: string) => string, stopLines: readonly number[]): string {
+  const lines = stops.map((stop, at) => {
+    const line = `${olderUptime(stop.endMs - stop.lengthMs)}${collection(seconds(stop.lengthMs))}\n`;
+    return stopLines.includes(at) ? line + logOf(olderUptime, stopped, [stop]) : line;
+  });
+  return lines.join('');
+}
+
+for (const [form, collection] of Object.entries<(secs: string) => string>({
+  Parallel: (secs) =>
+    `[Full GC (Ergonomics) [PSYoungGen: 9K->0K(9K)] 9K->1K(20K), ${secs} secs] [Times: user=9.00 sys=0.00, real=9.00 secs]`,
+  'an id': (secs) => `#3: [GC (Allocation Failure)  9K->1K(20K), ${secs} secs]`,
+  'ages of objects': (secs) =>
+    `[GC1.000: [ParNew\n- age 1: 8 bytes\n: 9K->1K(9K), 0.0010000 secs] 9K->1K(20K), ${secs} secs]`,
+  G1: (secs) =>
+    `[GC pause (young)1.000: [GC concurrent-mark-end, 9.0000000 secs]\n, ${secs} secs]\n  [GC Worker Start (ms): 1]`,
+  CMS: (secs) =>
+    `[Full GC 1.000: [CMS1.001: [CMS-concurrent-mark: 8.000/9.000 secs]\n (concurrent mode failure): 9K->1K(9K), 0.0010000 secs], ${secs} secs]`,
+}))
+  test(`a collection of JDK 8 with ${form} counts once, with or without a line on its stop`, (t) => {
+    const { digest } = read(t, table);
+    t.like(read(t, olderLogOf(collection, [])), { digest, lacksSafepoints: true, damagedLines: 0 });
+    t.like(read(t, olderLogOf(collection, [0, 2])), { digest, lacksSafepoints: true });
+    t.like(read(t, olderLogOf(collection, [0, 1, 2])), { digest, lacksSafepoints: false });
+  });
+
+test('a collection of JDK 8 and its stop count once if either has lost its time', (t) => {
+  const log = logOf(olderUptime, stopped);
+  const collection = '[Full GC 9K->1K(20K), 4.0000000 secs]\n';
+  t.is(read(t, `${log}${collection}34.000: ${stopped(4000)}`).longestMs, 4000);
+  t.is(read(t, `${log}30.000: ${collection}${stopped(4000)}`).longestMs, 4000);
+});
+
+test('a log lacks safepoints if any of its runs does, but not if only its last line is cut off', (t) => {
+  const whole = stops.map((stop) => logOf(uptime, young, [stop]) + logOf(uptime, stopped, [stop])).join('');
+  const logs = [plainLog, logOf(uptime, stall), plainLog + whole, whole + plainLog];
+  for (const log of logs) t.true(read(t, log).lacksSafepoints);
+  t.false(read(t, whole + whole).lacksSafepoints);
+  t.false(read(t, whole + uptime(30_000) + young(5)).lacksSafepoints);
+});
+
+test('damaged lines of stops are counted', (t) => {
+  const damaged = [
+    uptime(30_000) + young(900).slice(0, -4),
+    uptime(30_000) + young(900).slice(0, 20),
+    young(900).slice(14),
+    uptime(30_000) + stall(900).slice(0, -4),
+    uptime(30_000) + stopped(900).slice(0, 58),
+    '[30.000s][info][safepoint] Safepoint "Cleanup", Time since last: 9 ns, Reach',
+    '30.000: [Full GC (Ergonomics)  18900',
+  ];
+  for (const line of damaged) t.like(read(t, plainLog + line), { count: 3, damagedLines: 1 }, line);
+});
+
+/** Returns the lines of one JVM, which collects every 10 s. */
+function linesOfJvm(lineOf: (ms: number, id: number, jvm: number) => string, jvm: number): string[] {
+  return upTo(20).map((id) => `${lineOf(10_000 * (id + 1) + 100 * jvm, id, jvm)}\n`);
+}
+
+for (const [sign, lineOf] of Object.entries<Parameters<typeof linesOfJvm>[0]>({
+  uptimes: (ms, _, jvm) => olderUptime(ms + 3000 * (2 - jvm)) + stopped(5),
+  'ids of collections': (ms, id) => `[${date(ms)}] ${young(5).replace('7', String(id))}`,
+  'ids of processes': (ms, _, jvm) => `[${date(ms)}][${jvm}] ${stopped(5)}`,
+  prefixes: (ms, _, jvm) => `web-${jvm}  | ${uptime(ms)}${stopped(5)}`,
+}))
+  test(`${sign} tell interleaved JVMs from runs that follow each other`, (t) => {
+    const runs = upTo(3).map((jvm) => linesOfJvm(lineOf, jvm));
+    const interleaved = upTo(20).flatMap((at) => runs.map((lines) => lines[at]));
+    t.throws(() => read(t, interleaved.join('')), { message: /several JVMs.*replay the log of one JVM/u });
+    t.is(read(t, runs.flat().join('')).count, 60);
+  });
+
+test('many restarts, and rotated files in reverse order, are one JVM', (t) => {
+  const lines = linesOfJvm((ms, id) => uptime(ms) + young(5).replace('7', String(id)), 0);
+  t.is(read(t, lines.join('').repeat(30)).count, 600);
+  const files = upTo(10).map((at) => lines.slice(2 * at, 2 * at + 2).join(''));
+  t.is(read(t, files.toReversed().join('')).count, 20);
+});
+
 const overAWeek = [...stops, { endMs: 700_000_000, lengthMs: 5 }];
 
 for (const [what, content, message] of [
   [
     'a log without times',
     logOf(() => '[info][gc] ', young),
-    /no times; record with -Xlog:gc,safepoint:gc.log::filecount=0/u,
+    /no times; record with -Xlog:gc,safepoint:gc.log::filesize=0/u,
   ],
   ['a log without decorators', logOf(() => '', young), /no times/u],
   [
@@ -173,9 +272,18 @@ for (const [what, content, message] of [
   ],
   [
     'a log of JDK 8 without stops',
-    '0.148: [GC (Allocation Failure)  65536K->57746K(251392K), 0.0264079 secs]',
+    '0.148: Application time: 0.0264079 seconds',
     /-XX:\+PrintGCApplicationStoppedTime/u,
   ],
+  [
+    'a summary of the heap',
+    'Heap\n PSYoungGen total 768K, used 410K [0x07aa, 0x07b0)',
+    /no line with .*-Xlog/u,
+  ],
+  ['a log of OpenJ9', '<?xml version="1.0" ?>\n<verbosegc version="x">', /HotSpot.*OpenJ9.*-Xlog/u],
+  ['a log of JRockit', '[INFO ][memory ] [YC#1] 1.5-1.6: YC 9KB->3KB (65KB), 0.1 s', /HotSpot.*-Xlog/u],
+  ['a log of JDK 1.4', '[GC 325407K->83000K(776768K), 0.2300771 secs]', /no times.*-Xlog/u],
+  ["Docker's JSON", JSON.stringify({ log: plainLog }), /JSON.*HotSpot.*docker logs.*-Xlog/u],
   [
     'the trace of V8',
     '[8326:0x31c99c50]       21 ms: Scavenge 3.9 (4.0) -> 3.0 (5.0) MB, 0.44 / 0.00 ms',

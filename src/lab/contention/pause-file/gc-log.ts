@@ -1,6 +1,8 @@
-/** Recognizes the log of a garbage collector by its lines. It reads that of a JVM, and says what to record otherwise. */
-import { parseStop } from './jvm-line.js';
+/** Recognizes the log of a garbage collector by its lines. It reads that of HotSpot, and says what to record otherwise. */
+import { extendCollection, isDamagedStop, openingOf, parseStop, type Stop } from './jvm-line.js';
+import { JvmSwitches } from './jvm-switches.js';
 import type { ListedPauses } from './listed-pauses.js';
+import { recordingFlags } from './pause-file.js';
 import { StopTimeline } from './stop-timeline.js';
 import { UnreadablePauses } from './unreadable.js';
 
@@ -12,18 +14,23 @@ interface GcLog {
   readonly stops: ListedPauses | UnreadablePauses;
 }
 
-const unifiedFlags = '-Xlog:gc,safepoint:gc.log::filecount=0';
-const olderFlags = '-Xloggc:gc.log -XX:+PrintGCApplicationStoppedTime';
+const howToRecord = `record with ${recordingFlags.unified}, or on JDK 8 with ${recordingFlags.older}`;
+/** Every line that matters has one of these. A row of a table rarely does, so one search dismisses it. */
+const logWords = /[[\]<(]|GC|gc |Pause|afepoint|stopped|pplication|Using /u;
 
-/** How the lines of each runtime begin, and what to say if no line reports a stop. */
+/** How the lines of each runtime look, and what to say if no line reports a stop. */
 const logsWithoutStops: readonly (readonly [line: RegExp, cause: string])[] = [
   [
-    /^(?:\[[^\]]*\])*(?:\[(?:gc|safepoint)[a-z, ]*\] | ?GC\(\d+\) | ?Using (?:G1|Serial|Parallel|Shenandoah|The Z)\b)/u,
-    `this JVM log has no line with the length of a pause, safepoint or stall; record with ${unifiedFlags}`,
+    /^\s*\{.*(?:GC\(\d+\)|\[(?:gc|safepoint|Full GC|GC)\b|threads were stopped)/u,
+    `this JVM log is wrapped in JSON, and only HotSpot's plain logs are read; save the output of docker logs, or ${howToRecord}`,
   ],
   [
-    /^(?:[-+\d:.,T]+ ){0,2}\[(?:Full )?GC\b|^(?:Java HotSpot\(TM\)|OpenJDK) .*VM \(.* JRE \(1\.|^Application time: /u,
-    `this JVM log does not say when threads were stopped; record with ${olderFlags}, or since JDK 9 with ${unifiedFlags}`,
+    /^\s*<(?:verbosegc|exclusive-|gc[- ]|af |AF\[|GC[:(])|^(?:\[\w+ *\])?\[(?:memory|gcpause) *\]|\bYGCT\b/u,
+    `only the logs of HotSpot JVMs are read, not those of OpenJ9, JRockit or jstat; on HotSpot, ${howToRecord}`,
+  ],
+  [
+    /(?:^|\])\[(?:gc|safepoint)[a-z, ]*\] |\]\[(?:info|debug|trace) *\]\[|^(?:\[[^\]]*\])* ?(?:GC\(\d+\) |Using (?:G1|Serial|Parallel|Shenandoah|The Z)\b)|(?:^|\d: )(?:\[(?:(?:Full )?GC|ParNew|DefNew|CMS|Pause )|Application time: )|^(?:Java HotSpot\(TM\)|OpenJDK) .*VM \(.* JRE \(| total \d+K, used \d+K \[/u,
+    `this JVM log has no line with the length of a pause, safepoint or stall as HotSpot writes it; ${howToRecord}`,
   ],
   [
     /^\[\d+:[\dxA-Fa-f:]+\] +\d+ ms: /u,
@@ -41,34 +48,48 @@ const logsWithoutStops: readonly (readonly [line: RegExp, cause: string])[] = [
  */
 export function scanGcLog(lines: Iterable<string>): GcLog | null {
   const timeline = new StopTimeline();
+  const switches = new JvmSwitches();
   let cause: string | undefined;
-  let lineCount = 0;
+  let otherLines = 0;
+  let damagedLines = 0;
+  /** The collection of JDK 8 whose lines are being read. */
+  let open: Stop | null = null;
+  const add = (stop: Stop, line: string): void => {
+    if (stop === open && stop.lengthMs === 0) damagedLines += 1;
+    else timeline.add(stop);
+    switches.add(stop, line);
+  };
+
   for (const line of lines) {
-    if (/^\s*(?:#|\/\/)/u.test(line)) continue;
-    const stop = parseStop(line);
-    if (stop !== null) timeline.add(stop);
+    if (!logWords.test(line) || /^\s*(?:#(?!\d+: \[)|\/\/)/u.test(line)) continue;
+    const plain = /^\s*\{\s*"/u.test(line) ? '' : line;
+    const stop = parseStop(plain);
+    const opening = openingOf(plain);
+    if (opening !== null && open !== null) add(open, '');
+    if (opening !== null) open = extendCollection(opening, 0, plain);
+    else if (open !== null) open = extendCollection(open.decorators, open.lengthMs, plain);
+    if (isDamagedStop(stop?.decorators ?? plain)) damagedLines += 1;
+    if (stop !== null) {
+      // A collection whose length or time is garbled is not lost if its stop follows.
+      if (open !== null && open.lengthMs > 0 && open.end !== null) add(open, '');
+      open = null;
+      add(stop, plain);
+    }
     if (timeline.count > 0) continue;
-    const lineCause = causeOf(line);
-    if (lineCause === undefined) continue;
+    const lineCause = logsWithoutStops.find(([pattern]) => pattern.test(line))?.[1];
     cause ??= lineCause;
-    lineCount += 1;
+    if (lineCause !== undefined) otherLines += 1;
   }
-  if (timeline.count > 0) return { lineCount: timeline.count, stops: stopsOf(timeline) };
-  if (cause === undefined) return null;
-  return { lineCount, stops: new UnreadablePauses(cause) };
+  if (open !== null) add(open, '');
+
+  const lineCount = timeline.count || otherLines;
+  if (timeline.count > 0) cause = faultOf(timeline, switches);
+  if (cause !== undefined) return { lineCount, stops: new UnreadablePauses(cause) };
+  return lineCount === 0 ? null : { lineCount, stops: timeline.toListed(damagedLines) };
 }
 
-/** Returns what to say of a log that has this line but no stop, or undefined if no collector wrote the line. */
-function causeOf(line: string): string | undefined {
-  for (const [pattern, cause] of logsWithoutStops) {
-    if (pattern.test(line)) return cause;
-  }
-  return undefined;
-}
-
-function stopsOf(timeline: StopTimeline): GcLog['stops'] {
-  if (timeline.hasTimes) return timeline.toListed();
-  return new UnreadablePauses(
-    `the stops in this JVM log have no times; record with ${unifiedFlags}, or on JDK 8 with ${olderFlags}`,
-  );
+function faultOf(timeline: StopTimeline, switches: JvmSwitches): string | undefined {
+  if (!timeline.hasTimes) return `the stops in this JVM log have no times; ${howToRecord}`;
+  if (!switches.isInterleaved(timeline.count)) return undefined;
+  return 'the lines of several JVMs are interleaved; replay the log of one JVM, with its files in order';
 }

@@ -14,7 +14,10 @@ export interface ListedPauses {
   readonly startsMs: ArrayLike<number>;
   readonly lengthsMs: ArrayLike<number>;
   /** Where the lengths came from. */
-  readonly source: Pick<PauseFile, 'format' | 'lengthColumn' | 'lengthUnit'>;
+  readonly source: Pick<
+    PauseFile,
+    'format' | 'lengthColumn' | 'lengthUnit' | 'lacksSafepoints' | 'damagedLines'
+  >;
   /** Converts a start back to the time that the file gives for it. */
   fileTimeOf(startMs: number): FileTime;
 }

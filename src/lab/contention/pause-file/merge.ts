@@ -11,8 +11,11 @@ export interface MergedPauses {
   readonly longestSingleUs: number;
 }
 
+/** No heartbeat fits into a shorter rest between the stops of a JVM, whose log also rounds times to a millisecond. */
+const minJvmRestUs = 2000;
+
 /** Sorts the pauses, joins those that overlap or touch, and leaves out those without a length. */
-export function merged({ startsMs, lengthsMs }: ListedPauses): MergedPauses {
+export function merged({ startsMs, lengthsMs, source }: ListedPauses): MergedPauses {
   const lengthUsOf = (row: number): number => Math.round(1000 * (lengthsMs[row] as number));
   let originMs = Infinity;
   let longestSingleUs = 0;
@@ -30,7 +33,8 @@ export function merged({ startsMs, lengthsMs }: ListedPauses): MergedPauses {
     endsUs[count] = startUs + lengthUsOf(row);
     count += 1;
   }
-  const disjoint = union(startsUs.subarray(0, count), endsUs.subarray(0, count));
+  const minRestUs = source.format === 'jvm' ? minJvmRestUs : 1;
+  const disjoint = union(startsUs.subarray(0, count), endsUs.subarray(0, count), minRestUs);
   return { ...disjoint, originMs, longestSingleUs };
 }
 
@@ -38,13 +42,17 @@ export function merged({ startsMs, lengthsMs }: ListedPauses): MergedPauses {
  * Overwrites both arrays. Starts and ends are sorted apart, which needs no comparator and no further memory: a rest
  * precedes the nth start exactly if n − 1 pauses have ended before it, whichever those are.
  */
-function union(startsUs: Float64Array, endsUs: Float64Array): Pick<MergedPauses, 'startsUs' | 'endsUs'> {
+function union(
+  startsUs: Float64Array,
+  endsUs: Float64Array,
+  minRestUs: number,
+): Pick<MergedPauses, 'startsUs' | 'endsUs'> {
   startsUs.sort();
   endsUs.sort();
   let count = 0;
   for (let at = 0; at < startsUs.length; at += 1) {
     const startUs = startsUs[at] as number;
-    if (count === 0 || startUs > (endsUs[count - 1] as number)) {
+    if (count === 0 || startUs >= (endsUs[count - 1] as number) + minRestUs) {
       startsUs[count] = startUs;
       count += 1;
     }

@@ -10,6 +10,12 @@ export interface ReadPauseFile extends PauseFile {
   readonly lengthsMs: Float64Array;
 }
 
+/** The flags with which a JVM logs all its stops. `filesize=0` turns off rotation, and keeps the log of the previous run. */
+export const recordingFlags = {
+  unified: '-Xlog:gc,safepoint:gc.log::filesize=0',
+  older: '-Xloggc:gc-%t.log -XX:+PrintGCApplicationStoppedTime',
+} as const;
+
 /** Returns the part of a file that a result keeps. */
 export function withoutPauses(file: PauseFile): PauseFile {
   const { startsMs: _startsMs, lengthsMs: _lengthsMs, ...kept } = file as ReadPauseFile;
@@ -35,8 +41,9 @@ export function durationUnitOf(durationMs: number): { readonly unit: string; rea
   return { unit: 'h', unitMs: hourMs };
 }
 
-function describeSource({ format, lengthColumn, lengthUnit }: PauseFile): string {
+function describeSource({ format, lengthColumn, lengthUnit, damagedLines = 0 }: PauseFile): string {
   if (format === undefined) return '';
+  if (damagedLines > 0) return ` (JVM log, ${counted(damagedLines, 'damaged line')} of stops skipped)`;
   if (format === 'jvm') return ' (JVM log)';
   const column = lengthColumn ? `"${lengthColumn}"` : 'lengths';
   return ` (${column} in ${lengthUnit ?? 'several units'})`;

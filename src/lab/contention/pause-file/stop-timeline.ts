@@ -17,6 +17,8 @@ const maxStops = 10_000_000;
 const maxStepBackMs = 1000;
 /** The log does not say how long a JVM was down. This rest keeps the stops of two parts from merging. */
 const restBetweenPartsMs = 1000;
+/** A busy JVM writes a line late. A collection that is further than this from a safepoint has none in the log. */
+const maxSafepointDistanceMs = 500;
 
 /** Collects stops in the order of the log. */
 export class StopTimeline {
@@ -24,6 +26,11 @@ export class StopTimeline {
   #lengthsMs: Float64Array = new Float64Array(1024);
   #count = 0;
   #untimedCount = 0;
+  #previousKind: Stop['kind'] | null = null;
+  #safepointEndMs = -Infinity;
+  /** The end of the last collection, if it still awaits its safepoint. */
+  #awaitingMs = Infinity;
+  #hasBareCollection = false;
   readonly #parts: Part[] = [];
   /** The last time that the log gave. */
   #previousMs = 0;
@@ -40,7 +47,7 @@ export class StopTimeline {
   }
 
   /** @throws {UnreadablePauses} */
-  add({ lengthMs, end }: Stop): void {
+  add({ kind, lengthMs, end }: Stop): void {
     if (this.#count === maxStops)
       throw new UnreadablePauses('the log has over ten million stops; keep only a part of it');
     if (this.#count === this.#startsMs.length) {
@@ -48,8 +55,12 @@ export class StopTimeline {
       this.#lengthsMs = doubled(this.#lengthsMs);
     }
     if (end === null) this.#untimedCount += 1;
-    // A stop without a time may be the longest, so it is kept, right after the previous one.
-    const endMs = end === null ? this.#latestMs + lengthMs : this.#place(end, lengthMs);
+    // A stop without a time may be the longest, so it is kept: around its collection, or after the previous stop.
+    const isAround = kind === 'safepoint' && this.#previousKind === 'collection';
+    const guessedEndMs = isAround ? this.#latestMs : this.#latestMs + lengthMs;
+    const endMs = end === null ? guessedEndMs : this.#place(end, lengthMs);
+    if (kind !== 'stall') this.#matchSafepoint(kind, endMs - lengthMs, endMs);
+    this.#previousKind = kind;
     this.#startsMs[this.#count] = endMs - lengthMs;
     this.#lengthsMs[this.#count] = lengthMs;
     this.#latestMs = Math.max(this.#latestMs, endMs);
@@ -57,18 +68,29 @@ export class StopTimeline {
   }
 
   /** Returns the stops. Call it only if they have times. */
-  toListed(): ListedPauses {
+  toListed(damagedLines: number): ListedPauses {
+    const lacksSafepoints = this.#hasBareCollection || this.#safepointEndMs === -Infinity;
     const parts = this.#parts;
     return {
       startsMs: this.#startsMs.subarray(0, this.#count),
       lengthsMs: this.#lengthsMs.subarray(0, this.#count),
-      source: { format: 'jvm' },
+      source: { format: 'jvm', lacksSafepoints, damagedLines },
       fileTimeOf(startMs) {
         const part = parts.findLast(({ fromMs }) => fromMs < startMs) ?? (parts[0] as Part);
         const { firstEnd, firstEndMs } = part;
         return { ms: firstEnd.ms + (startMs - firstEndMs), clock: firstEnd.clock };
       },
     };
+  }
+
+  /** Notes a collection without a safepoint. That of the last one may only be cut off, so it does not count. */
+  #matchSafepoint(kind: Stop['kind'], startMs: number, endMs: number): void {
+    const isSafepoint = kind === 'safepoint';
+    if (startMs > this.#awaitingMs + maxSafepointDistanceMs) this.#hasBareCollection = true;
+    if (isSafepoint) this.#safepointEndMs = endMs;
+    const isCovered = isSafepoint || Math.abs(endMs - this.#safepointEndMs) <= maxSafepointDistanceMs;
+    // One safepoint can hold a series of collections.
+    this.#awaitingMs = isCovered ? Infinity : endMs;
   }
 
   /** Returns the end of a stop on the common axis. */
