@@ -65,6 +65,9 @@ for (const [design, options, isOutside] of [
   ['hashicorp', { storeDelay: fixed(300) }, true],
   ['hashicorp', { contention: 'hog:100/1000@all' }, false],
   ['hashicorp', { contention: 'hog:100/1000@all', clients: 1 }, true],
+  ['sofajraft', { fault: 'hang' }, true],
+  ['sofajraft', { fault: 'isolate' }, true],
+  ['sofajraft', { fault: 'crash' }, false],
   ['standard', { fault: 'remove' }, false],
   ['lease-only', { fault: 'remove' }, false],
 ] as const)
