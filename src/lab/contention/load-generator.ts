@@ -114,3 +114,8 @@ export type SimulatedLoad = {
   | { readonly cycle: DutyCycle; readonly file?: undefined }
   | { readonly cycle?: undefined; readonly file: PauseFile }
 );
+
+/** Whether a load can be applied to a system. */
+export function actsFromOutside(generator: LoadGenerator): boolean {
+  return !('begin' in generator) || generator.beginOutside !== undefined;
+}

@@ -1,32 +1,33 @@
 /** Refuses what a stress test cannot do in virtual time, and names the command that can. */
 import { refuseOption } from '../../base/options/option-table.js';
-import { shellWord } from '../../base/text/shell-word.js';
+import type { ClusterOptions } from '../../base/options/cluster-options.js';
+import { contentionFlags, exampleLoad, forThreads } from '../contention/contention-flags.js';
 import { readContention } from '../contention/contentions.js';
 import { readScenarios } from '../contention/scenarios.js';
-import { needsSimulation, withFixedLengths } from '../contention/engine-limits.js';
+import { actsFromOutside } from '../contention/load-generator.js';
+import { pausesOf } from '../contention/loads.js';
+import { caseDefaults } from '../model/case-defaults.js';
+import { faultNames, faults } from '../model/faults.js';
 
 interface Given {
   readonly contentions?: readonly string[] | undefined;
+  readonly cluster?: Pick<ClusterOptions, 'nodes'> | undefined;
   readonly fault?: unknown;
   readonly system?: string | undefined;
   readonly runs?: number | undefined;
   readonly recovery?: boolean | undefined;
 }
 
-const exampleLoad = 'stop:90/100@current-leader';
-
 /** @throws {ElectorateError} `invalidOption` */
-export function checkSimulatedStress({ contentions, fault, system, runs, recovery }: Given): void {
+export function checkSimulatedStress({ contentions, cluster, fault, system, runs, recovery }: Given): void {
   const loads = readScenarios(contentions ?? []).slice(1);
-  const inRealTime = [
-    ...new Set(loads.map((text) => (needsSimulation(text) ? exampleLoad : withFixedLengths(text)))),
-  ];
+  const inRealTime = loads.map(forThreads);
   if (system !== undefined)
     refuse(
       'system',
       system,
       'to be omitted in a simulation, which runs no process',
-      `stress --system ${system}${loads.length === 0 ? '' : ` ${flagOf(inRealTime).replaceAll(/\bhog:/gu, 'stop:')}`}`,
+      `stress --system ${system}${loads.length === 0 ? '' : ` ${contentionFlags(inRealTime.map(forSystems), cluster)}`}`,
     );
   const real = loads.find((text) => readContention(text).generators.some(({ simulated }) => !simulated));
   if (real !== undefined)
@@ -34,24 +35,29 @@ export function checkSimulatedStress({ contentions, fault, system, runs, recover
       'contentions',
       real,
       `in a simulation to be pauses such as ${exampleLoad} or disk:400/2000@all, because virtual time has no CPU or disk to compete for`,
-      `stress ${flagOf(inRealTime)}`,
+      `stress ${contentionFlags(inRealTime, cluster)}`,
     );
   if (fault !== undefined && fault !== null)
     refuse(
       'fault',
       fault,
       'to be omitted in a simulated stress test',
-      `bench --engine simulation --fault ${String(fault)} ${flagOf(loads)}`,
+      `bench --engine simulation ${faultFlags(fault, loads, cluster)}`,
     );
   if (loads.length === 0)
     refuse(
       'contentions',
       contentions,
       'to name the pauses to simulate',
-      `stress --engine simulation ${flagOf(loads)}`,
+      `stress --engine simulation ${contentionFlags(loads, cluster)}`,
     );
   if (recovery === true)
-    refuse('recovery', recovery, 'to be omitted in a simulation', `stress --recovery ${flagOf(inRealTime)}`);
+    refuse(
+      'recovery',
+      recovery,
+      'to be omitted in a simulation',
+      `stress --recovery ${contentionFlags(inRealTime, cluster)}`,
+    );
   if (runs !== undefined)
     refuseOption(
       'runs',
@@ -60,8 +66,20 @@ export function checkSimulatedStress({ contentions, fault, system, runs, recover
     );
 }
 
-function flagOf(loads: readonly string[]): string {
-  return `--contention ${shellWord(loads.join(',') || exampleLoad)}`;
+/** Returns the contention if a system accepts it, and otherwise one that it does. */
+function forSystems(contention: string): string {
+  const stopping = contention.replaceAll(/\bhog:/gu, 'stop:');
+  return readContention(stopping).generators.every(actsFromOutside) ? stopping : exampleLoad;
+}
+
+/** Returns the flags with which a simulated benchmark injects the fault, under the loads if the fault allows any. */
+function faultFlags(given: unknown, loads: readonly string[], cluster: Given['cluster']): string {
+  // A simulation has no process to kill.
+  const fault = faultNames.find((name) => name === given && name !== 'kill') ?? 'crash';
+  if (faults[fault].bringsNodes) return `--fault ${fault}`;
+  const flags = `--fault ${fault} ${contentionFlags(loads, cluster)}`;
+  const stallsDisk = loads.some((contention) => pausesOf({ contention }).some(({ kind }) => kind === 'disk'));
+  return stallsDisk ? `${flags} --clients ${caseDefaults.stressClients.count}` : flags;
 }
 
 function refuse(option: string, value: unknown, why: string, command: string): never {

@@ -2,7 +2,6 @@
 import { checkNiceness } from '../../runtime/supervision/priority.js';
 import { checkNodes, needsProcesses, readContention, type Contention } from '../contention/contentions.js';
 import { fixedDelay, resolveDelay, type Delay } from '../../base/options/delay.js';
-import { shellWord } from '../../base/text/shell-word.js';
 import { refuseOption } from '../../base/options/option-table.js';
 import {
   checkPlace,
@@ -17,6 +16,7 @@ import { checkDataDir } from './data-folders.js';
 import { resolveNetwork, withNodesOfRegions } from './network-options.js';
 import { readCellOptions, type CellOptions, type GivenOptions } from './cell-options.js';
 import { caseDefaults } from '../model/case-defaults.js';
+import { contentionFlags, forThreads } from '../contention/contention-flags.js';
 import { checkOnThreads, checkSimulated } from '../contention/engine-limits.js';
 import { PauseFileReader } from '../contention/pause-file/read.js';
 import { checkSimulatedClients } from './run-length.js';
@@ -234,10 +234,18 @@ function checkApplicable(given: GivenOptions, fault: Cell['fault'], contention: 
   }
 }
 
-function refuseLoadedThroughput({ contention: given, clients }: GivenOptions, { text }: Contention): never {
+function refuseLoadedThroughput(
+  { contention: given, clients, cluster }: GivenOptions,
+  { text, generators }: Contention,
+): never {
   const count = clients || caseDefaults.writes.clients;
-  const load = text === 'none' ? 'LOAD' : shellWord(text);
-  const command = `electorate stress --contention ${load} --clients ${count}`;
+  const real = text === 'none' ? [] : [forThreads(text)];
+  const isOnlySimulated =
+    forThreads(text) !== text && generators.every(({ simulated }) => simulated !== undefined);
+  // Above an hour, which a file or a long period may ask for, a simulation limits or omits its writes.
+  const command = isOnlySimulated
+    ? `electorate stress --engine simulation ${contentionFlags([text], cluster)} --duration 1h`
+    : `electorate stress ${contentionFlags(real, cluster)} --clients ${count}`;
   return refuseOption(
     'contention',
     given,

@@ -137,11 +137,17 @@ for (const [entry, message] of [
   [{ contentions: ['none'] }, /to name the pauses/u],
   [
     { fault: 'hang' },
-    /`electorate bench --engine simulation --fault hang --contention stop:90\/100@current-leader`/u,
+    /`electorate bench --engine simulation --fault hang --contention stop:90\/100@current-leader --nodes 3`/u,
   ],
-  [{ system: 'etcd', contentions: ['hog:~80/~1000@all'] }, /--system etcd --contention stop:80\/~1000@all`/u],
+  [
+    { system: 'etcd', contentions: ['hog:~80/~1000@all'] },
+    /--system etcd --contention stop:80\/~1000@all --nodes 3`/u,
+  ],
   [{ system: 'etcd' }, /`electorate stress --system etcd --contention stop:90/u],
-  [{ contentions: [pause, 'burners:4x'] }, /no CPU.*`electorate stress --contention stop:\S+,burners:4x`/u],
+  [
+    { contentions: [pause, 'burners:4x'] },
+    /no CPU.*`electorate stress --contention stop:\S+,burners:4x --nodes 3`/u,
+  ],
   [{ recovery: true }, /`electorate stress --recovery --contention/u],
   [{ runs: 3 }, /one long run/u],
 ] as const)

@@ -1,7 +1,7 @@
 /** Decides which loads can be applied to a system, whose threads and disk writes are out of reach. */
 import { onEveryLeader, whyUnavailable } from '../../contention/availability.js';
 import { readContention } from '../../contention/contentions.js';
-import type { LoadGenerator } from '../../contention/load-generator.js';
+import { actsFromOutside, type LoadGenerator } from '../../contention/load-generator.js';
 import { refuseOption } from '../../../base/options/option-table.js';
 
 /** A small container, a leader that pauses, and a busy machine. */
@@ -29,10 +29,6 @@ export async function checkOutside(contention: string): Promise<void> {
 
 async function nearestAvailable(contention: string): Promise<string> {
   return (await whyUnavailable(contention))?.nearest ?? contention;
-}
-
-function actsFromOutside(generator: LoadGenerator): boolean {
-  return !('begin' in generator) || generator.beginOutside !== undefined;
 }
 
 function substituteOf({ text, takes }: LoadGenerator): string {
