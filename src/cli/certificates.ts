@@ -5,6 +5,7 @@
 import { X509Certificate } from 'node:crypto';
 import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { plainText } from '../base/text/plain-text.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { makeFolder } from '../base/files/files.js';
 import { readSmallText } from '../base/files/text-file.js';
@@ -78,9 +79,10 @@ export const certificates: CommandSpec = {
     }
     const keys = ['ca', ...voters].map((name) => `${name}-key.pem`);
     writeAll(out, texts, keys);
-    for (const id of voters) process.stdout.write(`${id}: ${fileOf(id)}, ${fileOf(`${id}-key`)}\n`);
+    for (const id of voters)
+      process.stdout.write(plainText(`${id}: ${fileOf(id)}, ${fileOf(`${id}-key`)}\n`));
     process.stdout.write(
-      `CA certificate, for every machine: ${fileOf('ca')}. Keep ${fileOf('ca-key')} secret\n`,
+      plainText(`CA certificate, for every machine: ${fileOf('ca')}. Keep ${fileOf('ca-key')} secret\n`),
     );
     const { endsAt, daysLeft } = certificateStatus(Date.parse(new X509Certificate(authority.cert).validTo));
     if (daysLeft < days - 1)

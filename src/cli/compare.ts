@@ -1,5 +1,6 @@
 /** The command `compare`, which judges saved results against their baseline. */
 import { resolve } from 'node:path';
+import { plainText } from '../base/text/plain-text.js';
 import { refuseOption, resolveOptions } from '../base/options/option-table.js';
 import { compareCases } from '../lab/comparison/compare.js';
 import { hasPassed } from '../lab/comparison/outcome.js';
@@ -94,7 +95,9 @@ export const comparison: CommandSpec = {
     if (page !== null) {
       await writeReportFile(page, report);
       if (page !== '-')
-        (format === 'text' ? screen : process.stderr).write(`${reportFormatOf(page)} report: ${page}\n`);
+        (format === 'text' ? screen : process.stderr).write(
+          `${reportFormatOf(page)} report: ${plainText(page)}\n`,
+        );
     }
     if (format === 'text') {
       if (page === null) screen.write('For the charts and all figures, add `--report FILE.html`.\n');

@@ -1,6 +1,7 @@
 /** Handles signals, and maps errors to an exit code and a short message without a stack trace. */
 import { constants } from 'node:os';
 import { inspect } from 'node:util';
+import { plainText } from '../base/text/plain-text.js';
 import { ElectorateError, messageOf, type ErrorCode } from '../base/errors.js';
 import { unsupportedNodeLine } from './node-version.js';
 
@@ -92,11 +93,12 @@ export function exitStatusOf(
 
 /**
  * Formats a message as a line for stderr. It is wrapped only for a terminal: in a log file or a pipe, it stays on
- * one line for grep.
+ * one line for grep. Control codes become symbols, because a message may quote any text.
  */
 export function stderrLine(message: string): string {
   const { isTTY, columns } = process.stderr;
-  return `${isTTY && columns > 0 ? wrapMessage(message, columns) : message}\n`;
+  const text = plainText(message);
+  return `${isTTY && columns > 0 ? wrapMessage(text, columns) : text}\n`;
 }
 
 /** Wraps an error message at spaces. A word longer than a line stays whole, so that paths and URLs can still be copied. */

@@ -1,5 +1,6 @@
 /** `electorate host`: runs nodes on this machine for remote clusters. */
 import { once } from 'node:events';
+import { plainText } from '../base/text/plain-text.js';
 import { checkAddress } from '../base/options/address.js';
 import { openHost } from '../cluster/hosts/host.js';
 import { readCertificate } from '../runtime/network/tls/credentials.js';
@@ -56,5 +57,5 @@ export const host: CommandSpec = {
 };
 
 function printLine(line: string): void {
-  process.stdout.write(`${line}\n`);
+  process.stdout.write(`${plainText(line)}\n`);
 }

@@ -1,4 +1,5 @@
 /** Writes the outputs of a result, prints its report and sets the exit code, after a run and for `electorate report`. */
+import { plainText } from '../base/text/plain-text.js';
 import type { Result } from '../lab/result/result.js';
 import { judgeResult } from '../lab/verdict/check-result.js';
 import type { Limit } from '../lab/verdict/limits.js';
@@ -47,7 +48,7 @@ export async function presentResult(
     print(withReminders(report), screen);
     await outputs.writePages(report, verdictBlocks);
   } finally {
-    screen.write(outputs.written.map((line) => `${line}\n`).join(''));
+    screen.write(outputs.written.map((line) => `${plainText(line)}\n`).join(''));
   }
   if (html === null && report.cells.length > 0)
     screen.write('For the charts and all figures, add `--report FILE.html`.\n');

@@ -1,6 +1,7 @@
 /**
  * `electorate recover`: makes one replica the only member of a group that has permanently lost its majority.
  */
+import { plainText } from '../base/text/plain-text.js';
 import { ElectorateError } from '../base/errors.js';
 import { resolveOptions } from '../base/options/option-table.js';
 import { isQuorum } from '../raft/ballot.js';
@@ -85,7 +86,7 @@ export const recover: CommandSpec = {
 };
 
 function printLines(...lines: readonly string[]): void {
-  process.stdout.write(`${lines.join('\n')}\n`);
+  process.stdout.write(`${plainText(lines.join('\n'))}\n`);
 }
 
 function describeFolder({ path, id, group, log }: StoppedFolder): string {

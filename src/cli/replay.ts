@@ -2,6 +2,7 @@
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { plainText } from '../base/text/plain-text.js';
 import { refuseOption, resolveOptions } from '../base/options/option-table.js';
 import { animateElection } from '../report/live/animation.js';
 import { ClusterTimeline, type TimelineEvent } from '../report/live/browser/timeline.js';
@@ -51,7 +52,7 @@ export const replay: CommandSpec = {
     const heading = (['failure', 'origin'] as const).flatMap(
       (field) => events.find((event) => event[field] !== undefined)?.[field] ?? [],
     );
-    process.stdout.write(`${[...heading, ...lines].join('\n')}\n`);
+    process.stdout.write(`${plainText([...heading, ...lines].join('\n'))}\n`);
     if (canOpenBrowser()) await openInPlayer(events);
   },
 };

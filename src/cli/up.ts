@@ -2,6 +2,7 @@
 import { PassThrough } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { inspect } from 'node:util';
+import { plainText } from '../base/text/plain-text.js';
 import { startWith, type Cluster } from '../cluster/cluster.js';
 import { ElectorateError } from '../base/errors.js';
 import { burn } from '../lab/contention/burners.js';
@@ -106,13 +107,14 @@ export const up: CommandSpec = {
         (design === undefined
           ? ''
           : `Design: ${design}${models === undefined ? '' : `, a model of ${models}`}\n`) +
-        (keep && dataDir !== null ? `Data folder (kept after exit): ${dataDir}\n` : ''),
+        (keep && dataDir !== null ? `Data folder (kept after exit): ${plainText(dataDir)}\n` : ''),
     );
     if (html === null) return await watch(cluster, signal);
     using feed = startFeed(cluster);
     feed.emit({ script: `const cluster = await Cluster.start(${inspect(started)});` });
     const show = async (until: AbortSignal): Promise<void> => {
-      if (recorded !== null) process.stdout.write(`Recording to ${recorded === '-' ? 'stdout' : recorded}\n`);
+      if (recorded !== null)
+        process.stdout.write(`Recording to ${recorded === '-' ? 'stdout' : plainText(recorded)}\n`);
       if (page !== true) return await watch(cluster, until);
       await using served = await servePage(cluster, feed, html);
       process.stdout.write(`\nLive page: ${served.address}\n\n`);
@@ -177,7 +179,7 @@ export async function printEvents(
 ): Promise<never> {
   const failure = new AbortController();
   const end = AbortSignal.any([signal, failure.signal]);
-  const lines = new TimeOrder(clockOf(cluster), (line) => void stdout.write(`${line}\n`));
+  const lines = new TimeOrder(clockOf(cluster), (line) => void stdout.write(`${plainText(line)}\n`));
   const flush = (): void => lines.flush();
   // An uncaught exception exits without ending the wait below.
   process.once('exit', flush);

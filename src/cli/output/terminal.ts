@@ -1,5 +1,6 @@
 /** Prints reports and progress bars to the terminal. */
 import { styleText } from 'node:util';
+import { plainText } from '../../base/text/plain-text.js';
 import type { Report } from '../../report/blocks.js';
 import { renderText } from '../../report/render/text.js';
 
@@ -56,7 +57,7 @@ export function showProgress(stream: NodeJS.WriteStream, suspendedMs: () => numb
     // A single run can take hours without an update, so these lines give the elapsed time and no estimate.
     const remind = (): void =>
       void stream.write(
-        `${Math.floor(100 * last.share)} % after ${Math.round((performance.now() - startMs) / 1000)} s: ${last.latest()}\n`,
+        `${Math.floor(100 * last.share)} % after ${Math.round((performance.now() - startMs) / 1000)} s: ${plainText(last.latest())}\n`,
       );
     let reminder: NodeJS.Timeout | undefined;
     return {
@@ -66,7 +67,7 @@ export function showProgress(stream: NodeJS.WriteStream, suspendedMs: () => numb
         last = { share, latest };
         if (Math.floor(10 * share) <= tenths || performance.now() < startMs + firstLineMs) return;
         tenths = Math.floor(10 * share);
-        stream.write(`${10 * tenths} %, ${timeUntil(endOf(share))} left: ${latest()}\n`);
+        stream.write(`${10 * tenths} %, ${timeUntil(endOf(share))} left: ${plainText(latest())}\n`);
         reminder.refresh();
       },
       stop: () => clearInterval(reminder),
@@ -92,7 +93,7 @@ export function showProgress(stream: NodeJS.WriteStream, suspendedMs: () => numb
       share = Math.min(1, newShare);
       const endMs = endOf(share);
       // Hide the estimate below 5%, where it is unreliable: a one-minute run could start by showing an hour.
-      status = () => `${share < 0.05 ? '' : `, ${timeUntil(endMs)} left`}: ${latest()}`;
+      status = () => `${share < 0.05 ? '' : `, ${timeUntil(endMs)} left`}: ${plainText(latest())}`;
     },
     stop: () => {
       clearInterval(timer);
@@ -114,5 +115,5 @@ export function eraseLine({ isTTY }: NodeJS.WriteStream): string {
 
 /** Names the file that `--json` has written, unless the result went to stdout. */
 export function printPath(json: string, screen: NodeJS.WriteStream): void {
-  if (json !== '-') screen.write(`\nJSON result: ${json}\n`);
+  if (json !== '-') screen.write(`\nJSON result: ${plainText(json)}\n`);
 }

@@ -1,5 +1,6 @@
 /** Writes and reads cluster recordings. A recording is one HTML file that replays the run in any browser. */
 import { appendFileSync, truncateSync, writeFileSync } from 'node:fs';
+import { plainText } from '../../base/text/plain-text.js';
 import { messageOf } from '../../base/errors.js';
 import { maxRecordingBytes } from '../../base/limits.js';
 import {
@@ -78,7 +79,7 @@ export function recordFeed(
     const text = `Recording stopped (the cluster keeps running): ${reason}`;
     end(serializeEvents([{ atMs: feed.nowMs(), text }]));
     feed.emit({ text });
-    pendingNotice = `${text}\n`;
+    pendingNotice = `${plainText(text)}\n`;
     // In raw mode the terminal view owns the screen, so the message waits until the recording is disposed.
     if (!process.stdin.isRaw) printNotice();
   };

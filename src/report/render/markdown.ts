@@ -1,10 +1,11 @@
 /** Renders a report as Markdown, e.g. for a pull request comment. It has the text and tables of the page. */
+import { plainText } from '../../base/text/plain-text.js';
 import type { Block, Report } from '../blocks.js';
 import { holdsFigures } from './text.js';
 
 /** Returns the report as Markdown, ending with a newline. */
 export function renderMarkdown({ blocks }: Pick<Report, 'blocks'>): string {
-  return `${blocks.flatMap(markdownOf).join('\n\n')}\n`;
+  return `${plainText(blocks.flatMap(markdownOf).join('\n\n'))}\n`;
 }
 
 function markdownOf(block: Block): string[] {

@@ -1,8 +1,9 @@
 /**
  * Renders a report for a terminal. Lines fit the terminal width, and colour never carries information on its
- * own.
+ * own. Control codes become symbols, because a report quotes the names of files, cases and nodes.
  */
 import { styleText } from 'node:util';
+import { plainText } from '../../base/text/plain-text.js';
 import { inMs } from '../../base/text/format.js';
 import type { Block, Report } from '../blocks.js';
 import { withLoadInCaption } from '../shared-load.js';
@@ -31,7 +32,9 @@ export function renderText(
   { columns, colour = false }: { readonly columns?: number | undefined; readonly colour?: boolean } = {},
 ): string {
   const paint = (format: Format | null, line: string): string =>
-    colour && format !== null ? styleText(format, line, { validateStream: false }) : line;
+    colour && format !== null
+      ? styleText(format, plainText(line), { validateStream: false })
+      : plainText(line);
   let text = '';
   let before: Block | null = null;
   for (const block of blocks) {
@@ -91,16 +94,17 @@ function linesOf(
       const note = block.note === undefined ? [] : wrap(block.note, columns);
       const quiet = (lines: readonly string[]): string[] => lines.map((line) => paint('dim', line));
       const title = caption === '' ? [] : wrap(caption, columns).map((line) => paint('bold', line));
-      return [...title, ...quiet([...head, rule]), ...rows.flat(), ...quiet(note)];
+      return [...title, ...quiet([...head, rule]), ...rows.flat().map(plainText), ...quiet(note)];
     }
     case 'histogram':
       return wrap(histogramOf(block.timesMs), columns);
     case 'facts':
       return layTable([['', ''], ...block.facts], columns)
         .slice(1)
-        .flat();
+        .flat()
+        .map(plainText);
     case 'paste':
-      return block.text.split('\n');
+      return plainText(block.text).split('\n');
     default:
       return [];
   }
