@@ -5,23 +5,40 @@
 import type { BlameCause, Phases } from '../../lab/result/election.js';
 import { causeWords, phaseWords } from '../words.js';
 
-/**
- * The CSS for chart colours and timeline symbols, in light and dark mode. Both HTML pages and standalone SVG
- * files use it.
- */
+/** Each colour in light and in dark mode. Drawings name a colour as a CSS variable, such as `var(--ink)`. */
+export const colours: Readonly<Record<string, readonly [light: string, dark: string]>> = {
+  paper: ['#ffffff', '#11161c'],
+  panel: ['#f5f7f9', '#19212a'],
+  ink: ['#16202c', '#e8edf2'],
+  muted: ['#566273', '#a3b0bf'],
+  grid: ['#dfe3e8', '#2f3a46'],
+  alert: ['#9d1c4a', '#ff8fb1'],
+  s0: ['#0a58a8', '#74b6ff'],
+  s1: ['#a84608', '#f3a35c'],
+  s2: ['#0d6e5c', '#5fd0b5'],
+  s3: ['#9d1c4a', '#ff8fb1'],
+  s4: ['#6b3fa0', '#c3a0ff'],
+  s5: ['#7a5a00', '#e3c14f'],
+  s6: ['#00707f', '#62d2e6'],
+  s7: ['#4a5563', '#b7c2cf'],
+  detect: ['#cfdbe9', '#2d4560'],
+  warning: ['#fdf3d7', '#3a3113'],
+  good: ['#0d6e5c', '#5fd0b5'],
+};
+
+/** The CSS that gives a page these variables, in the reader's mode. */
 export const paletteCss: string = `
-:root {
-  --paper: #ffffff; --panel: #f5f7f9; --ink: #16202c; --muted: #566273; --grid: #dfe3e8; --alert: #9d1c4a;
-  --s0: #0a58a8; --s1: #a84608; --s2: #0d6e5c; --s3: #9d1c4a; --s4: #6b3fa0; --s5: #7a5a00; --s6: #00707f; --s7: #4a5563;
-  --detect: #cfdbe9; --warning: #fdf3d7; --good: #0d6e5c;
+:root { ${variablesOf(0)} }
+@media (prefers-color-scheme: dark) { :root { ${variablesOf(1)} } }`;
+
+function variablesOf(mode: 0 | 1): string {
+  return Object.entries(colours)
+    .map(([name, values]) => `--${name}: ${values[mode]};`)
+    .join(' ');
 }
-@media (prefers-color-scheme: dark) {
-  :root {
-    --paper: #11161c; --panel: #19212a; --ink: #e8edf2; --muted: #a3b0bf; --grid: #2f3a46; --alert: #ff8fb1;
-    --s0: #74b6ff; --s1: #f3a35c; --s2: #5fd0b5; --s3: #ff8fb1; --s4: #c3a0ff; --s5: #e3c14f; --s6: #62d2e6; --s7: #b7c2cf;
-    --detect: #2d4560; --warning: #3a3113; --good: #5fd0b5;
-  }
-}
+
+/** The CSS for the symbols of timelines. */
+export const signCss: string = `
 .lane { stroke: var(--grid); }
 .write { stroke: var(--s5); stroke-width: 7; }
 .request { stroke: var(--muted); }
@@ -37,7 +54,8 @@ const goldenAngle = 137.5;
 /** Returns the CSS colour of a series. No two series share one, and null gives a colour that stands for none. */
 export function seriesColour(series: number | null): string {
   if (series === null) return 'var(--ink)';
-  return series < paletteSize ? `var(--s${series})` : `hsl(${(series * goldenAngle) % 360}, 70%, 44%)`;
+  if (series < paletteSize) return `var(--s${series})`;
+  return `hsl(${Math.round(series * goldenAngle) % 360}, 70%, 44%)`;
 }
 
 /** The SVG `stroke-dasharray` for each origin of a curve. */

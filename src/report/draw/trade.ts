@@ -104,7 +104,6 @@ function panelOf(
         dy,
         fontSize: 10.5,
         fill: seriesColour(point.colour),
-        className: 'tinted',
         stroke: 'var(--paper)',
       }),
     ),

@@ -3,7 +3,7 @@ import { escapeMarkup } from '../browser/escape.js';
 import { planReplay } from './browser/clock.js';
 import { sceneOf } from './browser/scene.js';
 import type { ClusterTimeline } from './browser/timeline.js';
-import { paletteCss, patternDefs } from '../draw/palette.js';
+import { svgFile } from '../render/svg-file.js';
 import { wrap } from '../render/wrap.js';
 import { sceneStyle } from './page.js';
 
@@ -38,16 +38,18 @@ export function animateElection(timeline: ClusterTimeline): string | null {
     ];
     for (const part of new Set(drawn)) parts.set(part, [...(parts.get(part) ?? []), frame]);
   }
-  return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height + captionHeight}" role="img" aria-labelledby="title" font-family="system-ui, sans-serif" font-size="15">
-<title id="title">${escapeMarkup(text)}</title>
-<style>${paletteCss}${sceneStyle}
-text { fill: var(--ink); } .time { font-weight: 700; font-variant-numeric: tabular-nums; } .origin { fill: var(--muted); font-size: 12px; }</style>
-<defs>${patternDefs}</defs>
-<rect width="${width}" height="${height + captionHeight}" rx="12" style="fill:var(--panel)"/>
-<text x="110" y="${height + 46}" class="origin">${escapeMarkup(timeline.viewAt(readyMs).origin ?? '')}</text>
-${[...parts].map(([part, at]) => shownAt(part, at, frames.length)).join('\n')}
-</svg>
-`;
+  return svgFile({
+    title: text,
+    viewBox: [0, 0, width, height + captionHeight],
+    fontSize: 15,
+    css: `${sceneStyle}
+.time { font-weight: 700; font-variant-numeric: tabular-nums; } .origin { fill: var(--muted); font-size: 12px; }`,
+    content: [
+      `<rect width="${width}" height="${height + captionHeight}" rx="12" style="fill:var(--panel)"/>`,
+      `<text x="110" y="${height + 46}" class="origin">${escapeMarkup(timeline.viewAt(readyMs).origin ?? '')}</text>`,
+      ...[...parts].map(([part, at]) => shownAt(part, at, frames.length)),
+    ].join('\n'),
+  });
 }
 
 /** `up` does not analyze its first election, which has no failed leader. That one shows only as a change of role. */
@@ -65,11 +67,14 @@ function lastElection(timeline: ClusterTimeline): { lostMs: number; readyMs: num
   return { lostMs: firstMs, readyMs: won.atMs, text: `Election of ${won.node}` };
 }
 
-/** Wraps an SVG fragment in a looping animation that makes it visible only in the frames listed in `at`. */
+/**
+ * Wraps an SVG fragment in a looping animation that makes it visible only in the frames listed in `at`. A renderer
+ * that does not animate shows the last frame.
+ */
 function shownAt(part: string, at: readonly number[], frames: number): string {
   if (part === '' || at.length === frames) return part;
   const changes = [...Array(frames).keys()].filter((n) => n === 0 || at.includes(n) !== at.includes(n - 1));
   const values = changes.map((frame) => (at.includes(frame) ? 'visible' : 'hidden'));
   const times = changes.map((frame) => Number((frame / frames).toFixed(4)));
-  return `<g visibility="hidden">${part.replaceAll(/\s+/gu, ' ')}<animate attributeName="visibility" values="${values.join(';')}" keyTimes="${times.join(';')}" calcMode="discrete" dur="${(frames * frameMs) / 1000}s" repeatCount="indefinite"/></g>`;
+  return `<g visibility="${values.at(-1)}">${part.replaceAll(/\s+/gu, ' ')}<animate attributeName="visibility" values="${values.join(';')}" keyTimes="${times.join(';')}" calcMode="discrete" dur="${(frames * frameMs) / 1000}s" repeatCount="indefinite"/></g>`;
 }

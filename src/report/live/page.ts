@@ -125,7 +125,7 @@ export const sceneStyle: string = `
 .node:focus-visible .halo { stroke: var(--s0); stroke-width: 4; stroke-dasharray: none; }
 .committed, .snapshot { fill: var(--good); stroke: var(--good); } .snapshot { fill: url(#phase-ready); } .open { fill: none; stroke: var(--ink); }
 .link { stroke: var(--grid); stroke-width: 2; }
-.flow { stroke: var(--s0); stroke-width: 4; stroke-linecap: round; stroke-dasharray: 0 16; stroke-dashoffset: var(--flown); }
+.flow { stroke: var(--s0); stroke-width: 4; stroke-linecap: round; stroke-dasharray: 0 16; }
 .broken { stroke: var(--alert); stroke-width: 2; stroke-dasharray: 2 7; }
 .heartbeat, .entries, .answer { stroke: var(--s0); stroke-width: 1.6; fill: var(--s0); } .answer { stroke-dasharray: 3 3; }
 .request { fill: var(--muted); stroke-width: 2; } .granted { fill: var(--good); stroke-width: 3; } .refused { fill: var(--alert); stroke-width: 2.4; }
@@ -148,6 +148,7 @@ select { font: inherit; color: inherit; background: var(--panel); border: 1px so
 .stage { display: grid; gap: 24px 40px; grid-template-columns: minmax(0, 1fr); }
 .stage section { display: flex; flex-direction: column; align-items: stretch; gap: 12px; margin: 0; }
 @media (min-width: 900px) { .stage { grid-template-columns: minmax(0, 3fr) minmax(0, 2fr); } }
+.flow { stroke-dashoffset: var(--flown); }
 #scene { width: 100%; height: clamp(330px, 52vh, 560px); background: var(--panel); border-radius: 12px; touch-action: pan-y; user-select: none; }
 #now { font-variant-numeric: tabular-nums; white-space: pre-wrap; min-height: 3em; }
 .time { position: relative; }

@@ -1,10 +1,10 @@
-/** Exports charts as standalone SVG files, each with its title, subtitle, caption, legend, and light and dark colours. */
+/** Exports charts as standalone SVG files, each with its title, subtitle, caption and legend. */
 import { isChart, unfolded, type Report } from '../blocks.js';
 import { drawTimeline, signDefs } from '../draw/timeline.js';
 import type { Drawn } from '../draw/draw.js';
-import { paletteCss, patternDefs } from '../draw/palette.js';
 import { escapeMarkup } from '../browser/escape.js';
 import { subtitleOf } from '../setup/subtitle.js';
+import { svgFile } from './svg-file.js';
 import { wrap } from './wrap.js';
 
 const margin = 16;
@@ -122,18 +122,14 @@ function pictureOf(title: string, parts: readonly Part[]): string {
     top += head.height + height + 10;
     return texts.join('') + part;
   });
-  return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="${-margin} 0 ${width + 2 * margin} ${top}" width="${width + 2 * margin}" height="${top}" role="img" aria-labelledby="title" font-family="system-ui, sans-serif" font-size="13">
-<title id="title">${escapeMarkup(title)}</title>
-<style>${paletteCss}
-text { fill: var(--ink); white-space: pre; }
-.tinted text { fill: inherit; }
-svg { color: var(--ink); }</style>
-<defs>${patternDefs}${signDefs}</defs>
-<rect x="${-margin}" width="${width + 2 * margin}" height="${top}" style="fill:var(--paper)"/>
-${titleText}
-${content.join('\n')}
-</svg>
-`;
+  const paperWidth = width + 2 * margin;
+  const paper = `<rect x="${-margin}" width="${paperWidth}" height="${top}" style="fill:var(--paper)"/>`;
+  return svgFile({
+    title,
+    viewBox: [-margin, 0, paperWidth, top],
+    fontSize: 13,
+    content: [`<defs>${signDefs}</defs>`, paper, titleText, ...content].join('\n'),
+  });
 }
 
 /** Lays out legend items from left to right, wrapping into rows as needed. */

@@ -1,9 +1,9 @@
 /**
  * The style sheet of the HTML report. It supports light and dark mode, widths from 320 pixels, and printing.
  */
-import { paletteCss } from '../draw/palette.js';
+import { paletteCss, signCss } from '../draw/palette.js';
 
-export const pageStyle: string = `${paletteCss}
+export const pageStyle: string = `${paletteCss}${signCss}
 * { box-sizing: border-box; }
 html { color-scheme: light dark; background: var(--paper); color: var(--ink); -webkit-text-size-adjust: 100%; }
 body { margin: 0 auto; max-width: 1360px; padding: 28px 20px 64px; font: 16px/1.5 system-ui, sans-serif; }
