@@ -10,10 +10,10 @@ import { specOf } from './figures.js';
 import type { Table } from './sample-table.js';
 
 /**
- * On threads, stalls of the machine cost leaders at random. At any rate of those, fewer than 1 % of equal setups have
- * none on one side and five on the other. A simulation has no stalls, and watches for only a few seconds.
+ * On threads, stalls of the machine cost leaders at random. At any rate of those, at most 0.2 % of equal setups have
+ * none on one side and seven on the other. A simulation has no stalls, and watches for only a few seconds.
  */
-const minLostLeaders = { threads: 5, simulation: 3 } as const;
+const minLostLeaders = { threads: 7, simulation: 3 } as const;
 
 /** False elections are a figure of a stress test, and of a simulation that counted some in its baseline too. */
 export function isUnexpectedlyUnstable(first: readonly CellResult[], second: readonly CellResult[]): boolean {

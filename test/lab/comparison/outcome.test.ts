@@ -23,7 +23,7 @@ for (const engine of engines) {
     `regression: on ${engine}, a comparison fails if only the second result keeps losing leaders`,
     (t) => {
       watchWarnings(t);
-      const many = engine === 'threads' ? 5 : 3;
+      const many = engine === 'threads' ? 7 : 3;
       for (const [first, second, passes] of [
         [0, many, false],
         [0, many - 1, true],

@@ -27,7 +27,8 @@ for (const [name, options] of Object.entries(runners))
       faults.findIndex(({ keptLeader }) => keptLeader),
       faults.length - 1,
     );
-    t.true(judgeResult(result, []).passed);
+    // A benchmark only measures, whereas a stress test expects a failover.
+    t.is(judgeResult(result, []).passed, name !== 'stress');
     t.regex(checkResult(result).message, /this design keeps a leader whose disk hangs/u);
   });
 
