@@ -104,7 +104,7 @@ export const measureWideArea: typeof longLinks.measureWideArea = checked(
 export const stress: typeof stressTest.stress = checked(
   'stress',
   // The name `options` would rule out a list of variants.
-  { parameters: ['options or variants', run] },
+  { parameters: ['optionsOrVariants', run] },
   warningOfFailures((options = {}, callbacks = {}) =>
     namesSystem(options) ? stressSystems(options, callbacks) : stressTest.stress(options, callbacks),
   ),

@@ -73,7 +73,7 @@ export function simulatedVerdict(
   if (answer.length === 0) return { opening: [...unchanged, ...attached], ending };
   // Below another headline, the one on latency is a plain sentence.
   const rest = latency.map((block): Block =>
-    block.type === 'sentence' ? { ...block, tone: 'plain' } : block,
+    block.type === 'sentence' ? { ...block, ...say(block.text) } : block,
   );
   const opening = [
     say(answer.join(' '), 'answer'),
