@@ -18,7 +18,7 @@ export const gcLogs: MutantsByFile = {
       'Relocation Stall \\(.*',
     ],
   ],
-  'lab/contention/pause-file/file-text.ts': [
+  'base/files/text-lines.ts': [
     ['a line of a GC log is lost between two pieces', '(unfinished + piece)', 'piece'],
   ],
   'lab/contention/pause-file/read.ts': [

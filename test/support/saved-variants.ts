@@ -7,13 +7,10 @@ const asPowerShell = (text: string): Buffer =>
 
 export const savedVariants: Readonly<Record<string, (text: string) => Buffer>> = {
   'a byte order mark': (text) => Buffer.from(`\uFEFF${text}`),
-  'two byte order marks': (text) => Buffer.from(`\uFEFF\uFEFF${text}`),
   'UTF-16 from PowerShell': asPowerShell,
   'big-endian UTF-16': (text) => asPowerShell(text).swap16(),
-  'UTF-16 without a mark': (text) => Buffer.from(text, 'utf16le'),
   CRLF: (text) => Buffer.from(text.replaceAll('\n', '\r\n')),
   'trailing spaces': (text) => eachLine(text, (line) => `${line} \t`),
-  'no-break spaces': (text) => eachLine(text, (line) => `\u00A0${line}\u00A0`),
   indentation: (text) => eachLine(text, (line) => `    ${line}`),
   'empty lines': (text) => eachLine(text, (line) => `\n${line}\n`),
   'no final newline': (text) => Buffer.from(text.trimEnd()),

@@ -1,21 +1,18 @@
-/** Reads text as editors, shells and the clipboard leave it: in any Unicode encoding, with any white space. */
+/** Decodes text as the WHATWG Encoding Standard does: as UTF-8, unless a byte order mark says UTF-16. */
 import { closeSync, openSync, readSync } from 'node:fs';
+import { getBOMEncoding, legacyHookDecode } from '../libraries/encoding.cjs';
 
 /** Far above any certificate bundle or identity file. It ends the reading of a device or of the wrong file. */
 const maxSmallBytes = 2 ** 24;
 
-/**
- * Returns the encoding of a text that starts with these bytes. PowerShell and Notepad write UTF-16. Without a byte
- * order mark, it shows in the zero byte of the first character.
- */
-export function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? 'utf-16be' : 'utf-8';
+/** Returns the decoder for a stream that begins with these bytes. */
+export function decoderFor(firstBytes: Uint8Array): InstanceType<typeof TextDecoder> {
+  return new TextDecoder(getBOMEncoding(firstBytes) ?? 'utf-8');
 }
 
 /** Decodes a whole text, without its byte order mark. */
 export function decodeText(bytes: Uint8Array): string {
-  return new TextDecoder(encodingOf(bytes)).decode(bytes);
+  return legacyHookDecode(bytes);
 }
 
 /**
@@ -39,17 +36,5 @@ export function readSmallText(path: string): string {
     );
   } finally {
     closeSync(file);
-  }
-}
-
-/**
- * Like `JSON.parse`, but accepts any white space around a line, such as the no-break spaces of a pasted text. No
- * JSON string spans two lines, so this changes no value.
- */
-export function parseEditedJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return JSON.parse(text.replaceAll(/[^\r\n]+/gu, (line) => line.trim()));
   }
 }

@@ -5,7 +5,7 @@
 import { createReadStream } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 import { oldSpaceBytes } from '../../base/process/heap.js';
-import { encodingOf } from '../../base/files/text-file.js';
+import { decoderFor } from '../../base/files/text-file.js';
 import { heapRemedy } from '../../base/text/exit-reasons.js';
 import type { Result } from './result.js';
 import { checkTextLength } from './shape.js';
@@ -79,7 +79,7 @@ async function* linesOf(file: string): AsyncGenerator<string> {
     highWaterMark: parsedLength,
   }) as AsyncIterable<Buffer>) {
     const isFirst = decoder === undefined;
-    decoder ??= new TextDecoder(encodingOf(chunk));
+    decoder ??= decoderFor(chunk);
     const text = decoder.decode(chunk, { stream: true });
     if (isFirst && !/^\s*(?:\{|$)/u.test(text)) throw new RangeError('it is not an electorate result');
     if (getHeapStatistics().used_heap_size > maxHeapBytes)

@@ -6,7 +6,7 @@ import { constants } from 'node:buffer';
 import { createReadStream } from 'node:fs';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { oldSpaceBytes } from '../../base/process/heap.js';
-import { decodeText, parseEditedJson } from '../../base/files/text-file.js';
+import { decodeText } from '../../base/files/text-file.js';
 import { heapRemedy } from '../../base/text/exit-reasons.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { isRecord } from '../../base/guards.js';
@@ -90,7 +90,7 @@ export function checkTextLength(length: number): void {
  */
 export function parseJson(text: string, source: string): unknown {
   try {
-    return parseEditedJson(text);
+    return JSON.parse(text);
   } catch (error) {
     const what = text.trim() === '' ? 'is empty' : 'is not valid JSON or is truncated';
     throw unreadable(source, `${source} ${what}`, error);

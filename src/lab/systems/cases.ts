@@ -7,7 +7,7 @@ import { plainText } from '../../base/text/plain-text.js';
 import { tmpdirVariable } from '../../base/files/files.js';
 import { needsCycleWaits } from '../faults/cycle-waits.js';
 import type { CellOptions } from '../run/cell-options.js';
-import { encodingOf } from '../../base/files/text-file.js';
+import { decoderFor } from '../../base/files/text-file.js';
 import { resolveCells } from '../run/cells.js';
 import type { Cell } from '../model/cell.js';
 import { nearestName, refuseOption } from '../../base/options/option-table.js';
@@ -187,7 +187,7 @@ async function load(
 /** Node.js reports an encoding other than UTF-8 only as an invalid token, and no syntax error with its line. */
 function explainSyntaxError(file: string, path: string, error: unknown): never {
   if (!(error instanceof SyntaxError) || traceOf(error) !== '') throw error;
-  if (encodingOf(readFileSync(path)) !== 'utf-8')
+  if (decoderFor(readFileSync(path)).encoding !== 'utf-8')
     refuseOption('system', file, 'to be saved as UTF-8, because Node.js cannot load a module in UTF-16');
   const why = plainText(`${file} can't be measured: ${error.message}. \`node ${file}\` shows the line`);
   throw new ElectorateError('systemFailed', why, { cause: error });

@@ -2,7 +2,7 @@
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { isSystemFile } from '../../base/files/system-files.js';
-import { decodeText, parseEditedJson } from '../../base/files/text-file.js';
+import { decodeText } from '../../base/files/text-file.js';
 import { refuseOption } from '../../base/options/option-table.js';
 import { checkTextLength } from '../../lab/result/shape.js';
 import { isResultCsv } from '../render/csv.js';
@@ -73,11 +73,7 @@ function headerOf(file: string): string {
   if (text === '' || /^\{"schema":.*"experiment":".*"complete":\w{4}/u.test(start)) return start;
   const fields = attempt(() => {
     checkTextLength(statOf(file)?.size ?? 0);
-    return JSON.stringify(parseEditedJson(decodeText(readFileSync(file))), [
-      'schema',
-      'experiment',
-      'complete',
-    ]);
+    return JSON.stringify(JSON.parse(decodeText(readFileSync(file))), ['schema', 'experiment', 'complete']);
   });
   return start + (fields ?? '');
 }

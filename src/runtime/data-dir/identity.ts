@@ -10,7 +10,7 @@ import { putFileOnThread } from '../../base/files/file-writer.js';
 import { flushFolder, putFile, putFileAsync } from '../../base/files/files.js';
 import { randomId } from '../../base/real-random.js';
 import { isSystemFile } from '../../base/files/system-files.js';
-import { parseEditedJson, readSmallText } from '../../base/files/text-file.js';
+import { readSmallText } from '../../base/files/text-file.js';
 import { warn } from '../../base/warn.js';
 import { isPeerRecord, type PeerRecord } from '../network/peer-history.js';
 import { isNodeId } from '../../base/options/members.js';
@@ -286,7 +286,7 @@ const rules: Readonly<Record<keyof Identity, readonly [rule: string, fits: (valu
 };
 
 function parseIdentity(text: string, onChange: () => void): Identity {
-  const parsed = parseEditedJson(text);
+  const parsed: unknown = JSON.parse(text);
   if (!isRecord(parsed)) throw new Error('expected a JSON object');
   for (const [name, [rule, fits]] of Object.entries(rules)) {
     const value = parsed[name];

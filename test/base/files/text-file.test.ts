@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import test, { type ExecutionContext } from 'ava';
-import { readSmallText } from '../../../src/base/files/text-file.js';
+import { decodeText, readSmallText } from '../../../src/base/files/text-file.js';
 import { readLines } from '../../../src/lab/result/long-result.js';
 import { readResult } from '../../../src/lab/result/read.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
@@ -64,7 +64,7 @@ for (const [name, save] of Object.entries(savedVariants)) {
     const identity = editIdentity(folder, (text) => save(text.replace('"removed":[]', '"removed":["n4"]')));
     t.deepEqual(findIdentity(folder), { ...identity, removed: ['n4'] });
     editIdentity(changed, (text) => save(text.replace('"founded":false', '"founded":true')));
-    if (name === 'indentation' || name === 'no-break spaces') {
+    if (name === 'indentation') {
       const warned = new Promise((resolve) => {
         const listen = ({ message }: Error): void => {
           if (message.includes(changed)) resolve(message);
@@ -96,7 +96,7 @@ for (const [name, save] of Object.entries({
     for (const read of [
       readCertificate(join(folder, 'a.pem')),
       readCredentials({ ca, cert, key }, replica),
-      readCredentials({ ca: String(ca), cert: String(cert), key: String(key) }, replica),
+      readCredentials({ ca: decodeText(ca), cert: decodeText(cert), key: decodeText(key) }, replica),
     ]) {
       t.notThrows(() => createSecureContext(read));
       t.is(read.ca.trimEnd(), pems.ca.trimEnd());

@@ -1,59 +1,62 @@
-/** Tells from the name of a column whether it could hold the starts or the lengths of pauses. */
-import { nameUnitOf, wordsOf, type NameUnit } from './name-unit.js';
+/** Reads what the name of a column states: its role and its unit. */
+import { unitMsOf } from './values.js';
 
-/** The two columns that a table of pauses needs. */
-export type Role = 'start' | 'length';
-
-/** A name, and how well it suits its role. */
-export interface ColumnName extends NameUnit {
+/** A name, which may end in a unit of time. */
+export interface ColumnName {
   readonly text: string;
-  readonly role: Role | 'end' | undefined;
-  /** Of two columns with one role, the one with the lower rank is the more plausible. */
-  readonly rank: number;
-  /** Whether the name is `start` or `duration`, apart from a unit. */
-  readonly isExact: boolean;
-  /** Whether all words are about pauses and times, unlike the first of `request_duration`. */
-  readonly isPlain: boolean;
+  /** The words before the unit, in lower case and separated by spaces. */
+  readonly stem: string;
+  readonly unitMs: number | undefined;
 }
 
-/** The first pattern that matches a name decides its role and its rank. */
-const namePatterns: readonly (readonly [role: Role | 'end', words: RegExp])[] = [
-  ['end', /\b(?:end|ended|ende|fin|finish|finished|until|resumed?)\b|^(?:to|stop)\b(?! the world)/u],
-  ['length', /\b(?:duration|dur|length|len|lasted|took)\b/u],
-  ['start', /\b(?:start|started|begin|began|when|from)\b/u],
-  ['start', /\b(?:timestamp|ts|datetime|at)\b/u],
-  ['length', /^(?:(?:gc|stw|paused?|stall|stalled|freeze|blocked|flush|fsync) ?)+time$/u],
-  ['length', /\b(?:paused?|stall|stalled|stw|freeze|blocked|lag|latency|delay)$/u],
-  ['start', /\b(?:time|uptime|date|t|offset)\b/u],
-  ['length', /\b(?:elapsed|dauer|duur|durata|duración|duração)\b/u],
-];
+const startStems = new Set(['start', 'time', 'timestamp', 'ts', 'uptime']);
+const knownName = /^(start|timestamp|time|ts|uptime|duration|pause)((?:\W|_)*(?:in[ _])?)(\p{L}*)[)\]]?$/iu;
 
-const plainWords = new Set(
-  [
-    'start started begin began when timestamp ts datetime at time uptime date t since utc',
-    'duration dur length len lasted took lag latency delay dauer durée',
-    'pause paused stall stalled stw stop the world freeze blocked flush fsync safepoint',
-    'gc young full minor major jvm event loop max of',
-  ].flatMap((words) => words.split(' ')),
-);
+/** Parses names such as `duration`, `gc_pause_us`, `lagMs` and `Stall time (s)`. */
+export function parseName(text: string): ColumnName {
+  const [, stem = '', gap = '', suffix = ''] = knownName.exec(text.replace(/[µμ]/u, 'u')) ?? [];
+  // The last letter of `pauses` or `timed` is no unit.
+  const isInflection = gap === '' && suffix.length === 1;
+  const knownUnitMs = isInflection || gap.includes('\uFFFD') ? undefined : unitMsOf(suffix);
+  if (knownUnitMs !== undefined) return { text, stem: stem.toLowerCase(), unitMs: knownUnitMs };
 
-/** Reads names such as `pauseMs`, `start_time` and `Duration (s)`. */
-export function columnNameOf(text: string): ColumnName {
-  const nameUnit = nameUnitOf(text);
-  const phrase = nameUnit.words.join(' ');
-  const isExact = phrase === 'start' || phrase === 'duration';
-  const isPlain = nameUnit.words.every((word) => plainWords.has(word));
-  let rank = namePatterns.findIndex(([, pattern]) => pattern.test(phrase));
-  if (rank < 0) rank = lengthRankOfLabels(text);
-  const role = namePatterns[rank]?.[0];
-  if (nameUnit.fault === 'notTime') rank += namePatterns.length;
-  else if (isExact) rank = 0;
-  return { ...nameUnit, text, role, rank, isExact, isPlain };
+  const words = text
+    .replaceAll(/(?<=[a-z\d])(?=[A-Z])/gu, ' ')
+    .toLowerCase()
+    .replace(/(milli|micro|nano|centi|deci)[ _-](?=sec)/u, '$1')
+    .split(/[\s_.()[\]-]+/u)
+    .filter((word) => word !== '');
+  const unitMs = finalUnitOf(words);
+  if (unitMs !== undefined) words.pop();
+  return { text, stem: words.join(' '), unitMs };
 }
 
-/** A label may be all that marks a series as the lengths, as in `gc_seconds{phase="pause"}`. */
-function lengthRankOfLabels(text: string): number {
-  if (!text.includes('=')) return -1;
-  const phrase = wordsOf(text).join(' ');
-  return namePatterns.findIndex(([role, pattern]) => role === 'length' && pattern.test(phrase));
+function finalUnitOf(words: readonly string[]): number | undefined {
+  const last = words.at(-1) ?? '';
+  // In a name that is not known, `min` may be a minimum, `m` megabytes and `d` anything.
+  if (['min', 'm', 'h', 'd'].includes(last)) return undefined;
+  // A rate, a threshold and a second unit leave the unit of the values open.
+  const previous = words.at(-2) ?? '';
+  if (/^(?:per|\/|\W*[\d/]+)$/u.test(previous) || unitMsOf(previous) !== undefined) return undefined;
+  return unitMsOf(last);
+}
+
+/** Whether the name is one of those for the starts. */
+export function namesStart({ stem }: ColumnName): boolean {
+  return startStems.has(stem);
+}
+
+/** Whether the name is `duration`, or `pause` with a unit. */
+export function namesLength({ stem, unitMs }: ColumnName): boolean {
+  return stem === 'duration' || (stem === 'pause' && unitMs !== undefined);
+}
+
+/** Whether the text is a name for the starts or the lengths. */
+export function isKnownName(text: string): boolean {
+  return [namesStart, namesLength].some((names) => names(parseName(text)));
+}
+
+/** Whether the name is that of the time at which a pause ends, such as `end`, `stop_time` or `pauseEndMs`. */
+export function namesEnd({ stem }: ColumnName): boolean {
+  return /\b(?:end(?:s|ed)?|stop|finish(?:ed)?)(?:time|ts)?\b(?!.*\b(?:duration|pause|world)$)/u.test(stem);
 }

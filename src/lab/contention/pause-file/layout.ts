@@ -1,188 +1,130 @@
-/** Finds the table in the text of a file of pauses: its delimiter, its header and its first row. */
-import { columnNameOf } from './column-name.js';
-import {
-  isComment,
-  isReadable,
-  isValue,
-  lineFrom,
-  resemblesRow,
-  rulePattern,
-  split,
-  widthOf,
-  type Line,
-} from './fields.js';
-import { headerAmong, pairOfNamesAmong, type Header } from './header-line.js';
-import { columnsOf, namesBothColumns, type Columns } from './header.js';
-import { quoted, UnreadablePauses } from './unreadable.js';
-import { parseAmount, parseTimestamp } from './values.js';
-
-/** How the rows of a file are written. */
-export interface Layout extends Columns {
-  readonly delimiter: string;
-  /** Where the rows begin in the text. */
-  readonly offset: number;
-  /** The most fields that a row may have. */
-  readonly width: number;
-  readonly header: readonly string[] | null;
-  /** The titles and comments above the first row. */
-  readonly titles: readonly Line[];
-}
+/** Finds the delimiter, the header and the rows of a table, among its titles and comments. */
+import { isKnownName, parseName } from './column-name.js';
+import { cutComment, emptyRow, split, type Layout } from './rows.js';
+import { headerAdvice, quoted, refuse } from './unreadable.js';
+import { isDate, mentionsUnit, parseAmount } from './values.js';
 
 /** A comma can be a decimal mark, and a space can be padding, so those come last. */
 const delimiters = ['\t', ';', '|', ',', ' '];
-/** The table must begin within this many lines that are not empty. */
-const maxLeadingLines = 1000;
-/** This many lines show whether a column rises. */
-const maxSampleLines = 100;
+const maxTitleLines = 1000;
+/** The error of a spreadsheet, such as `#VALUE!` or `####`, is no comment. */
+const commentLine = /^[^\S\n]*(?:\/\/|```|#(?![A-Z/0]+[!?]|N\/A|#*[,;\t]\d)).*/gmu;
+const trailingComment = /(?<=\S\s+)#(?![,;\t|"]|$).*/u;
 
 /** @throws {UnreadablePauses} */
-export function layoutOf(text: string): Layout {
-  const above: Line[] = [];
-  let offset = 0;
-  while (offset < text.length && above.length < maxLeadingLines) {
-    const line = lineFrom(text, offset);
-    offset = line.nextOffset;
-    const hasContent = /[^\s,;|"]/u.test(line.text);
-    if (!hasContent || rulePattern.test(line.text)) continue;
-    const layout = isComment(line) ? null : layoutAt(text, line, above);
-    if (layout !== null) return layout;
-    above.push(line);
+export function findLayout(text: string): Layout {
+  if (text.includes('\0'))
+    refuse('the file is not text in UTF-8, or is compressed; unpack it, or save it as UTF-8');
+  // The fields of a much longer line could exhaust the heap.
+  if (/^.{20000}/mu.test(text)) refuse('a line has 20,000 characters or more, so the file is no table');
+  const lines = text.split('\n', maxTitleLines);
+  for (const [at, line] of lines.entries()) {
+    if (emptyRow.test(line)) continue;
+    const nextRow = lines.find((other, index) => index > at && isContent(other)) ?? '';
+    const below = lines.slice(at + 1).find((other) => !emptyRow.test(other)) ?? '';
+    const candidate = readHeader(line, nextRow);
+    // A title can have as many words as a row has values, and the comment below it may be the header.
+    const header = isContent(below) || candidate?.names.some(isKnownName) === true ? candidate : null;
+    const head = header ?? readFirstRow(line);
+    if (head === null) continue;
+    if (header === null) checkTitles(lines.slice(0, at));
+    const bodyAt = header === null ? at : at + 1;
+    let unitNote = [...lines.slice(0, at), trailingComment.exec(line)?.[0] ?? ''].find(mentionsUnit);
+    const offset = lines.slice(0, bodyAt).reduce((sum, above) => sum + above.length + 1, 0);
+    const rows = text.slice(offset).replaceAll(commentLine, (comment) => {
+      if (comment !== line && mentionsUnit(comment)) unitNote ??= comment;
+      return '';
+    });
+    return { ...head, body: tidy(rows, head.delimiter, head.names), firstLine: bodyAt + 1, unitNote };
   }
-  throw whyNoTable(above.filter((line) => !isComment(line)));
+  const at = lines.findIndex((line) => isContent(line) && /\d/u.test(line));
+  if (at < 0) refuse('the file lists no pause; each row needs a start and a length, such as 12.5,80');
+  const shown = `${quoted(lines[at] ?? '')} is not a start and a length, such as 12.5,80`;
+  return refuse(`line ${at + 1}: ${shown}; for other columns, ${headerAdvice}`);
 }
 
-/** Returns the layout if the line is a row with two values. The lines above it are then titles, comments or a header. */
-function layoutAt(text: string, row: Line, above: readonly Line[]): Layout | null {
-  const fitting = delimiters.filter((delimiter) => hasTwoValues(row, delimiter));
-  const pairDelimiter = pairDelimiterOf(row, fitting);
-  const pair = pairDelimiter === undefined ? undefined : pairOfNamesAmong(above);
-  for (const delimiter of fitting) {
-    const header = headerAmong(above, row, delimiter);
-    if (header === undefined) continue;
-    const namesBoth = namesBothColumns(header.names);
-    // A header that has another delimiter than the rows beats a title above it.
-    const isAbovePair = pair !== undefined && pair.line.offset > header.line.offset;
-    if (isAbovePair && !namesBoth) break;
-    const isPairLine = pair?.line === header.line;
-    if (isPairLine && (delimiter !== pairDelimiter || !namesBoth)) break;
-    return layoutBelow(header, above, row, delimiter);
+type Head = Pick<Layout, 'delimiter' | 'names' | 'positions'>;
+
+/** A header has a name for each value of the next row. A comment is a header only if it has a known name. */
+function readHeader(line: string, nextRow: string): Head | null {
+  const text = line.replace(trailingComment, '');
+  for (const delimiter of delimiters) {
+    if (delimiter === ' ' && /[,;|]/u.test(text)) continue;
+    for (const spelling of new Set([text.replace(/^\s*(?:#+|\/\/) */u, ''), text])) {
+      const names = splitNames(spelling, delimiter);
+      const isKnown = names.some(isKnownName);
+      if (filled(names).length < 2 || (!isKnown && (!isContent(line) || names.some(isValue)))) continue;
+      const fields = split(tidy(nextRow, delimiter, names), delimiter);
+      cutComment(fields, names.length - 1, delimiter);
+      const isProse = delimiter === ' ' || !isContent(line) || !isKnown;
+      if (isProse && fields.length !== names.length) continue;
+      // A start beside a length makes a header even above a faulty row, which then gets the error.
+      const stated = names.filter((name) => isKnownName(name) || parseName(name).unitMs !== undefined);
+      const hasValues = fields.filter(isValue).length >= (isKnown ? 1 : 2);
+      if (hasValues || (!isProse && stated.length > 1)) return { delimiter, names, positions: null };
+    }
   }
-  if (pairDelimiter !== undefined) {
-    const isHeader = pair !== undefined && matchesOrderOfRows(pair, text, row, pairDelimiter);
-    return layoutOfPairs(isHeader ? pair : undefined, above, row, pairDelimiter);
+  return null;
+}
+
+/** The first row of a table without a header has two values and nothing else. */
+function readFirstRow(line: string): Head | null {
+  for (const delimiter of delimiters) {
+    const fields = split(tidy(line.replace(trailingComment, ''), delimiter, []), delimiter);
+    const positions = [...fields.keys()].filter((index) => fields[index] !== '');
+    if (positions.length === 2 && filled(fields).every(isValue))
+      return { delimiter, names: fields.map(() => ''), positions };
   }
-  // A title such as "Pauses of 2 nodes in 2027" has two values too, but begins with a word.
-  const [likeliest] = fitting;
-  if (likeliest === undefined || !beginsWithNumber(row)) return null;
-  if (likeliest === ' ' && !split(row, ' ').every(isValue)) return null;
-  throw tooManyColumns(row, widthOf(row, likeliest));
+  return null;
 }
 
-/** Returns the delimiter that splits a row into just two fields. One that makes both readable is preferred. */
-function pairDelimiterOf(row: Line, fitting: readonly string[]): string | undefined {
-  const pairDelimiters = fitting.filter((delimiter) => widthOf(row, delimiter) === 2);
-  const readable = pairDelimiters.find((delimiter) => split(row, delimiter).every(isReadable));
-  return readable ?? pairDelimiters[0];
-}
-
-function layoutBelow({ line, names }: Header, above: readonly Line[], row: Line, delimiter: string): Layout {
-  const columns = columnsOf(names, split(row, delimiter), line.offset);
-  const titles = above.filter((other) => other !== line);
-  // A line with unknown names may be a title after all, such as "Pauses in seconds, node A".
-  if (!namesBothColumns(names)) titles.push(line);
-  const commentAt = line.text.lastIndexOf(' # ');
-  if (commentAt > 0) titles.push({ text: line.text.slice(commentAt), offset: line.offset });
-  const offset = line.offset + line.text.length;
-  return { ...columns, delimiter, offset, width: names.length, header: names, titles };
-}
-
-/**
- * Prose may name the lengths first although the rows do not. The starts are then the column that rises.
- * @throws {UnreadablePauses}
- */
-function matchesOrderOfRows({ line, names }: Header, text: string, row: Line, delimiter: string): boolean {
-  const mayBeProse = isComment(line) || line.text.includes(', ');
-  if (!mayBeProse || columnNameOf(names[0] ?? '').role === 'start') return true;
-  const pairs = samplePairs(text, row.offset, delimiter);
-  const firstRises = rises(pairs.map(([first]) => first));
-  const secondRises = rises(pairs.map(([, second]) => second));
-  if (firstRises !== secondRises) return secondRises;
-  throw new UnreadablePauses(
-    `${quoted(line.text)} leaves open which column has the starts; add a header with the delimiter of the rows`,
-    line.offset,
-  );
-}
-
-function samplePairs(text: string, firstOffset: number, delimiter: string): [string, string][] {
-  const pairs: [string, string][] = [];
-  let offset = firstOffset;
-  for (let count = 0; count < maxSampleLines && offset < text.length; count += 1) {
-    const line = lineFrom(text, offset);
-    offset = line.nextOffset;
-    const [first, second] = split(line, delimiter).filter(isReadable);
-    if (!isComment(line) && first !== undefined && second !== undefined) pairs.push([first, second]);
+/** Above rows without a header, a line must be neither a damaged row nor a header in another notation. */
+function checkTitles(titles: readonly string[]): void {
+  const lastLines = new Set([titles.findLast((title) => !emptyRow.test(title)), titles.findLast(isContent)]);
+  for (const [at, title] of titles.entries()) {
+    const rows = delimiters.slice(0, -1).map((delimiter) => filled(split(title, delimiter)));
+    const words = title.trim().split(/\s+/u);
+    const isRow = isContent(title) && /^\W*\d|^\s*\S+\s+[\d.,]+\s*$/u.test(title);
+    const hasNames = [...rows, words].some((row) => row.length === 2 && row.some(isKnownName));
+    // In a comment, a comma or a semicolon before a space is prose.
+    const hasGap = /[^#\s](?:[,;][^\s\d,;]| \||(?:\t|  )\s*\S)/u.test(title);
+    const hasFields = hasGap || (isContent(title) && rows.some((fields) => fields.length === 2));
+    const putsLengthFirst = /(?:duration|length|pause)\b.*\bstart\b|duration\W+time/iu.test(title);
+    if (isRow || hasNames || (lastLines.has(title) && (hasFields || putsLengthFirst)))
+      refuse(`line ${at + 1}: ${quoted(title)} is neither a row nor a header that fits; ${headerAdvice}`);
   }
-  return pairs;
 }
 
-function rises(fields: readonly string[]): boolean {
-  const values = fields.map(numberOf);
-  const neverFalls = values.every((value, at) => value >= (values[at - 1] ?? value));
-  return neverFalls && values[0] !== values.at(-1);
+/** Removes the padding that the parser would take for a field or a part of one. */
+function tidy(rows: string, delimiter: string, names: readonly string[]): string {
+  if (delimiter !== ' ')
+    return rows.includes('"') ? rows.replaceAll(/(^|[,;|\t])[^\S\n\t]+"/gmu, '$1"') : rows;
+  const spaced = rows
+    .replaceAll(/[^\S\n]{2,}|[^\S\n ]/gu, ' ')
+    .replaceAll(/^ | $/gmu, '')
+    .replaceAll(/(-\d\d) (?=\d\d?:\d\d)/gu, '$1T');
+  if (names.some((name) => /units?$/iu.test(name))) return spaced;
+  return spaced.replaceAll(/(\d) (?=(?:[nuµμm]?s|sec|min)\b)/gu, '$1');
 }
 
-function numberOf(field: string): number {
-  const timestamp = parseTimestamp(field);
-  if (timestamp !== null) return timestamp.ms;
-  return parseAmount(field)?.value ?? 0;
+/** Where spaces align the columns, a single space belongs to a name. So does one in `time (s)` or `time in s`. */
+function splitNames(line: string, delimiter: string): string[] {
+  if (delimiter !== ' ') return split(tidy(line, delimiter, []), delimiter);
+  const text = line.trim();
+  const aligned = split(text.replaceAll(/\s{2,}/gu, '\t'), '\t');
+  const words = split(text.replaceAll(/(?<!\sin)\s+(?![\s([]|in )/gu, '\t'), '\t');
+  const joinsNames = aligned.some((name) => name.split(' ').filter(isKnownName).length > 1);
+  return aligned.length > 1 && !joinsNames ? aligned : words;
 }
 
-/** Returns the layout of rows with two values, above which no header has their delimiter. */
-function layoutOfPairs(
-  header: Header | undefined,
-  above: readonly Line[],
-  row: Line,
-  delimiter: string,
-): Layout {
-  const fields = split(row, delimiter);
-  const start = { index: fields.findIndex(isValue) };
-  const length = { index: fields.findLastIndex(isValue) };
-  const width = length.index + 1;
-  // A mistyped row must not pass for a title.
-  const firstRow = above.find((line) => resemblesRow(line, delimiter)) ?? row;
-  const { offset } = firstRow;
-  if (header === undefined) return { start, length, delimiter, offset, width, header: null, titles: above };
-  const names = fields.map(() => '');
-  names[start.index] = header.names[0] ?? '';
-  names[length.index] = header.names[1] ?? '';
-  const layout = layoutBelow({ line: header.line, names }, above, row, delimiter);
-  return { ...layout, offset };
+function filled(fields: readonly string[]): string[] {
+  return fields.filter((field) => field !== '');
 }
 
-function whyNoTable(lines: readonly Line[]): UnreadablePauses {
-  const row = lines.find(beginsWithNumber) ?? lines.find(({ text }) => /\d/u.test(text));
-  if (row === undefined) return new UnreadablePauses('the file is empty, or lists no pause');
-  const likeliest = delimiters.find((delimiter) => hasTwoValues(row, delimiter));
-  if (likeliest !== undefined) return tooManyColumns(row, widthOf(row, likeliest));
-  const hasOneColumn = delimiters.every((delimiter) => widthOf(row, delimiter) === 1);
-  const problem = hasOneColumn ? 'has only one column' : 'is no such row';
-  return new UnreadablePauses(
-    `a row gives when a pause began, in seconds or ISO 8601, and how long it lasted, as in 12.5,80; ${quoted(row.text)} ${problem}`,
-    row.offset,
-  );
+function isContent(line: string): boolean {
+  return !emptyRow.test(line) && line.search(commentLine) < 0;
 }
 
-function tooManyColumns({ offset }: Line, width: number): UnreadablePauses {
-  return new UnreadablePauses(
-    `a file with ${width} columns needs a header that names "start" and "duration"`,
-    offset,
-  );
-}
-
-function beginsWithNumber({ text }: Line): boolean {
-  return /^\W*\d/u.test(text);
-}
-
-function hasTwoValues(line: Line, delimiter: string): boolean {
-  return split(line, delimiter).filter(isValue).length >= 2;
+function isValue(text: string): boolean {
+  return parseAmount(text) !== null || (isDate(text) && !/[,;|\t]\D|\p{L}{4}/u.test(text));
 }

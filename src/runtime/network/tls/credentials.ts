@@ -61,11 +61,11 @@ export function checkCredentials(
 }
 
 /**
- * Restores the layout that OpenSSL requires, which is lost when PEM is indented, pasted onto one line, or saved as
- * UTF-16 and read as UTF-8. Text without a complete block is returned unchanged.
+ * Restores the layout that OpenSSL requires, which is lost when PEM is indented or pasted onto one line.
+ * Text without a complete block is returned unchanged.
  */
 export function tidyPem(text: string): string {
-  const plain = text.replaceAll(/\0|\\[rn]/gu, (found) => (found === '\0' ? '' : '\n'));
+  const plain = text.replaceAll(/\\[rn]/gu, '\n');
   const blocks = [...plain.matchAll(/-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \1-----/gu)].map(
     ([, label, body = '']) => {
       const lines = body.replaceAll(/\s/gu, '').match(/.{1,64}/gu) ?? [];

@@ -1,8 +1,6 @@
-/** Reads the text of a file of pauses in pieces, so that a log of a gigabyte needs little memory. */
+/** Reads a text file in pieces, so that a log of a gigabyte needs little memory. */
 import { closeSync, openSync, readSync } from 'node:fs';
-import { messageOf } from '../../../base/errors.js';
-import { encodingOf } from '../../../base/files/text-file.js';
-import { UnreadablePauses } from './unreadable.js';
+import { decoderFor } from './text-file.js';
 
 /** A regular file. Whatever a recorder appends after `size` bytes is not read. */
 export interface SizedFile {
@@ -13,16 +11,15 @@ export interface SizedFile {
 const pieceBytes = 2 ** 15;
 /** A JVM's line with every decorator has about 400 characters. */
 const maxLineLength = 1000;
-const gzipMagic = Buffer.of(0x1f, 0x8b);
 
 /**
- * Yields the lines that are not empty. Of a long line it yields only the end.
- * @throws {UnreadablePauses}
+ * Yields the lines. Of a long line it yields only the end.
+ * @throws An error of the file system.
  */
 export function* linesOf(file: SizedFile): Generator<string> {
   let unfinished = '';
   for (const piece of piecesOf(file)) {
-    const lines = (unfinished + piece).split(/\n+/u);
+    const lines = (unfinished + piece).split('\n');
     unfinished = (lines.pop() ?? '').slice(-maxLineLength);
     for (const line of lines) yield line.slice(-maxLineLength);
   }
@@ -30,30 +27,18 @@ export function* linesOf(file: SizedFile): Generator<string> {
 }
 
 /**
- * Returns the whole text, with a line feed at the end of each line.
- * @throws {UnreadablePauses}
+ * Returns the whole text, with `\n` at the ends of its lines.
+ * @throws An error of the file system.
  */
 export function textOf(file: SizedFile): string {
-  // The pieces are joined outside the heap, which may have room for only one copy of the text. An invalid byte
-  // becomes a replacement character of three bytes.
-  const bytes = Buffer.allocUnsafe(3 * file.size);
-  let length = 0;
-  for (const piece of piecesOf(file)) {
-    if (piece.includes('\0')) throw new UnreadablePauses('the file is not text; save it as CSV');
-    length += bytes.write(piece, length);
-  }
-  return bytes.toString('utf8', 0, length);
+  return [...piecesOf(file)].join('');
 }
 
 function* piecesOf(file: SizedFile): Generator<string> {
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   let followsReturn = false;
   for (const bytes of chunksOf(file)) {
-    if (decoder === undefined) {
-      const isCompressed = bytes.subarray(0, 2).equals(gzipMagic);
-      if (isCompressed) throw new UnreadablePauses('the file is compressed; unpack it with gunzip first');
-      decoder = new TextDecoder(encodingOf(bytes));
-    }
+    decoder ??= decoderFor(bytes);
     const piece = decoder.decode(bytes, { stream: true });
     const endsLineAgain = followsReturn && piece.startsWith('\n');
     const newText = endsLineAgain ? piece.slice(1) : piece;
@@ -66,9 +51,8 @@ function* piecesOf(file: SizedFile): Generator<string> {
 /** Each chunk overwrites the previous one. */
 function* chunksOf({ path, size }: SizedFile): Generator<Buffer> {
   const chunk = Buffer.allocUnsafe(pieceBytes);
-  let descriptor: number | undefined;
+  const descriptor = openSync(path, 'r');
   try {
-    descriptor = openSync(path, 'r');
     for (let position = 0; position < size;) {
       const wantedBytes = Math.min(pieceBytes, size - position);
       const length = readSync(descriptor, chunk, 0, wantedBytes, position);
@@ -76,9 +60,7 @@ function* chunksOf({ path, size }: SizedFile): Generator<Buffer> {
       yield chunk.subarray(0, length);
       position += length;
     }
-  } catch (error) {
-    throw new UnreadablePauses(messageOf(error));
   } finally {
-    if (descriptor !== undefined) closeSync(descriptor);
+    closeSync(descriptor);
   }
 }
