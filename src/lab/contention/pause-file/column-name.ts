@@ -21,10 +21,10 @@ export function parseName(text: string): ColumnName {
   if (knownUnitMs !== undefined) return { text, stem: stem.toLowerCase(), unitMs: knownUnitMs };
 
   const words = text
-    .replaceAll(/(?<=[a-z\d])(?=[A-Z])/gu, ' ')
+    .replaceAll(/(?<=[a-z\d])(?=[A-Zµμ])/gu, ' ')
     .toLowerCase()
     .replace(/(milli|micro|nano|centi|deci)[ _-](?=sec)/u, '$1')
-    .split(/[\s_.()[\]-]+/u)
+    .split(/[\s_.:()[\]-]+/u)
     .filter((word) => word !== '');
   const unitMs = finalUnitOf(words);
   if (unitMs !== undefined) words.pop();
@@ -58,5 +58,7 @@ export function isKnownName(text: string): boolean {
 
 /** Whether the name is that of the time at which a pause ends, such as `end`, `stop_time` or `pauseEndMs`. */
 export function namesEnd({ stem }: ColumnName): boolean {
-  return /\b(?:end(?:s|ed)?|stop|finish(?:ed)?)(?:time|ts)?\b(?!.*\b(?:duration|pause|world)$)/u.test(stem);
+  return /\b(?:end(?:s|ed)?|stop(?:ped at)?|finish(?:ed)?)(?:time|ts)?\b(?!.*\b(?:duration|pause|world)$)/u.test(
+    stem,
+  );
 }

@@ -54,15 +54,18 @@ export function scanGcLog(lines: Iterable<string>): GcLog | null {
   let damagedLines = 0;
   /** The collection of JDK 8 whose lines are being read. */
   let open: Stop | null = null;
+  let beginsRun = false;
   const add = (stop: Stop, line: string): void => {
     if (stop === open && stop.lengthMs === 0) damagedLines += 1;
-    else timeline.add(stop);
-    switches.add(stop, line);
+    else timeline.add(stop, beginsRun);
+    switches.add(stop, line, beginsRun);
+    beginsRun = false;
   };
 
   for (const line of lines) {
     if (!logWords.test(line) || /^\s*(?:#(?!\d+: \[)|\/\/)/u.test(line)) continue;
     const plain = /^\s*\{\s*"/u.test(line) ? '' : line;
+    beginsRun ||= /\] Using (?:G1|Serial|Parallel|Concurrent Mark|Shenandoah|The Z)\b/u.test(plain);
     const stop = parseStop(plain);
     const opening = openingOf(plain);
     if (opening !== null && open !== null) add(open, '');

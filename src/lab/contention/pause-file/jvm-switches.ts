@@ -14,10 +14,10 @@ export class JvmSwitches {
   #writer = '';
   #writerReturns = 0;
 
-  add({ kind, decorators }: Stop, line: string): void {
+  add({ kind, decorators }: Stop, line: string, beginsRun: boolean): void {
     const uptimeMs = uptimeMsOf(decorators);
-    // The first collection of a run can come at any uptime.
-    if (uptimeMs !== null) this.#uptimes.add(uptimeMs, line.includes('GC(0)'));
+    // The first stop of a run can come at any uptime.
+    if (uptimeMs !== null) this.#uptimes.add(uptimeMs, beginsRun || line.includes('GC(0)'));
     const id = firstPause.exec(line)?.[1];
     if (id !== undefined) this.#ids.add(Number(id), false);
     const writer = kind === 'safepoint' ? writerPattern.exec(decorators)?.[0] : undefined;

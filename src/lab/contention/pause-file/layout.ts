@@ -104,7 +104,7 @@ function tidy(rows: string, delimiter: string, names: readonly string[]): string
     .replaceAll(/^ | $/gmu, '')
     .replaceAll(/(-\d\d) (?=\d\d?:\d\d)/gu, '$1T');
   if (names.some((name) => /units?$/iu.test(name))) return spaced;
-  return spaced.replaceAll(/(\d) (?=(?:[nuµμm]?s|sec|min)\b)/gu, '$1');
+  return spaced.replaceAll(/(\d) (?=(?:[nuµμm]?s(?:ecs?)?|\w*seconds?|millis|min(?:ute)?s?)\b)/gu, '$1');
 }
 
 /** Where spaces align the columns, a single space belongs to a name. So does one in `time (s)` or `time in s`. */

@@ -47,7 +47,8 @@ export class StopTimeline {
   }
 
   /** @throws {UnreadablePauses} */
-  add({ kind, lengthMs, end }: Stop): void {
+  add({ kind, lengthMs, end }: Stop, beginsRun: boolean): void {
+    if (beginsRun) this.#previousMs = Infinity;
     if (this.#count === maxStops)
       throw new UnreadablePauses('the log has over ten million stops; keep only a part of it');
     if (this.#count === this.#startsMs.length) {

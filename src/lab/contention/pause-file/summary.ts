@@ -27,10 +27,7 @@ export function summarize(name: string, listed: ListedPauses, load: string): Rea
   if (!(spanMs <= weekMs)) throw spanTooLong(spanMs, isLog);
   if (count === 1) throw onlyOnePause(name, load, spanMs, isLog);
 
-  const lengthsMs = sharedArray(count, (at) => {
-    const lengthUs = (endsUs[at] as number) - (startsUs[at] as number);
-    return lengthUs / 1000;
-  });
+  const lengthsMs = sharedArray(count, (at) => ((endsUs[at] as number) - (startsUs[at] as number)) / 1000);
   const pausedMs = lengthsMs.reduce((sum, ms) => sum + ms);
   const meanRestMs = (spanMs - pausedMs) / (count - 1);
   const startsMs = sharedArray(count, (at) => meanRestMs + (startsUs[at] as number) / 1000);
@@ -96,8 +93,7 @@ function longestSingleOf(
   const longestSingleMs = longestSingleUs / 1000;
   const addedMs = longestMs - longestSingleMs;
   const thresholdMs = Math.max(noticeableMs, noticeableShare * longestSingleMs);
-  if (addedMs > thresholdMs) return { longestSingleMs };
-  return {};
+  return addedMs > thresholdMs ? { longestSingleMs } : {};
 }
 
 function maximaOf(startsUs: Float64Array, lengthsMs: Float64Array, durationMs: number): number[] {
