@@ -85,7 +85,8 @@ function describeLoads(cells: readonly CellResult[], cores: number): string[] {
 
 /** Counts the elections of each case, and the runs of a case that lasts for a fixed time. */
 function describeSamples(cells: readonly CellResult[]): string {
-  const timed = cells.filter(({ cell }) => cell.runs !== null);
+  // A simulation that takes its length from its load has no duration of its own.
+  const timed = cells.filter((each) => each.cell.runs !== null && (each.cell.durationMs || !hasRate(each)));
   const faulted = cells.filter(({ cell }) => cell.fault !== null && cell.writes === null);
   const runs = timed.map((each) => completedRuns(each.runs).length + each.throughput.length);
   const durations = new Set(timed.map(({ cell }) => (cell.durationMs ?? 0) / 1000));

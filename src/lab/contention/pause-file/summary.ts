@@ -61,14 +61,12 @@ function spanTooLong(spanMs: number, isLog: boolean): UnreadablePauses {
 /** Suggests a load that repeats the pause, with the kind and the target of the given load. */
 function onlyOnePause(name: string, load: string, lengthMs: number, isLog: boolean): UnreadablePauses {
   const [kind] = load.split(':');
-  const nameEnd = load.indexOf(':') + 1 + name.length;
-  const target = load.slice(nameEnd) || '@current-leader';
+  const target = load.slice(load.indexOf(':') + 1 + name.length) || '@current-leader';
   const period = lengthMs < hourMs ? '1h' : '1d';
   const suggestion = `${kind}:${lengthMs}/~${period}${target}`;
-  const remedy = isLog ? 'stops count as one; record for longer, or' : 'rows count as one;';
-  return new UnreadablePauses(
-    `one pause has no rate, and overlapping ${remedy} use a load such as ${suggestion}`,
-  );
+  const cause = `one pause has no rate, and overlapping ${isLog ? 'stops' : 'rows'} count as one`;
+  const remedy = isLog ? 'record for longer' : 'check that bare starts are seconds';
+  return new UnreadablePauses(`${cause}; ${remedy}, or use a load such as ${suggestion}`);
 }
 
 function sharedArray(length: number, valueAt: (at: number) => number): Float64Array {
