@@ -256,9 +256,10 @@ test('many restarts, and rotated files in reverse order, are one JVM', (t) => {
   t.is(read(t, files.toReversed().join('')).count, 20);
 });
 
+const runOf = (endsMs: readonly number[]): string =>
+  `[0.004s][info][gc] Using G1\n${endsMs.map((ms) => `${uptime(ms)}${stopped(100)}\n`).join('')}`;
+
 test('the first line of a JVM begins a run, whenever its first stop comes', (t) => {
-  const runOf = (endsMs: readonly number[]): string =>
-    `[0.004s][info][gc] Using G1\n${endsMs.map((ms) => `${uptime(ms)}${stopped(100)}\n`).join('')}`;
   t.like(read(t, runOf([200, 400]) + runOf([300, 500])), { count: 4, longestMs: 100 });
   const lateRuns = runOf([20_000, 60_000]).repeat(5);
   t.is(read(t, runOf([1000, 60_000]) + lateRuns).count, 12);
