@@ -1,4 +1,5 @@
 /** The sentence for each outcome of a stress test, which opens its report and which `checkResult` repeats. */
+import { basename } from 'node:path';
 import { counted, inMs } from '../../base/text/format.js';
 import { falseElectionsOf } from '../result/false-elections.js';
 import { inObservedTime } from '../result/observed-time.js';
@@ -29,7 +30,8 @@ export function describeOutcome(result: Result, { outcome, cellIndex }: StressVe
   const setting = describeSetting(measured);
   const subject = system?.name ?? 'the cluster';
   // With `none`, the user may have run a load of their own.
-  const load = (contention ?? 'none') === 'none' ? 'without an injected load' : `under ${contention}`;
+  const load =
+    (contention ?? 'none') === 'none' ? 'without an injected load' : `under ${briefLoad(measured)}`;
   switch (outcome) {
     case 'held':
       return `Held: ${setting}, ${subject} held ${load} (${describeFigures(measured)})${caveatOf(judged)}.`;
@@ -75,6 +77,13 @@ export function withOptions(options: SweptValues): string {
     return `${name === 'electionTimeoutMs' ? 'timeout' : name}=${value ?? 'none'}`;
   });
   return words.length === 0 ? '' : ` with ${words.join(', ')}`;
+}
+
+/** Leaves out the folders of a file of pauses, which would push the advice out of the first lines. */
+function briefLoad({ cell }: CellResult): string {
+  let load = cell.contention ?? '';
+  for (const { name } of cell.pauseFiles ?? []) load = load.replaceAll(name, () => basename(name));
+  return load;
 }
 
 /** Names the timeout and any other swept option of a case. */
