@@ -85,7 +85,7 @@ for (const fault of ['hang', 'crash', 'isolate'] as const)
   });
 
 for (const restores of [true, false])
-  test(`regression: a node that ${restores ? 'restores only after' : 'misses'} the final writes leaves ${restores ? 'an' : 'no'} untested restore`, async (t) => {
+  test(`regression: a node that ${restores ? 'restores only after' : 'misses'} the final writes leaves ${restores ? 'a' : 'no'} further untested restore`, async (t) => {
     collectWarnings(t);
     fakeRealLimits(t);
     const trouble: Trouble[] = [];
@@ -103,8 +103,11 @@ for (const restores of [true, false])
         await cluster.settle();
       }
     }
+    // The stalled disk also prevents the restore that the run itself attempts.
+    const [ofOwnRestore, ...ofFinalWrites] = trouble;
+    t.regex(ofOwnRestore?.message ?? '', /^No follower had caught up/u);
     t.deepEqual(
-      trouble.map(({ type }) => type),
+      ofFinalWrites.map(({ type }) => type),
       restores ? ['restoreUntested'] : [],
     );
   });
