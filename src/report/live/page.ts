@@ -168,5 +168,6 @@ select { font: inherit; color: inherit; background: var(--panel); border: 1px so
 #told li { padding: 3px 0; border-bottom: 1px solid var(--grid); overflow-wrap: anywhere; }
 #told [aria-current] { background: var(--detect); }
 #told button { min-height: 24px; padding: 0 6px; font-variant-numeric: tabular-nums; margin-right: 4px; }
+.cannot-act .gesture { display: none; } .cannot-act .doing .quiet { opacity: .5; }
 .watching .doing, .watching #next { display: none; }
 `;

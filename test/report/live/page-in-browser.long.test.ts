@@ -145,9 +145,9 @@ inBrowser.serial('the keyboard alone selects, crashes and starts a node, and ste
       await page.keyboard.press('ArrowLeft');
     }
     t.true(await page.locator('#present').isVisible());
+    await page.keyboard.press('n');
+    await page.waitForSelector(`.node.down[data-node=${follower}]`);
     await page.keyboard.press('s');
-    // The node is a follower in the past as well, so wait until the page shows the present.
-    await page.waitForSelector('#present', { state: 'hidden' });
     await page.waitForSelector(`.node.follower[data-node=${follower}]`);
   }),
 );

@@ -86,6 +86,12 @@ export class PlaybackClock {
     [this.atMs, this.#plan, this.mode] = [fromMs, plan, 'playing'];
   }
 
+  /** Moves to the present at once, so that an action before the next tick does not aim at a node of the past. */
+  goLive(nowMs: number): void {
+    this.mode = 'live';
+    this.tick(nowMs, 0);
+  }
+
   pause(atMs: number = this.atMs): void {
     [this.atMs, this.mode] = [atMs, 'paused'];
   }

@@ -33,17 +33,6 @@ export function addEvents(json: string): void {
     time.disabled = Number(time.value) < timeline.firstMs;
 }
 
-/** Marks the latest line that a replay has reached, and scrolls the log to it. */
-export function showLogPosition(): void {
-  const log = find('told');
-  const lines = clock.mode === 'live' ? [] : [...log.querySelectorAll('li')];
-  const line = lines.find(({ dataset }) => Number(dataset['ms']) <= clock.atMs);
-  if (line?.hasAttribute('aria-current') === true) return;
-  log.querySelector('[aria-current]')?.removeAttribute('aria-current');
-  line?.setAttribute('aria-current', 'time');
-  if (line !== undefined && clock.mode === 'playing') log.scrollTop = line.offsetTop - log.clientHeight / 2;
-}
-
 function addEvent(event: TimelineEvent): void {
   if (event.picture !== undefined) {
     elections.length = 0;

@@ -1,10 +1,11 @@
 /** The live page's entry point. Events come from the server or, in a recording, from the page itself. */
-import { attachControls, marked, selectedId, selectedNode, showControls } from './controls.js';
+import { attachControls, currentControls, marked, showControls } from './controls.js';
 import { drawScene } from './draw-scene.js';
-import { addEvents, attachEventLog, showLogPosition } from './event-log.js';
+import { addEvents, attachEventLog } from './event-log.js';
 import { clock, clusterSpeed, find, isRecording, recorded, timeline } from './page-state.js';
-import { attachPlayback, replaySlowly, showStatusLine, showTime } from './playback.js';
+import { advancePlayback, attachPlayback, replaySlowly, showStatusLine, showTime } from './playback.js';
 import type { NodePosition } from './scene.js';
+import { attachScrolling, showLogPosition } from './scrolling.js';
 
 const scene = find<SVGSVGElement>('scene');
 const prefersReducedMotion = matchMedia('(prefers-reduced-motion: reduce)').matches;
@@ -15,6 +16,7 @@ let lastMs = performance.now();
 
 attachEventLog();
 attachPlayback();
+attachScrolling();
 attachControls(scene, () => places);
 if (isRecording) loadRecording();
 else followServer();
@@ -46,21 +48,24 @@ function followServer(): void {
 function frame(nowMs: number): void {
   requestAnimationFrame(frame);
   // A hidden tab gets no frames, and its replay must not skip that time.
-  clock.tick(nowMs, Math.max(0, Math.min(1000, nowMs - lastMs)));
+  advancePlayback(nowMs, Math.max(0, Math.min(1000, nowMs - lastMs)));
   lastMs = nowMs;
+  const controls = currentControls();
+  const { selected } = controls;
+  // The buttons are never behind, because a click acts on the current state.
+  showControls(controls);
   // If the user prefers reduced motion, draw only two frames per second.
   if (prefersReducedMotion && clock.mode !== 'paused' && nowMs - drawnMs < 500) return;
-  const state = [clock.atMs, clock.mode, selectedId, ...marked, scene.clientWidth, timeline.events.length];
+  const state = [clock.atMs, clock.mode, selected, ...marked, scene.clientWidth, timeline.events.length];
   if (state.join() === drawn) return;
   drawn = state.join();
   const speed = clock.mode === 'live' ? clusterSpeed : clock.mode === 'paused' ? 0 : clock.speed;
-  places = drawScene(scene, timeline, { atMs: clock.atMs, speed, selected: selectedNode(), marked });
+  places = drawScene(scene, timeline, { atMs: clock.atMs, speed, selected, marked });
   if (clock.mode === 'live' && nowMs - drawnMs < 200) return;
   drawnMs = nowMs;
   showTime(nowMs);
   showStatusLine();
   showLogPosition();
-  showControls();
   showOrigin();
 }
 

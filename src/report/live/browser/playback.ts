@@ -4,6 +4,7 @@ import { planReplay, type Segment } from './clock.js';
 import { headlineOf } from './headline.js';
 import { allowedMethods, clock, clusterSpeed, find, isRecording, timeline } from './page-state.js';
 import { heartbeatsPerSecond } from './scene.js';
+import { scrollToNewest } from './scrolling.js';
 import { drawTimeBar } from './time-bar.js';
 import type { TimelineEvent } from './timeline.js';
 
@@ -48,15 +49,34 @@ export function showElection(event: TimelineEvent | undefined): void {
   find('steps').hidden = event === undefined;
 }
 
-/** Follows the cluster again. */
+/** Returns what a playback button and its shortcut do, or undefined if the page does not offer that now. */
+export function playbackCommand(key: string): (() => void) | undefined {
+  if (key === ' ') return clock.mode === 'paused' ? play : () => clock.pause();
+  if (key === 'ArrowLeft') return () => step(-1);
+  if (key === 'ArrowRight') return () => step(1);
+  if (key === 'n' && clock.mode !== 'live' && !isRecording) return goToPresent;
+  const hasElection = (headline.watched?.election?.lostMs ?? -Infinity) >= timeline.firstMs;
+  if (key === 'w' && (isRecording || hasElection)) return replaySlowly;
+  return undefined;
+}
+
+/** Advances the playback position by `passedMs` of real time. A replay that catches up returns to live. */
+export function advancePlayback(nowMs: number, passedMs: number): void {
+  const wasLive = clock.mode === 'live';
+  clock.tick(nowMs, passedMs);
+  if (!wasLive && clock.mode === 'live') goToPresent();
+}
+
+/** Follows the cluster again. Every way back to live leads through here. */
 export function goToPresent(): void {
-  clock.mode = 'live';
+  clock.goLive(performance.now());
   speeds.value = String(clusterSpeed);
   showElection(headline.newest);
+  scrollToNewest();
 }
 
 /** Plays on at the selected speed. At its end, a recording starts over. */
-export function play(): void {
+function play(): void {
   const fromMs = isRecording && clock.atMs >= timeline.lastMs ? timeline.firstMs : clock.atMs;
   const isAutomatic = speeds.value === 'automatic';
   const isPlanned = plan.some((segment) => segment.fromMs <= fromMs && fromMs < segment.untilMs);
@@ -77,7 +97,7 @@ export function replaySlowly(): void {
 }
 
 /** Pauses at the next or the previous visible event. */
-export function step(by: 1 | -1): void {
+function step(by: 1 | -1): void {
   const steps = timeline.events.filter(
     ({ atMs, text, message, wroteMs }) =>
       by * (atMs - clock.atMs) > 0 && (text ?? message ?? wroteMs) !== undefined,
@@ -127,6 +147,4 @@ export function showStatusLine(): void {
       ? rates.filter(Boolean).join(', ')
       : `${(clock.atMs / 1000).toFixed(4)} s${clock.mode === 'paused' ? '' : `, at ${pace} speed`}  ${label}`;
   find('play').textContent = clock.mode === 'paused' ? 'Play' : 'Pause';
-  find('slowly').hidden = !isRecording && (headline.watched?.election?.lostMs ?? -1) < timeline.firstMs;
-  find('present').hidden = clock.mode === 'live' || isRecording;
 }

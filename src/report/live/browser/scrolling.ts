@@ -1,0 +1,33 @@
+/** Keeps the lines that matter in sight: the newest ones on the live page, and the current one in a replay. */
+import { clock, find } from './page-state.js';
+
+/** Scrolls the script to its newest line whenever it changes. */
+export function attachScrolling(): void {
+  const changes = { childList: true, characterData: true, subtree: true };
+  new MutationObserver(scrollScriptToEnd).observe(find('script'), changes);
+}
+
+/** Scrolls the event log and the script to their newest lines. A log that is at its top stays there as lines arrive. */
+export function scrollToNewest(): void {
+  find('told').scrollTop = 0;
+  scrollScriptToEnd();
+}
+
+/** Marks the latest line of the event log that a replay has reached, and scrolls to it if it is out of sight. */
+export function showLogPosition(): void {
+  const log = find('told');
+  const lines = clock.mode === 'live' ? [] : [...log.querySelectorAll('li')];
+  const line = lines.find(({ dataset }) => Number(dataset['ms']) <= clock.atMs);
+  if (line?.hasAttribute('aria-current') === true) return;
+  log.querySelector('[aria-current]')?.removeAttribute('aria-current');
+  if (line === undefined) return;
+  line.setAttribute('aria-current', 'time');
+  const top = line.offsetTop - log.scrollTop;
+  if (top < 0 || top + line.offsetHeight > log.clientHeight)
+    log.scrollTop = line.offsetTop - (log.clientHeight - line.offsetHeight) / 2;
+}
+
+function scrollScriptToEnd(): void {
+  const script = find('script');
+  script.scrollTop = script.scrollHeight;
+}
