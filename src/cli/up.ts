@@ -1,7 +1,6 @@
 /** `electorate up`: starts a cluster to watch and inject faults into. */
 import { PassThrough } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
-import { inspect } from 'node:util';
 import { plainText } from '../base/text/plain-text.js';
 import { startWith, type Cluster } from '../cluster/cluster.js';
 import { ElectorateError } from '../base/errors.js';
@@ -111,12 +110,11 @@ export const up: CommandSpec = {
     );
     if (html === null) return await watch(cluster, signal);
     using feed = startFeed(cluster);
-    feed.emit({ script: `const cluster = await Cluster.start(${inspect(started)});` });
     const show = async (until: AbortSignal): Promise<void> => {
       if (recorded !== null)
         process.stdout.write(`Recording to ${recorded === '-' ? 'stdout' : plainText(recorded)}\n`);
       if (page !== true) return await watch(cluster, until);
-      await using served = await servePage(cluster, feed, html);
+      await using served = await servePage(cluster, feed, html, started);
       process.stdout.write(`\nLive page: ${served.address}\n\n`);
       openBrowser(served.address);
       const endWrites = startWriteLoad(cluster, feed);

@@ -1,8 +1,4 @@
-/**
- * Validates and runs the cluster method calls that the terminal view and the live page request, and prints
- * them as script lines.
- */
-import { inspect } from 'node:util';
+/** Validates and runs the cluster method calls that the terminal view and the live page request. */
 import type { Cluster } from '../../cluster/cluster.js';
 import { burn } from '../../lab/contention/burners.js';
 import type { ClusterOptions } from '../../base/options/cluster-options.js';
@@ -30,16 +26,8 @@ const methods = [
   'propose',
 ] as const;
 
-/** The number of leading arguments that are node ids, by method. Methods not listed here take one. */
-const nodeCounts: Readonly<Record<string, number>> = {
-  partition: 0,
-  cut: 2,
-  setLink: 2,
-  heal: 0,
-  addNode: 0,
-  propose: 0,
-  burn: 0,
-};
+/** The methods that take `'*'` for every node only here. `setLink` and `heal` understand it themselves. */
+const everyNodeMethods: ReadonlySet<string> = new Set(['slowDisk', 'burden']);
 
 /** Calls that load the whole machine rather than one node. They affect the nodes that run on this machine. */
 const machineMethods: Readonly<Record<string, (...args: never[]) => unknown>> = { burn };
@@ -64,41 +52,23 @@ export function parseCall(allowed: readonly string[], text: string): Call {
   return call;
 }
 
+/** Whether the call must be repeated for every node, with that node's id in place of its `'*'`. */
+export function isForEveryNode([method, id]: Call): boolean {
+  return id === '*' && everyNodeMethods.has(method);
+}
+
 /**
- * Runs a call. The node id `'*'` repeats it for every node, and two of them repeat it for every ordered pair
- * of nodes.
+ * Runs a call, and resolves with its result.
  *
  * @throws {ElectorateError} Any error of the called method.
  */
-export async function callCluster(cluster: Pick<Cluster, 'nodeIds'>, call: Call): Promise<void> {
-  const [method, ...args] = call;
-  const star = nodesOf(call).indexOf('*');
-  if (star !== -1) {
-    const nodes = cluster.nodeIds.filter((id) => !args.includes(id));
-    await Promise.all(nodes.map((id) => callCluster(cluster, [method, ...args.with(star, id)])));
-    return;
-  }
+export async function callCluster(
+  cluster: Pick<Cluster, 'nodeIds'>,
+  [method, ...args]: Call,
+): Promise<unknown> {
   const target = (method in machineMethods ? machineMethods : cluster) as Record<
     string,
     (...given: unknown[]) => unknown
   >;
-  await target[method]?.(...args);
-}
-
-/** Returns the line of JavaScript that makes the same call from a script. */
-export function scriptOf(call: Call): string {
-  const [method, ...args] = call;
-  const nodes = nodesOf(call);
-  const names = nodes.filter((id) => id === '*').length === 2 ? ['from', 'to'] : ['id'];
-  const loops = nodes.includes('*') ? names.map((name) => `for (const ${name} of cluster.nodeIds) `) : [];
-  const guard = loops.length === 2 ? 'if (from !== to) ' : '';
-  const given = args.map((arg, at) =>
-    nodes[at] === '*' ? names.shift() : inspect(arg, { depth: null, breakLength: Infinity, compact: true }),
-  );
-  return `${loops.join('')}${guard}await ${method in machineMethods ? '' : 'cluster.'}${method}(${given.join(', ')});`;
-}
-
-/** Returns the arguments that are node ids or `'*'`. */
-function nodesOf([method, ...args]: Call): readonly unknown[] {
-  return Array.from({ length: nodeCounts[method] ?? 1 }, (_, at) => args[at]);
+  return await target[method]?.(...args);
 }

@@ -86,6 +86,10 @@ export async function livePage(methods: readonly string[] = [], speed = 1): Prom
             <div class="sliders">${sliders.map(([name, label, max, step, unit]) => markup`<label>${label} <input type="range" data-slide="${name}" data-unit="${unit}" min="0" max="${max}" step="${step}" value="0" /><output>0 ${unit}</output></label>`)}</div>
             <p class="quiet">In the diagram, drag from one node to another to cut their link. Draw a loop around nodes to partition them from the rest.</p>
           </div>
+          <div class="acted">
+            <h3>Actions</h3>
+            <ol id="actions" tabindex="0" aria-label="Actions"></ol>
+          </div>
           <div class="scripted">
             <div class="row"><h3>Equivalent script</h3> <button id="copy">Copy</button></div>
             <pre id="script" tabindex="0"></pre>
@@ -161,9 +165,12 @@ select { font: inherit; color: inherit; background: var(--panel); border: 1px so
 .sliders input { width: 100%; min-width: 0; accent-color: var(--s0); }
 #moment { width: 100%; margin: 0; height: 28px; accent-color: var(--s0); }
 .stage pre { min-height: 3.4em; max-height: 12em; overflow: auto; }
-.scripted { display: grid; gap: 8px; } .scripted:has(#script:empty) { display: none; } #script { user-select: text; }
-/* One click selects the line that does one thing. */
-#script code { font: inherit; white-space: pre-wrap; user-select: all; }
+.scripted { display: grid; gap: 8px; } .scripted:has(#script:empty) { display: none; } #script { user-select: text; white-space: pre-wrap; }
+.acted { display: grid; gap: 8px; } .acted:has(#actions:empty) { display: none; }
+#actions { list-style: none; margin: 0; padding: 0; max-height: 7.5em; overflow-y: auto; font-size: .92rem; overflow-wrap: anywhere; }
+#actions .outcome { font-weight: 600; color: var(--muted); } #actions [data-outcome=pending] .outcome { color: var(--ink); }
+#actions [data-outcome=committed] .outcome { color: var(--good); }
+#actions :is([data-outcome=refused], [data-outcome=unknown]) .outcome { color: var(--alert); }
 #told { position: relative; list-style: none; margin: 0; padding: 0; max-height: 340px; overflow-y: auto; font-size: .92rem; }
 #told li { padding: 3px 0; border-bottom: 1px solid var(--grid); overflow-wrap: anywhere; }
 #told [aria-current] { background: var(--detect); }

@@ -1,13 +1,15 @@
-/** The live page's HTTP server on loopback. It streams timeline events and accepts the browser's calls. */
+/** The live page's HTTP server on loopback. It streams timeline events and the state of the actions, and accepts calls. */
 import { randomBytes } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Cluster } from '../../cluster/cluster.js';
+import type { ClusterOptions } from '../../base/options/cluster-options.js';
 import { messageOf } from '../../base/errors.js';
 import { listen, makeServer } from '../../runtime/network/server.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { ClusterTimeline, type TimelineEvent } from './browser/timeline.js';
 import { serializeEvents } from './page.js';
-import { callCluster, methodsOf, parseCall, scriptOf } from './calls.js';
+import { ActionLog } from './action-log.js';
+import { methodsOf, parseCall } from './calls.js';
 import { removeRedirectFile } from './open-browser.js';
 import type { EventFeed } from './feed.js';
 
@@ -17,6 +19,8 @@ const maxBufferedBytes = 32 * 2 ** 20;
 const maxPages = 16;
 /** The limit of a request body. It fits a cluster's largest value by default, a million characters. */
 const maxCallBytes = 4 * 2 ** 20;
+/** Changes of the actions within this time reach the pages as one message, in ms. */
+const actionsBatchMs = 20;
 
 interface ServedPage extends AsyncDisposable {
   /** The page's URL, including the secret token that every request must carry. */
@@ -29,24 +33,38 @@ interface ServedPage extends AsyncDisposable {
  * @param cluster The target of the page's calls, or null for a read-only page.
  * @param feed The cluster's events, from its start.
  * @param page The HTML returned by `livePage`.
+ * @param given The options with which the user started the cluster, for the script.
  */
 export async function servePage(
   cluster: Cluster | null,
   feed: Omit<EventFeed, 'flush' | typeof Symbol.dispose>,
   page: string,
+  given: ClusterOptions = {},
 ): Promise<ServedPage> {
   const token = randomBytes(16).toString('base64url');
   const timeline = new ClusterTimeline();
   const streams = new Set<ServerResponse>();
-  const broadcast = (events: readonly TimelineEvent[]): void => {
-    for (const event of events) timeline.add(event);
-    const data = dataOf(events);
+  const send = (data: string): void => {
     for (const stream of streams) {
       stream.write(data);
       if (stream.writableLength > maxBufferedBytes) stream.destroy();
     }
   };
+  const broadcast = (events: readonly TimelineEvent[]): void => {
+    for (const event of events) timeline.add(event);
+    send(dataOf(events));
+  };
   feed.listeners.add(broadcast);
+
+  const actions = cluster && new ActionLog(cluster, given, feed);
+  let actionsTimer: NodeJS.Timeout | undefined;
+  if (actions !== null)
+    actions.onChange = () => {
+      actionsTimer ??= setTimeout(() => {
+        actionsTimer = undefined;
+        if (streams.size > 0) send(stateOf(actions));
+      }, actionsBatchMs).unref();
+    };
 
   const refused = { count: 0, last: '' };
   const reject = (response: ServerResponse, code: number, message: string): void => {
@@ -57,11 +75,11 @@ export async function servePage(
   };
   const handleRequest = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { host, origin } = request.headers;
-    const [, given, path] = request.url?.split('/') ?? [];
+    const [, givenToken, path] = request.url?.split('/') ?? [];
     // Check Host and Origin: another website can send requests here, even under its own host name (DNS
     // rebinding).
     const isOwn = host === new URL(address).host && (origin ?? `http://${host}`) === `http://${host}`;
-    if (!isOwn || given !== token)
+    if (!isOwn || givenToken !== token)
       return reject(
         response,
         403,
@@ -80,6 +98,7 @@ export async function servePage(
     } else if (route === 'GET story') {
       response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
       response.write(dataOf([{ atMs: timeline.firstMs, picture: timeline.first }, ...timeline.events]));
+      if (actions !== null) response.write(stateOf(actions));
       streams.add(response);
       response.on('close', () => streams.delete(response));
     } else if (route === 'POST call') {
@@ -88,12 +107,11 @@ export async function servePage(
         response.setHeader('connection', 'close');
         return reject(response, 413, `The request body exceeds the limit of ${maxCallBytes} bytes.`);
       }
-      if (cluster === null) return reject(response, 400, 'This page is read-only.');
+      if (cluster === null || actions === null) return reject(response, 400, 'This page is read-only.');
       const call = parseCall(methodsOf(cluster.options), text);
-      const atMs = feed.nowMs();
-      await callCluster(cluster, call);
-      feed.emit({ atMs, script: scriptOf(call) });
-      response.writeHead(204).end();
+      // The outcome follows in the stream, because a pending call must not hold one of the browser's connections.
+      const number = actions.start(call);
+      response.writeHead(202, { 'content-type': 'text/plain; charset=utf-8' }).end(String(number));
     } else reject(response, 404, 'Not found.');
   };
   // Connections that never send a request are not worth reporting.
@@ -106,6 +124,8 @@ export async function servePage(
     address,
     async [Symbol.asyncDispose]() {
       feed.listeners.delete(broadcast);
+      // A recording outlasts the server, and keeps the script.
+      if (actions !== null) feed.emit({ wholeScript: actions.state().script });
       server.closeAllConnections();
       await new Promise((resolve) => server.close(resolve));
       if (refused.count > 0)
@@ -118,6 +138,10 @@ export async function servePage(
 
 function dataOf(events: readonly TimelineEvent[]): string {
   return `data: ${serializeEvents(events)}\n`;
+}
+
+function stateOf(actions: ActionLog): string {
+  return `event: actions\ndata: ${JSON.stringify(actions.state())}\n\n`;
 }
 
 /**

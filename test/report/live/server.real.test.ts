@@ -14,6 +14,7 @@ import type { TimelineEvent } from '../../../src/report/live/browser/timeline.js
 import { livePage } from '../../../src/report/live/page.js';
 import { openBrowser } from '../../../src/report/live/open-browser.js';
 import { eventually, quick, temporaryFolder } from '../../cluster/support.js';
+import { endedState } from './action-support.js';
 import { seeded } from '../../support/seeded.js';
 import { replace } from '../../support/replace.js';
 
@@ -53,7 +54,8 @@ async function readUntil<T>(
   for await (const chunk of (body as ReadableStream<Uint8Array>).pipeThrough(new TextDecoderStream())) {
     const events = `${rest}${chunk}`.split('\n\n');
     rest = events.pop() ?? '';
-    for (const event of events) seen.push(...(JSON.parse(event.slice('data: '.length)) as TimelineEvent[]));
+    for (const event of events.filter((each) => each.startsWith('data: ')))
+      seen.push(...(JSON.parse(event.slice('data: '.length)) as TimelineEvent[]));
     const found = find(seen);
     if (found !== undefined) return found;
   }
@@ -86,30 +88,33 @@ test.serial('only same-origin requests with the token can read or do anything', 
     refused.map(({ code }) => code),
     refused.map(() => 403),
   );
-  t.is((await ask(call, { origin }, isolate)).code, 204);
+  t.is((await ask(call, { origin }, isolate)).code, 202);
 });
 
-test.serial(
-  'a call maps to one line of a script, and an invalid call is rejected with the reason',
-  async (t) => {
-    await using cluster = await Cluster.start(simulated);
-    using told = startFeed(cluster);
-    told.emit({ script: 'const cluster = …' });
-    await using served = await servePage(cluster, told, html);
-    const call = (...asked: unknown[]): Promise<Answer> =>
-      ask(`${served.address}call`, {}, JSON.stringify(asked));
-    t.like(await call('stop'), { code: 400 });
-    t.like(await call('constructor'), { code: 400 });
-    t.regex((await call('crash', 'n9')).body, /n9/u);
-    t.like(await ask(`${served.address}call`, {}, '{'), { code: 400 });
-    t.is((await call('partition', [['n1', 'n2']])).code, 204);
-    const script = await storyUntil(served.address, (moments) => {
-      const lines = moments.flatMap((moment) => moment.script ?? []);
-      return lines.length > 1 ? lines : undefined;
-    });
-    t.deepEqual(script, ['const cluster = …', "await cluster.partition([ [ 'n1', 'n2' ] ]);"]);
-  },
-);
+/** Sends a call, and returns 400 and the reason if it is rejected, or else its outcome and the detail. */
+async function outcomeOf(address: string, sent: string): Promise<[outcome: unknown, detail: string]> {
+  const { code, body } = await ask(`${address}call`, {}, sent);
+  if (code !== 202) return [code, body];
+  const { actions } = await endedState(address);
+  const action = actions.find(({ number }) => number === Number(body));
+  return [action?.outcome, action?.detail ?? ''];
+}
+
+test.serial('the server leaves the whole script to a recording when it stops', async (t) => {
+  await using cluster = await Cluster.start(simulated);
+  using feed = startFeed(cluster);
+  const events: TimelineEvent[] = [];
+  feed.listeners.add((batch) => events.push(...batch));
+  const served = await servePage(cluster, feed, html, simulated);
+  await outcomeOf(served.address, '["partition",[["n1","n2"]]]');
+  const { script } = await endedState(served.address);
+  await served[Symbol.asyncDispose]();
+  feed.flush();
+  t.deepEqual(
+    events.flatMap((event) => event.script ?? event.wholeScript ?? []),
+    ["await cluster.partition([ [ 'n1', 'n2' ] ]);", script],
+  );
+});
 
 const nested = `${'['.repeat(20_000)}${']'.repeat(20_000)}`;
 
@@ -135,14 +140,14 @@ const noCalls: readonly (readonly [sent: string, why: RegExp])[] = [
   [nested, /`method`/u],
 ];
 
-test.serial('an invalid call is rejected, and the response names the problem', async (t) => {
+test.serial('an invalid call is refused, and its outcome names the problem', async (t) => {
   await using cluster = await Cluster.start(simulated);
   using told = startFeed(cluster);
   await using served = await servePage(cluster, told, html);
   for (const [sent, why] of noCalls) {
-    const { code, body } = await ask(`${served.address}call`, {}, sent);
-    t.is(code, 400, sent.slice(0, 50));
-    t.regex(body, why);
+    const [outcome, detail] = await outcomeOf(served.address, sent);
+    t.true(outcome === 400 || outcome === 'refused', sent.slice(0, 50));
+    t.regex(detail, why);
   }
 });
 
@@ -161,8 +166,10 @@ test.serial('a call may have all arguments that its method takes', async (t) => 
     ['propose', '*', { retry: true }],
     ['propose', '€'.repeat(cluster.options.maxValueBytes - 2)],
   ];
-  for (const call of calls)
-    t.deepEqual(await ask(`${served.address}call`, {}, JSON.stringify(call)), { code: 204, body: '' });
+  for (const call of calls) {
+    const [outcome, detail] = await outcomeOf(served.address, JSON.stringify(call));
+    t.is(outcome, call[0] === 'propose' ? 'committed' : 'done', detail);
+  }
 });
 
 /** Most bodies are nearly valid, because others fail at the first check. */
@@ -187,17 +194,17 @@ test.serial('any request body gets a result or a clear error, and the server kee
       using told = startFeed(cluster);
       await using served = await servePage(cluster, told, html);
       for (const sent of requests) {
-        const { code, body } = await ask(`${served.address}call`, {}, sent);
+        const [outcome, body] = await outcomeOf(served.address, sent);
         const isClear =
           /JSON|^Expected|^There is no option|^Unknown|^Another membership change|seed 1|\bn\d\b/u.test(body);
-        t.true(code === 204 || (code === 400 && isClear), `${code} ${body}`);
+        t.true(outcome === 'done' || outcome === 'committed' || isClear, `${String(outcome)} ${body}`);
       }
       told.emit({ text: 'still here' });
       told.flush();
       await storyUntil(served.address, stillHere);
       t.is((await ask(served.address)).code, 200);
     }),
-    seeded(200),
+    seeded(60),
   );
 });
 

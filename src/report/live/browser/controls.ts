@@ -3,6 +3,7 @@ import { setMarkup } from '../../browser/elements.js';
 import { escapeMarkup } from '../../browser/escape.js';
 import { unusedName, type Call } from './actions.js';
 import { commandOfKey, controlsOf, type Command, type Controls } from './commands.js';
+import { sendCall } from './connection.js';
 import { attachGestures } from './gestures.js';
 import { allowedMethods, clock, find, timeline } from './page-state.js';
 import { goToPresent, playbackCommand } from './playback.js';
@@ -51,12 +52,10 @@ export function attachControls(scene: SVGSVGElement, places: () => readonly Node
   });
 }
 
-/** Calls a method of the cluster, and shows its error. */
+/** Calls a method of the cluster. Its outcome arrives with the server's state. */
 export async function call(...request: Call): Promise<void> {
   if (!currentControls().canAct || !allowedMethods.has(request[0])) return;
-  const problem = find('problem');
-  const response = await fetch('call', { method: 'POST', body: JSON.stringify(request) }).catch(() => null);
-  problem.textContent = response?.ok === true ? '' : ((await response?.text()) ?? 'The cluster has stopped.');
+  await sendCall(request);
 }
 
 /** Shows the selected node and the buttons that apply to it, and disables all that may not act now. */

@@ -1,23 +1,17 @@
-/** Adds arriving events to the timeline, the event log, the equivalent script and the list of elections. */
+/** Adds arriving events to the timeline, the event log and the list of elections. */
 import { attachDialog } from '../../browser/dialog.js';
-import { call, used } from './controls.js';
+import { used } from './controls.js';
 import { headlineOf } from './headline.js';
-import { allowedMethods, clock, find, isRecording, timeline } from './page-state.js';
+import { clock, find, isRecording, timeline } from './page-state.js';
 import { headline, replaySlowly, showElection } from './playback.js';
-import { attachSliders } from './sliders.js';
 import type { TimelineEvent } from './timeline.js';
 
 const elections: NonNullable<TimelineEvent['election']>[] = [];
 const maxLines = isRecording ? Number.POSITIVE_INFINITY : 200;
-const resetSliders = attachSliders(allowedMethods, call);
 
-/** Connects the buttons that copy the script and explain an election. */
+/** Connects the button that explains an election. */
 export function attachEventLog(): void {
   const openElection = attachDialog(elections);
-  find('copy').addEventListener('click', async () => {
-    await navigator.clipboard.writeText(find('script').textContent ?? '');
-    find('copy').textContent = 'Copied';
-  });
   find('steps').addEventListener('click', () => {
     if (headline.watched?.election !== undefined) openElection(elections.indexOf(headline.watched.election));
   });
@@ -36,22 +30,13 @@ export function addEvents(json: string): void {
 function addEvent(event: TimelineEvent): void {
   if (event.picture !== undefined) {
     elections.length = 0;
-    for (const id of ['told', 'script']) find(id).textContent = '';
+    find('told').textContent = '';
   }
   timeline.add(event);
   if (event.node !== undefined) used.add(event.node);
   if (event.text !== undefined) insertLogLine(event);
   if (isRecording && event.failure !== undefined)
     find('answer').textContent = headline.failure ??= headlineOf(event.failure);
-  if (event.script !== undefined) {
-    const line = document.createElement('code');
-    line.textContent = `${event.script}\n`;
-    find('script').append(line);
-    // Keep the first line, which starts the cluster.
-    if (find('script').childElementCount > maxLines) find('script').children[1]?.remove();
-    find('copy').textContent = 'Copy';
-  }
-  if (event.script?.includes('heal()') === true) resetSliders();
   if (event.election === undefined) return;
   elections.push(event.election);
   if (elections.length > maxLines) elections.shift();

@@ -1,11 +1,14 @@
 /** The live page's entry point. Events come from the server or, in a recording, from the page itself. */
-import { attachControls, currentControls, marked, showControls } from './controls.js';
+import { attachCopy, showRecordedScript } from './action-view.js';
+import { followServer } from './connection.js';
+import { attachControls, call, currentControls, marked, showControls } from './controls.js';
 import { drawScene } from './draw-scene.js';
 import { addEvents, attachEventLog } from './event-log.js';
-import { clock, clusterSpeed, find, isRecording, recorded, timeline } from './page-state.js';
+import { allowedMethods, clock, clusterSpeed, find, isRecording, recorded, timeline } from './page-state.js';
 import { advancePlayback, attachPlayback, replaySlowly, showStatusLine, showTime } from './playback.js';
 import type { NodePosition } from './scene.js';
 import { attachScrolling, showLogPosition } from './scrolling.js';
+import { attachSliders } from './sliders.js';
 
 const scene = find<SVGSVGElement>('scene');
 const prefersReducedMotion = matchMedia('(prefers-reduced-motion: reduce)').matches;
@@ -18,31 +21,26 @@ attachEventLog();
 attachPlayback();
 attachScrolling();
 attachControls(scene, () => places);
+attachSliders(allowedMethods, call);
+attachCopy();
 if (isRecording) loadRecording();
-else followServer();
+else followServer(addLiveEvents);
 requestAnimationFrame(frame);
 document.documentElement.dataset['ready'] = 'yes';
 
 function loadRecording(): void {
   find('answer').textContent = 'This recording has no completed election.';
   for (const line of recorded.split(/\s*\n\s*/u)) addEvents(line);
+  showRecordedScript(timeline.events);
   clock.sync(timeline.lastMs, performance.now(), 0);
   replaySlowly();
   if (prefersReducedMotion) clock.pause();
   showOrigin();
 }
 
-function followServer(): void {
-  const source = new EventSource('story');
-  source.addEventListener('message', ({ data }) => {
-    addEvents(data as string);
-    clock.sync(timeline.lastMs, performance.now(), clusterSpeed);
-    find('problem').textContent = '';
-  });
-  source.addEventListener('error', () => {
-    find('problem').textContent =
-      'The cluster has stopped. You can still step through or replay its history.';
-  });
+function addLiveEvents(json: string): void {
+  addEvents(json);
+  clock.sync(timeline.lastMs, performance.now(), clusterSpeed);
 }
 
 function frame(nowMs: number): void {

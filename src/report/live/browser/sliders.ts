@@ -1,49 +1,34 @@
 /** The sliders that add link delay, message loss, disk latency and CPU load. */
 import type { Call } from './actions.js';
+import { sliderCalls, type SliderName, type SliderValues } from './slider-calls.js';
 
-/** The cluster call for each slider. One `*` means every node, and two mean every link. */
-const sliderCalls: Readonly<Record<string, (valueOf: (name: string) => number) => Call>> = {
-  delay: (valueOf) => ['setLink', '*', '*', { delay: { type: 'fixed', ms: valueOf('delay') } }],
-  loss: (valueOf) => ['setLink', '*', '*', { loss: valueOf('loss') / 100 }],
-  disk: (valueOf) => ['slowDisk', '*', { type: 'fixed', ms: valueOf('disk') }],
-  busy: (valueOf) => {
-    const forMs = valueOf('busy');
-    return ['burden', '*', forMs === 0 ? null : { type: 'hog', forMs, everyMs: 100, random: true }];
-  },
-  burn: (valueOf) => ['burn', valueOf('burn')],
-};
+const sliderInputs = [...document.querySelectorAll<HTMLInputElement>('[data-slide]')];
+/** The slider under the user's pointer, which the server's values must not move. */
+let heldSlider: HTMLInputElement | null = null;
 
-/**
- * Connects the sliders to the cluster, and removes those whose method is not allowed.
- *
- * @returns A function that resets the sliders whose faults `heal()` undoes.
- */
-export function attachSliders(
-  allowedMethods: ReadonlySet<string>,
-  call: (...request: Call) => Promise<void>,
-): () => void {
-  const sliders = [...document.querySelectorAll<HTMLInputElement>('[data-slide]')];
-  const valueOf = (name: string): number =>
-    Number(sliders.find((slider) => slider.dataset['slide'] === name)?.value);
-  for (const slider of sliders) {
-    const slide = sliderCalls[slider.dataset['slide'] ?? ''];
-    if (slide === undefined || !allowedMethods.has(slide(valueOf)[0])) {
-      slider.parentElement?.remove();
-      continue;
-    }
-    slider.addEventListener('input', () => showValue(slider));
-    slider.addEventListener('change', () => void call(...slide(valueOf)));
+/** Connects the sliders to the cluster, and removes those whose method is not allowed. */
+export function attachSliders(allowed: ReadonlySet<string>, send: (...request: Call) => unknown): void {
+  for (const slider of sliderInputs) {
+    const callFor = sliderCalls[slider.dataset['slide'] as SliderName];
+    if (!allowed.has(callFor(0)[0])) slider.parentElement?.remove();
+    slider.addEventListener('pointerdown', () => (heldSlider = slider));
+    slider.addEventListener('input', () => showSliderValue(slider));
+    slider.addEventListener('change', () => void send(...callFor(Number(slider.value))));
   }
-  return () => {
-    for (const slider of sliders) {
-      if (slider.dataset['slide'] === 'burn') continue;
-      slider.value = '0';
-      showValue(slider);
-    }
-  };
+  for (const type of ['pointerup', 'pointercancel'])
+    document.addEventListener(type, () => (heldSlider = null));
 }
 
-function showValue(slider: HTMLInputElement): void {
+/** Moves the sliders to the server's values. */
+export function showSliders(values: SliderValues): void {
+  for (const slider of sliderInputs) {
+    if (slider === heldSlider) continue;
+    slider.value = String(values[slider.dataset['slide'] as SliderName]);
+    showSliderValue(slider);
+  }
+}
+
+function showSliderValue(slider: HTMLInputElement): void {
   const output = slider.nextElementSibling;
   if (output !== null) output.textContent = `${slider.value} ${slider.dataset['unit']}`;
 }

@@ -32,6 +32,8 @@ export interface TimelineEvent {
   readonly broken?: readonly string[];
   /** The line of JavaScript that reproduces the user's action. */
   readonly script?: string;
+  /** The module that repeats all actions. It is recorded when the page's server stops. */
+  readonly wholeScript?: string;
   /** The design, the engine and the seed of the cluster from this event on. */
   readonly origin?: string;
   /** A failure of the run. The first one is the headline of a recording. */
