@@ -23,13 +23,12 @@ export function showActions(shown: readonly ShownAction[]): void {
   setMarkup(find('actions'), items.toReversed().join(''));
 }
 
-/** Shows a script, and scrolls to its end if it has changed. */
+/** Shows a script in place of the earlier one. */
 export function showScript(text: string): void {
   const shown = find('script');
   // Writing the same text again would clear the user's selection.
   if (shown.textContent === text) return;
   shown.textContent = text;
-  shown.scrollTop = shown.scrollHeight;
   find('copy').textContent = 'Copy';
 }
 
