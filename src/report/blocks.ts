@@ -116,7 +116,9 @@ export type Chart = {
   /** The pauses of a file over time. */
   | {
       readonly type: 'pauses';
-      /** Where the x axis ends. */
+      /** Where the x axis begins. */
+      readonly from: number;
+      /** The length of the x axis. */
       readonly duration: number;
       /** Each pause has its length in ms as `y`, which is above 0. There is at least one. */
       readonly pauses: readonly { readonly x: number; readonly y: number; readonly text: string }[];

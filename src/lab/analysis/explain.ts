@@ -16,7 +16,8 @@ import { lostMessages } from './lost-messages.js';
 import { checkOption } from '../../base/options/option-table.js';
 import { expectsIdleMachine, isDisturbed } from '../result/machine-stalls.js';
 import type { CellResult } from '../result/result.js';
-import { describeRefusals, mainCause, splitVotesOf, stillFollowed } from './main-cause.js';
+import { describeRefusals, mainCause, noQuorum, splitVotesOf, stillFollowed } from './main-cause.js';
+import { withoutQuorumMs } from './no-quorum.js';
 import { stepsOf, type Step } from './steps.js';
 import { describeSilence, inMs, wallSilenceMs } from '../../base/text/format.js';
 import { followsUntilTimeout } from '../result/tolerance.js';
@@ -26,7 +27,8 @@ interface Explanation {
   /**
    * One short sentence with the outcome and its main cause: the part of the election that exceeds its median by most,
    * or else the longest part. For a false election, it is the diagnosed cause. An unfit node's wait comes before
-   * these if it took a fifth of the election or more.
+   * these if it took a fifth of the election or more. If no quorum was reachable for most of the election, that is the
+   * main cause.
    */
   readonly sentence: string;
   /** All clauses of the explanation, including those that the sentence omits. */
@@ -91,7 +93,9 @@ export function explain(
   const votersWaited =
     timeline?.rounds.some(({ requests }) => requests.some(isRefusedUntilTimeout)) ??
     (followsUntilTimeout(cell) && election.refusals.leaseLive !== undefined);
-  const cause = mainCause(election, { trigger, campaigns, delays, lost, summary, votersWaited });
+  // On lossy links, the findings name the lost messages instead.
+  const noQuorumMs = (cell?.linkLoss ?? 0) > 0 ? 0 : withoutQuorumMs(election);
+  const cause = mainCause(election, { trigger, campaigns, delays, lost, noQuorumMs, summary, votersWaited });
   // A node id keeps its letter case.
   const opening = outcome.replace(
     /^(?:no|the) (?!was |won )/u,
@@ -106,6 +110,7 @@ export function explain(
       ...(cell?.cluster?.rules?.repeatingTimer ? lateCheck(election) : []),
       ...lost.detect,
       ...(votersWaited && isWon(election) ? [clause(`${stillFollowed} until their own timers fired`)] : []),
+      ...noQuorumFindings(noQuorumMs),
       ...lost.lostRounds,
       ...campaigns,
       ...delays.paused,
@@ -186,6 +191,11 @@ function lateCheck({ leader, timeline }: Election): Clause[] {
   if (first === undefined || leader === null) return [];
   const afterMs = wallSilenceMs(first) + (first.backdatedMs ?? 0) - first.timeoutMs;
   return [clause(`${first.node}'s repeating timer made its next check ${inMs(afterMs)} after the timeout`)];
+}
+
+function noQuorumFindings(lostMs: number): Clause[] {
+  if (lostMs === 0) return [];
+  return [lostMs === Infinity ? clause(noQuorum) : { text: `${noQuorum} for ${inMs(lostMs)}`, lostMs }];
 }
 
 function endOf(election: WonElection, timeline: Timeline, result: string): Clause[] {

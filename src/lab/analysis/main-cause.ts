@@ -14,6 +14,8 @@ interface Evidence {
   readonly campaigns: readonly Clause[];
   readonly delays: ElectionDelays;
   readonly lost: LostMessages;
+  /** For how long no quorum was reachable, in ms. */
+  readonly noQuorumMs: number;
   /** The summary of the election's case. A single election of a running cluster has none. */
   readonly summary: CellSummary | undefined;
   /** Whether voters refused candidates until their own timers had fired. */
@@ -22,6 +24,9 @@ interface Evidence {
 
 /** Describes the usual course of an election under the rule `leaseUntilTimeout`. */
 export const stillFollowed = 'the voters still followed the old leader';
+
+/** Describes a time in which no candidate's requests reached enough voters. */
+export const noQuorum = 'no quorum was reachable';
 
 /** Unfitness is the main cause from this share of the latency. Its shortest wait, one timeout, adds to two or three. */
 const unfitShare = 0.2;
@@ -32,6 +37,10 @@ const chanceWeight = 0.25;
 /** Returns a clause that names the main cause, if one is known. */
 export function mainCause(election: Election, evidence: Evidence): string | undefined {
   const { fault, blame, phases, rounds, outcome } = election;
+  // Nobody can win without a quorum, so the refusals and the waits of that time have cost nothing.
+  const { noQuorumMs } = evidence;
+  if (noQuorumMs === Infinity) return noQuorum;
+  if (noQuorumMs > (election.electedMs ?? Infinity) / 2) return `${noQuorum} for ${inMs(noQuorumMs)} of that`;
   // This comes before the comparison with the median, which hides a wait that most elections of a case have.
   const unfit = mainUnfitDelay(election);
   if (unfit !== null) return unfit;
@@ -84,11 +93,12 @@ function whyNobodyWon(election: Election, votersWaited: boolean): string {
   );
 }
 
-/** Names the most frequent reason for a refused vote, if there is one. */
+/** Names the most frequent reason for a refused vote, unless it is too rare to explain half of the failed campaigns. */
 function refusalsOf(election: Election, votersWaited: boolean): string[] {
   return (Object.entries(election.refusals) as [RefusalReason, number][])
     .toSorted(([, a], [, b]) => b - a)
     .slice(0, 1)
+    .filter(([, times]) => 2 * times >= (countOrNull(election.rounds) ?? 0) - 1)
     .map(
       ([reason, times]) =>
         `${times} ${times === 1 ? 'vote was' : 'votes were'} refused: ${describeRefusals(election, reason, votersWaited)}`,
@@ -112,7 +122,7 @@ export function describeRefusals(
 function mainPart(
   election: Election,
   phases: Phases,
-  { trigger, campaigns, delays, lost, summary, votersWaited }: Evidence,
+  { trigger, campaigns, delays, lost, noQuorumMs, summary, votersWaited }: Evidence,
 ): string {
   const { detect, lostRounds } = phases;
   const voting = phases.preVote + phases.vote;
@@ -132,6 +142,7 @@ function mainPart(
       ? `${detectionName(election)} took ${inMs(detect)} of that, and then ${stillFollowed}`
       : part(detectionName(election), detect, [...ofDetection, ...trigger]);
   if (isVoting) return part('voting', voting, ofVoting);
+  if (noQuorumMs > lostRounds / 2) return part('failed rounds', lostRounds, [noQuorum]);
   if (election.rounds <= 1 || delays.wait.length > 0)
     return part(
       'the wait before the winning campaign',

@@ -13,6 +13,7 @@ const maxLabels = 17;
 export function drawPauses({
   pauses,
   timeoutsMs,
+  from,
   duration,
   x,
 }: Extract<Chart, { readonly type: 'pauses' }>): Plan {
@@ -27,7 +28,7 @@ export function drawPauses({
     options: {
       marginLeft: 48,
       marginRight: 62,
-      x: { domain: [0, duration], label: x, insetLeft: 6 },
+      x: { domain: [from, from + duration], label: x, insetLeft: 6 },
       y: {
         type: 'log',
         domain: [bottomMs, topMs],

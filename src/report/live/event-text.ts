@@ -7,6 +7,7 @@ import { describeConfiguration, describeEvent } from '../../lab/core-simulator/d
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import { inMs, listed } from '../../base/text/format.js';
 import { briefText } from '../../base/text/plain-text.js';
+import type { IndexRange } from './browser/timeline.js';
 import { describeDelay } from './link-text.js';
 import { describeTurn } from './turn-text.js';
 import type { EventOf } from '../../cluster/wait-for.js';
@@ -20,9 +21,10 @@ export function timeColumn(sinceStartMs: number): string {
   return `${(Math.max(0, sinceStartMs) / 1000).toFixed(3).padStart(timeWidth - 2)}  `;
 }
 
-/** Whether events of this type can have a line. */
-export function hasText({ type }: ClusterEvent): boolean {
-  return Object.hasOwn(formatters, type);
+/** Whether the event can have a line. */
+export function hasText(event: ClusterEvent): boolean {
+  if (event.type === 'written') return event.discarded !== undefined;
+  return Object.hasOwn(formatters, event.type);
 }
 
 /** Returns a function that describes each event of one log, or returns null for an unimportant or repeated one. */
@@ -59,6 +61,12 @@ export function eventDescriber(): (event: ClusterEvent) => string | null {
 export function describeLatency(watched: WatchedElection): string {
   const { electedMs, explanation } = watched.election;
   return `Election latency ${inMs(electedMs)}: ${explanation}${describeExitNotice(watched)}`;
+}
+
+/** Names a range of log entries, such as `uncommitted entries 4 to 9`. */
+export function describeUncommitted({ firstIndex, lastIndex }: IndexRange): string {
+  if (firstIndex === lastIndex) return `uncommitted entry ${firstIndex}`;
+  return `uncommitted entries ${firstIndex} to ${lastIndex}`;
 }
 
 function describeBurden(burden: Burden | null): string {
@@ -130,6 +138,10 @@ const formatters: { readonly [K in ClusterEvent['type']]?: (event: EventOf<K>) =
   machineHalted: ({ waitsFor }) => `paused its state machine, waiting for ${waitsFor}`,
   machineStuck: ({ waitsFor }) => `waits for ${waitsFor}`,
   machineResumed: () => 'resumed: its state machine is no longer stuck',
+  written: ({ discarded }) =>
+    discarded === undefined
+      ? null
+      : `discarded its ${describeUncommitted(discarded)} to match the leader's log`,
   snapshotFailed: ({ reason }) => `could not take a snapshot: ${reason}`,
   snapshotDamaged: ({ reason }) => `found a damaged snapshot: ${reason}`,
   tailDropped: ({ file, bytes }) => `dropped ${counted(bytes, 'byte')} of an incomplete write from ${file}`,

@@ -7,7 +7,8 @@ import { ActiveFaults, linkEventTypes } from '../../runtime/client/active-faults
 import { isOfNode } from '../../lab/watch/recorder.js';
 import type { NodeId } from '../../raft/brands.js';
 import { isVoter } from '../../raft/configuration.js';
-import { initialNodeView, type TimelineEvent, type NodeView } from './browser/timeline.js';
+import { initialNodeView, type TimelineEvent, type IndexRange, type NodeView } from './browser/timeline.js';
+import { describeUncommitted } from './event-text.js';
 
 /** Rounds to 0.01 ms, which is enough to order two replies that arrive almost together. */
 const toHundredth = (ms: number): number => Math.round(100 * ms) / 100;
@@ -99,7 +100,12 @@ class NodeTracker {
   #lastCause: number | null = null;
   #lastHeardMs = 0;
   #decidedTerm = 0;
-  #lastStatus: NodeStatus | null = null;
+  /** The commit index of the latest event. A status can be older. */
+  #committed = 0;
+  /** The latest term that the node has led. */
+  #ledTerm = -1;
+  /** The entries of that term that the node was last seen to hold uncommitted. */
+  #ownTail: IndexRange | null = null;
   /** The last status that was emitted. An event that changes the node clears it. */
   #lastView: Partial<NodeView> = {};
   /** The time at which an event last changed the role. */
@@ -114,9 +120,10 @@ class NodeTracker {
 
   seeEvent(event: ClusterEvent): void {
     const { atMs } = event;
+    this.#followOwnTail(event);
     // Under load these events occur thousands of times per second. One per type in each tenth of a poll interval is
     // enough to draw.
-    if (event.type === 'committed' || (event.type === 'written' && !event.hardState)) {
+    if (event.type === 'committed' || (event.type === 'written' && !event.hardState && !event.discarded)) {
       if (atMs < this.#quietUntilMs[event.type]) return;
       this.#quietUntilMs[event.type] = atMs + pollMs / 10;
     }
@@ -149,13 +156,11 @@ class NodeTracker {
   }
 
   seeStatus(status: NodeStatus, requestedMs: number, atMs: number): void {
-    const { id, lastLogIndex, lastLogTerm } = this.#lastStatus ?? status;
-    this.#lastStatus = status;
-    // Without this line, an entry that the leader replaced would seem to have been committed.
-    if (status.lastLogIndex <= lastLogIndex && status.lastLogTerm > lastLogTerm) {
-      const text = `${id} has discarded its uncommitted entry ${lastLogIndex} of term ${lastLogTerm}`;
-      this.#emit({ atMs: this.#since(atMs), text });
-    }
+    if (status.role === 'leader') this.#ledTerm = status.term;
+    const hasOwnTail = status.lastLogTerm === this.#ledTerm && status.lastLogIndex > status.commitIndex;
+    // Only events end the tail, because a status from after a snapshot can overtake the snapshot's event.
+    if (hasOwnTail && status.commitIndex >= this.#committed)
+      this.#ownTail = { firstIndex: status.commitIndex + 1, lastIndex: status.lastLogIndex };
     const { role, term, leader, ...log } = viewOf(status);
     const isOld = requestedMs < this.#roleChangedMs + roleEventPriorityMs;
     const view: Partial<NodeView> = isOld ? log : { role, term, leader, ...log };
@@ -173,6 +178,21 @@ class NodeTracker {
       heardMs,
       ...(heartbeats === 0 ? {} : { heartbeats }),
     });
+  }
+
+  /** Reports a former leader's uncommitted entries that a snapshot replaces. No event names them. */
+  #followOwnTail(event: ClusterEvent): void {
+    if (event.type === 'elected') this.#ledTerm = event.term;
+    if (event.type === 'committed') this.#committed = event.index;
+    const tail = this.#ownTail;
+    if (tail === null) return;
+    if (event.type === 'committed' && event.index >= tail.lastIndex) this.#ownTail = null;
+    if (event.type === 'written' && event.discarded !== undefined) this.#ownTail = null;
+    if (event.type !== 'snapshotInstalled') return;
+    this.#ownTail = null;
+    const atMs = this.#since(event.atMs);
+    const text = `${event.node} discarded its ${describeUncommitted(tail)} for the leader's snapshot`;
+    this.#emit({ atMs, text, change: { discarded: { ...tail, atMs } } });
   }
 
   /** Returns those of the heartbeat times that have not been emitted yet. */
@@ -217,6 +237,11 @@ function changeOf(event: ClusterEvent, since: (atMs: number) => number): Partial
       return { role: 'follower', term: event.term, leader: event.leaderId, vote: null };
     case 'steppedDown':
       return { role: 'follower', leader: null };
+    case 'written': {
+      const { discarded, entries, atMs } = event;
+      if (discarded === undefined) return null;
+      return { last: discarded.firstIndex - 1 + entries, discarded: { ...discarded, atMs: since(atMs) } };
+    }
     case 'snapshotInstalled':
       return { snapshot: event.index, committed: event.index };
     case 'ready':

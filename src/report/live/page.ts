@@ -20,6 +20,7 @@ const legend = [
   ['disk', '<rect x="3" y="2" width="22" height="8" /><path class="done" d="M3 2h12v8H3z" />', 'disk write'],
   ['committed', '<path d="M10 2h8v8h-8z" />', 'committed entry'],
   ['open', '<path d="M10 2h8v8h-8z" />', 'uncommitted entry'],
+  ['discarded', '<path d="M10 2h8v8h-8zl8 8m0-8l-8 8" />', 'discarded entry'],
   ['snapshot', '<path d="M6 2h15v8H6z" />', 'snapshot'],
   ['nobody', '<rect x="10" width="8" height="12" />', 'no leader'],
   ['outage', '<path d="M1 6H27" />', 'write outage'],
@@ -112,7 +113,7 @@ export function serializeEvents(events: readonly TimelineEvent[]): string {
 
 /** The CSS for nodes, links and messages. It uses the color variables of the report palette. */
 export const sceneStyle: string = `
-.node { cursor: pointer; touch-action: none; outline: none; }
+.node { cursor: pointer; outline: none; }
 .node text { text-anchor: middle; fill: var(--ink); font-size: 12px; }
 .node .name { font-weight: 700; font-size: 15px; }
 .node .index { text-anchor: start; font-size: 10px; fill: var(--muted); }
@@ -128,6 +129,8 @@ export const sceneStyle: string = `
 .node.marked .halo { stroke: var(--s3); stroke-width: 4; }
 .node:focus-visible .halo { stroke: var(--s0); stroke-width: 4; stroke-dasharray: none; }
 .committed, .snapshot { fill: var(--good); stroke: var(--good); } .snapshot { fill: url(#phase-ready); } .open { fill: none; stroke: var(--ink); }
+.discarded path { fill: none; stroke: var(--alert); stroke-linejoin: round; }
+.node .discarded text { text-anchor: start; font-size: 10px; font-weight: 700; fill: var(--alert); }
 .link { stroke: var(--grid); stroke-width: 2; }
 .flow { stroke: var(--s0); stroke-width: 4; stroke-linecap: round; stroke-dasharray: 0 16; }
 .broken { stroke: var(--alert); stroke-width: 2; stroke-dasharray: 2 7; }

@@ -122,6 +122,7 @@ const change: Shape<Partial<NodeView>> = object<Partial<NodeView>>({
   timeoutMs: maybe(number),
   isVoter: maybe(boolean),
   unfit: maybe(orNull(object({ cause: string, untilMs: number }))),
+  discarded: maybe(object({ firstIndex: number, lastIndex: number, atMs: number })),
 });
 
 /** The schema of a recorded event. It has no `picture`, because a recording starts with its cluster. */

@@ -43,7 +43,7 @@ figure { margin: 18px 0 0; max-width: 760px; min-width: 0; }
 button { font: inherit; font-size: .9rem; color: inherit; background: var(--panel); border: 1px solid var(--muted); border-radius: 6px; padding: 2px 10px; min-height: 34px; cursor: pointer; white-space: nowrap; }
 button:disabled { opacity: .5; cursor: default; }
 [hidden] { display: none !important; }
-pre { margin: 0; max-width: 75ch; padding: 14px 16px; background: var(--panel); border: 1px solid var(--grid); border-radius: 8px; overflow-x: auto; font: .9rem/1.5 ui-monospace, monospace; user-select: all; }
+pre { margin: 0; max-width: 75ch; padding: 14px 16px; background: var(--panel); border: 1px solid var(--grid); border-radius: 8px; white-space: pre-wrap; overflow-wrap: anywhere; font: .9rem/1.5 ui-monospace, monospace; user-select: all; }
 .scroll { overflow-x: auto; min-width: 0; margin-top: 18px; }
 table { border-collapse: collapse; font-size: .92rem; font-variant-numeric: tabular-nums; }
 th, td { text-align: left; padding: 5px 14px 5px 0; border-bottom: 1px solid var(--grid); vertical-align: top; }

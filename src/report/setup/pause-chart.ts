@@ -2,7 +2,7 @@
 import type { PauseFile } from '../../lab/model/cell.js';
 import type { CellResult } from '../../lab/result/result.js';
 import { aboutCases, onPage, type Block, type Chart } from '../blocks.js';
-import { durationUnitOf } from '../../lab/contention/pause-file/pause-file.js';
+import { durationUnitOf, longestStartOf } from '../../lab/contention/pause-file/pause-file.js';
 import { inMs } from '../../base/text/format.js';
 
 /** Returns a chart for each file, which only the page shows. A stored result may have no data for it. */
@@ -21,12 +21,20 @@ export function pauseCharts(cells: readonly CellResult[]): Block[] {
 
 function chartOf(title: string, file: PauseFile, timeoutsMs: readonly number[]): Chart {
   const { name, durationMs, maximaMs = [] } = file;
-  const { unit, unitMs } = durationUnitOf(durationMs);
+  const start = longestStartOf(file);
+  const { label, unit, unitMs, longestX } = axisOf(file);
   const duration = durationMs / unitMs;
+  const step = duration / maximaMs.length;
+  const longestSlice = maximaMs.indexOf(Math.max(...maximaMs));
+  // A result keeps the exact time of the longest pause only, so the others are placed relative to it.
+  const from = longestX === null ? 0 : longestX - step * longestSlice;
+  const decimals = Math.min(6, Math.max(0, -Math.floor(Math.log10(step))));
   const pauses = maximaMs.flatMap((lengthMs, slice) => {
     if (lengthMs <= 0) return [];
-    const x = (duration * slice) / maximaMs.length;
-    return { x, y: lengthMs, text: `${inMs(lengthMs)} after ${Number(x.toPrecision(3))} ${unit}` };
+    const x = from + step * slice;
+    const time =
+      slice === longestSlice && start !== null ? start.text : `about ${x.toFixed(decimals)} ${unit}`;
+    return { x, y: lengthMs, text: `${inMs(lengthMs)} at ${time}` };
   });
   const sentences = [`The longest pause in each of ${maximaMs.length} equal intervals of ${name}.`];
   if (timeoutsMs.length > 0) sentences.push('Each dashed line is a tested election timeout.');
@@ -34,11 +42,21 @@ function chartOf(title: string, file: PauseFile, timeoutsMs: readonly number[]):
     type: 'pauses',
     title,
     note: sentences.join(' '),
-    x: `time since the first pause, ${unit}`,
+    x: `${label}, ${unit}`,
+    from,
     duration,
     pauses,
     timeoutsMs,
   };
+}
+
+/** Returns a time axis on which the longest pause has the time that the report's text gives it. */
+function axisOf(file: PauseFile): { label: string; unit: string; unitMs: number; longestX: number | null } {
+  const start = longestStartOf(file);
+  const units = durationUnitOf(file.durationMs);
+  if (start === null) return { label: 'time since the first pause', ...units, longestX: null };
+  if (start.seconds === null) return { label: `time since ${start.text}`, ...units, longestX: 0 };
+  return { label: 'time in the file', unit: 's', unitMs: 1000, longestX: start.seconds };
 }
 
 function fixedTimeoutsOf(cells: readonly CellResult[]): number[] {

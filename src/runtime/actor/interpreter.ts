@@ -152,7 +152,7 @@ export class Interpreter {
   /** Performs the write, then executes the effects that follow it. */
   async #flush(write: PersistEffect, remaining: readonly Effect[], cause: Cause): Promise<Failure | null> {
     const { loop, store, voteLog, beforeWrite } = this.#deps;
-    const { hardState, entries } = write;
+    const { hardState, entries, truncateFrom, base } = write;
     const startMs = loop.nowMs();
     let heldMs = 0;
     this.#write = { effect: write, sinceMs: startMs };
@@ -170,15 +170,20 @@ export class Interpreter {
       this.#write = null;
     }
     if (hardState !== null) voteLog.flushed(hardState);
+    const lastIndex = this.#flushed.base.index + this.#flushed.entries.length;
     applyLogWrite(this.#flushed, write);
     const nowMs = loop.nowMs();
     this.#lastWriteMs = nowMs - startMs;
-    const written = {
+    let written: Extract<ActorEvent, { type: 'written' }> = {
       type: 'written',
       durationMs: this.#lastWriteMs,
       hardState: hardState !== null,
       entries: entries.length,
-    } as const;
-    return this.execute(remaining, cause, nowMs, heldMs > 0 ? { ...written, heldMs } : written);
+    };
+    if (heldMs > 0) written = { ...written, heldMs };
+    // A snapshot also truncates the log, but replaces committed entries too.
+    if (truncateFrom !== null && base === null)
+      written = { ...written, discarded: { firstIndex: truncateFrom, lastIndex } };
+    return this.execute(remaining, cause, nowMs, written);
   }
 }

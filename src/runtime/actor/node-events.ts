@@ -23,6 +23,16 @@ export type ActorEvent =
       readonly hardState: boolean;
       /** The number of log entries written. */
       readonly entries: number;
+      /**
+       * The uncommitted entries that the write removed, because they conflict with the leader's log. Absent if it
+       * removed none.
+       */
+      readonly discarded?: {
+        /** The index of the first removed entry. */
+        readonly firstIndex: number;
+        /** The index of the last removed entry. */
+        readonly lastIndex: number;
+      };
     }
   /** An election, pre-vote or vote timer has expired. In total it fired `lostMs + lateMs` late. */
   | {

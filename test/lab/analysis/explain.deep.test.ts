@@ -351,6 +351,7 @@ test('without a timeline, the explanation uses the figures of the election', (t)
   const sentenceOf = (more: Partial<Election>): string =>
     explain({ ...nobody, firstElectedMs: null, ...more }, { costs }).sentence;
   t.is(sentenceOf({ rounds: 9 }), 'No leader was elected; each of 9 campaigns got too few replies in time.');
+  t.is(sentenceOf({ rounds: 9, refusals: { staleLog: 1 } }), sentenceOf({ rounds: 9 }));
   t.is(sentenceOf({ rounds: 9, splitVotes: 4 }), 'No leader was elected; the vote was split 4 times.');
 });
 

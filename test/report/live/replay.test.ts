@@ -106,7 +106,7 @@ test('after a lost round, the replay slows down for the winning one', (t) => {
   t.like(planReplay(timeline, 0, 513)[1], { fromMs: 510, speed: 3 / 6000 });
 });
 
-test('a replay shows a vote until the winner is known, and names a discarded entry', async (t) => {
+test('a replay shows a vote until the winner is known', async (t) => {
   await using cluster = await Cluster.start({ engine: 'simulation', seed: 1, nodes: 3 });
   const { id } = await cluster.settle();
   const timeline = new ClusterTimeline();
@@ -131,8 +131,4 @@ test('a replay shows a vote until the winner is known, and names a discarded ent
     return scene.nodes.some(({ markup }) => markup.includes(`voted for ${winner.id}`));
   });
   t.deepEqual([showsVote.includes(true), showsVote.at(-1)], [true, false]);
-  t.deepEqual(
-    timeline.events.flatMap(({ text }) => text ?? []),
-    [`${id} has discarded its uncommitted entry 2 of term 1`],
-  );
 });

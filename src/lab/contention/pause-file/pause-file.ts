@@ -29,7 +29,8 @@ export function describePauseFile(file: PauseFile): string {
   const roundedDuration = Number((durationMs / unitMs).toPrecision(3));
   const duration = `${roundedDuration} ${unit}`;
   const pauses = `${counted(count, 'pause')} in ${duration} from ${name}${describeSource(file)}`;
-  const longest = `the longest lasted ${inMs(longestMs)}${describeLongestStart(file)}`;
+  const start = longestStartOf(file);
+  const longest = `the longest lasted ${inMs(longestMs)}${start === null ? '' : `, at ${start.text}`}`;
   if (longestSingleMs === undefined) return `${pauses}; ${longest}`;
   return `${pauses}; ${longest}, and the longest single stop ${inMs(longestSingleMs)}`;
 }
@@ -49,14 +50,18 @@ function describeSource({ format, lengthColumn, lengthUnit, damagedLines = 0 }: 
   return ` (${column} in ${lengthUnit ?? 'several units'})`;
 }
 
-function describeLongestStart({ longestStartMs, clock }: PauseFile): string {
-  if (longestStartMs === undefined) return '';
+/** Returns when the longest pause began on the file's clock. `seconds` is null for a timestamp. A stored result may have neither. */
+export function longestStartOf({
+  longestStartMs,
+  clock,
+}: PauseFile): { readonly text: string; readonly seconds: number | null } | null {
+  if (longestStartMs === undefined) return null;
   const date = new Date(longestStartMs);
-  if (clock === 'elapsed' || Number.isNaN(date.getTime())) return `, at ${longestStartMs / 1000} s`;
+  const seconds = longestStartMs / 1000;
+  if (clock === 'elapsed' || Number.isNaN(date.getTime())) return { text: `${seconds} s`, seconds };
   const timestamp = date
     .toISOString()
     .replace('T', ' ')
     .replace(/\.\d+Z$/u, '');
-  const zone = clock === 'utc' ? ' UTC' : '';
-  return `, at ${timestamp}${zone}`;
+  return { text: clock === 'utc' ? `${timestamp} UTC` : timestamp, seconds: null };
 }

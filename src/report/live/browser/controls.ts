@@ -7,7 +7,8 @@ import { sendCall } from './connection.js';
 import { attachGestures } from './gestures.js';
 import { allowedMethods, clock, find, timeline } from './page-state.js';
 import { goToPresent, playbackCommand } from './playback.js';
-import { describeNode, type NodePosition } from './scene.js';
+import type { NodePosition } from './layout.js';
+import { describeNode } from './scene.js';
 
 /** The node that the user selected last. */
 let pickedId: string | null = null;

@@ -1,7 +1,8 @@
 /** Updates the page's SVG from a scene. Unchanged elements stay, so that a node keeps keyboard focus. */
 import { setMarkup } from '../../browser/elements.js';
 import { sceneOf } from './scene.js';
-import type { NodePosition, SceneOptions } from './scene.js';
+import type { NodePosition } from './layout.js';
+import type { SceneOptions } from './scene.js';
 import type { ClusterTimeline } from './timeline.js';
 
 /** Draws links and messages into the first group of `svg`, and nodes into the second. Returns the nodes. */

@@ -1,5 +1,5 @@
 /** Pointer gestures on the diagram: a click selects a node, a drag cuts a link, and a loop partitions. */
-import type { NodePosition } from './scene.js';
+import type { NodePosition } from './layout.js';
 
 interface Gestures {
   readonly onSelect: (id: string) => void;
@@ -17,7 +17,7 @@ export function attachGestures(
   let points: [number, number][] = [];
   let from: NodePosition | undefined;
 
-  const pointOf = ({ clientX, clientY }: PointerEvent): [number, number] => {
+  const pointOf = ({ clientX, clientY }: PointerEvent | Touch): [number, number] => {
     const { left, top } = svg.getBoundingClientRect();
     return [clientX - left, clientY - top];
   };
@@ -28,6 +28,15 @@ export function attachGestures(
     path.setAttribute('d', '');
   };
 
+  // Browsers ignore `touch-action` inside an SVG, and would scroll on a vertical drag from a node.
+  svg.addEventListener(
+    'touchstart',
+    (event) => {
+      const touch = event.touches.item(0);
+      if (touch !== null && nodeAt(pointOf(touch)) !== undefined) event.preventDefault();
+    },
+    { passive: false },
+  );
   svg.addEventListener('pointerdown', (event) => {
     if (event.button !== 0) return;
     points = [pointOf(event)];

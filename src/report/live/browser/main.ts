@@ -6,7 +6,7 @@ import { drawScene } from './draw-scene.js';
 import { addEvents, attachEventLog } from './event-log.js';
 import { allowedMethods, clock, clusterSpeed, find, isRecording, recorded, timeline } from './page-state.js';
 import { advancePlayback, attachPlayback, replaySlowly, showStatusLine, showTime } from './playback.js';
-import type { NodePosition } from './scene.js';
+import type { NodePosition } from './layout.js';
 import { attachScrolling, showLogPosition } from './scrolling.js';
 import { attachSliders } from './sliders.js';
 

@@ -1,5 +1,6 @@
 /** Renders a cluster at one point in time as SVG: a ring of nodes, active and broken links, and messages. */
 import { escapeMarkup } from '../../browser/escape.js';
+import { layoutNodes, minLabelledRadius, type NodePosition } from './layout.js';
 import { isReplicationEvent } from './timeline.js';
 import type { NodeView, ClusterView, ClusterTimeline } from './timeline.js';
 
@@ -12,30 +13,13 @@ export interface SceneOptions {
   readonly marked: ReadonlySet<string>;
 }
 
-export interface NodePosition {
-  readonly id: string;
-  readonly x: number;
-  readonly y: number;
-  readonly radius: number;
-}
-
+/** The approximate width of a character in a log's labels, in px. */
+const characterWidth = 6;
 /** How long a message stays on screen, in ms. Most messages are in flight too briefly to be seen. */
 const trailMs = 450;
 
-/** Places the nodes on a ring, clockwise from the top. */
-function layoutNodes({ nodes }: ClusterView, width: number, height: number): NodePosition[] {
-  const ids = Object.keys(nodes).toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  const centreX = width / 2;
-  const centreY = height / 2;
-  const circumference = Math.PI * Math.min(width, height) * 0.8;
-  const radius = Math.max(13, Math.min(width < 500 ? 27 : 36, circumference / ids.length / 2.6));
-  return ids.map((id, at) => {
-    const angle = (2 * Math.PI * at) / ids.length - Math.PI / 2;
-    const x = Math.cos(angle) * (centreX - radius - 32);
-    const y = Math.sin(angle) * (centreY - radius - 30);
-    return { id, radius, x: Math.round(centreX + x), y: Math.round(centreY + y) };
-  });
-}
+/** How long discarded entries stay on screen, in ms on the timeline. */
+const discardedMs = 15_000;
 
 /** The SVG fragments of one frame, used by the page and by the animated export. */
 interface Scene {
@@ -57,7 +41,7 @@ export function sceneOf(
   height: number,
 ): Scene {
   const cluster = timeline.viewAt(options.atMs);
-  const places = layoutNodes(cluster, width, height);
+  const places = layoutNodes(Object.keys(cluster.nodes), width, height);
   return {
     between: betweenNodes(cluster, places, timeline, options),
     nodes: places.map((place) => {
@@ -83,8 +67,16 @@ export function describeNode(id: string, view: NodeView, atMs: number): string {
   const follows = state === 'up' && view.role === 'follower' && leader !== null ? ` of ${leader}` : '';
   const log = last > committed ? `, ${last - committed} not committed` : '';
   const seconds = unfitSeconds(view, atMs);
+  const count = discardedCount(view, atMs);
+  const discarded = count > 0 ? `, ${count} discarded` : '';
   const unfit = seconds > 0 ? `, unfit to lead for ${seconds} s (${view.unfit?.cause})` : '';
-  return `${id}, ${roleOf(view)}${follows}, term ${term}, ${last} ${last === 1 ? 'entry' : 'entries'}${log}${unfit}`;
+  return `${id}, ${roleOf(view)}${follows}, term ${term}, ${last} ${last === 1 ? 'entry' : 'entries'}${log}${discarded}${unfit}`;
+}
+
+/** Returns how many entries the node has just discarded. */
+function discardedCount({ discarded }: NodeView, atMs: number): number {
+  if (discarded === undefined || atMs > discarded.atMs + discardedMs) return 0;
+  return discarded.lastIndex - discarded.firstIndex + 1;
 }
 
 /** Returns the rest of a node's unfit period in whole seconds, or 0 if the node is fit. */
@@ -93,7 +85,7 @@ function unfitSeconds({ state, unfit }: NodeView, atMs: number): number {
 }
 
 function nodeMarkup({ id, radius }: NodePosition, view: NodeView, atMs: number): string {
-  const isSmall = radius < 24;
+  const isSmall = radius < minLabelledRadius;
   const role = escapeMarkup(
     roleOf(view) === 'follower' && view.vote ? `voted for ${view.vote}` : roleOf(view),
   );
@@ -102,22 +94,40 @@ function nodeMarkup({ id, radius }: NodePosition, view: NodeView, atMs: number):
   const unfit =
     seconds > 0 ? `<text class="unfit" y="${isSmall ? -radius - 8 : -15}">unfit ${seconds} s</text>` : '';
   return `<circle class="halo" r="${radius + 9}"/><circle class="body" r="${radius}"/>
-    <text class="name" y="${isSmall ? 4 : 0}">${escapeMarkup(id)}</text>${term}${unfit}
+    <text class="name" y="${isSmall ? 4 : 0}">${escapeMarkup(id)}</text>${term}${unfit}${discardedMarkup(discardedCount(view, atMs), radius)}
     ${isSmall ? '' : `<text class="role" y="${-radius - 12}">${role}</text>${logMarkup(view, radius + 12)}`}`;
 }
 
 /** Draws a node's log as blocks: the snapshot, then the latest entries. Committed entries are filled. */
 function logMarkup({ last, committed, snapshot }: NodeView, top: number): string {
-  const from = Math.max(snapshot, last - 5) + 1;
+  // A long count takes the place of blocks, so that the row never outgrows its room.
+  const digits = String(last).length;
+  const from = Math.max(snapshot, last - Math.min(5, 10 - digits)) + 1;
   const entries = Array.from({ length: Math.max(0, last - from + 1) }, (_, at) => from + at);
   const width = 10 * entries.length + (snapshot > 0 ? 18 : 0);
+  const right = (width - 2 - characterWidth * digits) / 2;
   const blocks = entries.map(
     (index, at) =>
-      `<rect class="${index <= committed ? 'committed' : 'open'}" x="${width / 2 - 10 * (entries.length - at)}" y="${top}" width="8" height="8"/>`,
+      `<rect class="${index <= committed ? 'committed' : 'open'}" x="${right - 10 * (entries.length - at)}" y="${top}" width="8" height="8"/>`,
   );
   const kept =
-    snapshot > 0 ? `<rect class="snapshot" x="${-width / 2}" y="${top}" width="15" height="8"/>` : '';
-  return `${kept}${blocks.join('')}<text class="index" x="${width / 2 + 4}" y="${top + 8}">${escapeMarkup(last)}</text>`;
+    snapshot > 0 ? `<rect class="snapshot" x="${right - width}" y="${top}" width="15" height="8"/>` : '';
+  return `${kept}${blocks.join('')}<text class="index" x="${right + 2}" y="${top + 8}">${escapeMarkup(last)}</text>`;
+}
+
+/** Draws discarded entries as crossed blocks below the log, with their number. */
+function discardedMarkup(count: number, radius: number): string {
+  if (count === 0) return '';
+  const isSmall = radius < minLabelledRadius;
+  const text = isSmall ? String(count) : `${count} discarded`;
+  const blocks = isSmall || count > 99 ? 1 : Math.min(3, count);
+  const top = radius + (isSmall ? 8 : 25);
+  const right = (10 * blocks - 2 - characterWidth * text.length) / 2;
+  const crosses = Array.from(
+    { length: blocks },
+    (_, at) => `M${right - 10 * (at + 1)} ${top}h8v8h-8zl8 8m0-8l-8 8`,
+  );
+  return `<g class="discarded"><path d="${crosses.join('')}"/><text x="${right + 2}" y="${top + 8}">${text}</text></g>`;
 }
 
 function betweenNodes(

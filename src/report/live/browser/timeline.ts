@@ -75,6 +75,14 @@ export interface NodeView {
   readonly isVoter?: boolean;
   /** The node's latest period of being unfit to lead, which may have expired. `untilMs` is a time of the timeline. */
   readonly unfit?: { readonly cause: string; readonly untilMs: number } | null;
+  /** The uncommitted entries that the node last removed from its log, and the time on the timeline. */
+  readonly discarded?: IndexRange & { readonly atMs: number };
+}
+
+/** Consecutive log entries, including both ends. */
+export interface IndexRange {
+  readonly firstIndex: number;
+  readonly lastIndex: number;
 }
 
 /** The state assumed for a node until its first status arrives. */
