@@ -38,8 +38,8 @@ function quorumOf({ fault, leader }: Election, { leaders, rounds }: Timeline): n
 }
 
 /** Returns the candidate and the voters that received its request, whatever they replied. */
-function reachedBy({ node, requests }: TimelineRound): NodeId[] {
-  return [node, ...requests.filter(({ answer }) => answer !== null).map(({ to }) => to)];
+function reachedBy({ node, requests, otherVoters = [] }: TimelineRound): NodeId[] {
+  return [node, ...otherVoters, ...requests.filter(({ answer }) => answer !== null).map(({ to }) => to)];
 }
 
 /**

@@ -137,7 +137,7 @@ function roundOf(
       (event.type === 'roundWon' || event.type === 'roundLost') && isOfRound(event),
   );
   const at = (atMs: number | null | undefined): number | null => (atMs == null ? null : since(atMs));
-  return {
+  const round: TimelineRound = {
     node,
     phase,
     term,
@@ -178,6 +178,10 @@ function roundOf(
         };
       }),
   };
+  const otherVoters = own.flatMap((event) =>
+    event.type === 'answered' && isOfRound(event) && !survivors.includes(event.from) ? event.from : [],
+  );
+  return round.outcome === 'won' || otherVoters.length === 0 ? round : { ...round, otherVoters };
 }
 
 /**

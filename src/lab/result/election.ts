@@ -444,4 +444,6 @@ export interface TimelineRound {
     /** When the candidate counted the reply. */
     readonly answerHandledMs: number | null;
   }[];
+  /** The nodes that replied to a failed round and are no survivors, such as the old leader. Absent if none did. */
+  readonly otherVoters?: readonly NodeId[] | undefined;
 }

@@ -115,6 +115,7 @@ export function serializeEvents(events: readonly TimelineEvent[]): string {
 export const sceneStyle: string = `
 .node { cursor: pointer; outline: none; }
 .node text { text-anchor: middle; fill: var(--ink); font-size: 12px; }
+.node .role, .node .index, .node .discarded text { stroke: var(--panel); stroke-width: 4; stroke-linejoin: round; paint-order: stroke; }
 .node .name { font-weight: 700; font-size: 15px; }
 .node .index { text-anchor: start; font-size: 10px; fill: var(--muted); }
 .node .unfit { font-size: 10px; font-weight: 700; fill: var(--alert); stroke: var(--paper); stroke-width: 3; paint-order: stroke; }
@@ -128,8 +129,8 @@ export const sceneStyle: string = `
 .node.selected .halo { stroke: var(--ink); stroke-width: 1.5; stroke-dasharray: 2 4; }
 .node.marked .halo { stroke: var(--s3); stroke-width: 4; }
 .node:focus-visible .halo { stroke: var(--s0); stroke-width: 4; stroke-dasharray: none; }
-.committed, .snapshot { fill: var(--good); stroke: var(--good); } .snapshot { fill: url(#phase-ready); } .open { fill: none; stroke: var(--ink); }
-.discarded path { fill: none; stroke: var(--alert); stroke-linejoin: round; }
+.committed, .snapshot { fill: var(--good); stroke: var(--good); } .snapshot { fill: url(#phase-ready); } .open { fill: var(--panel); stroke: var(--ink); }
+.discarded path { fill: var(--panel); stroke: var(--alert); stroke-linejoin: round; }
 .node .discarded text { text-anchor: start; font-size: 10px; font-weight: 700; fill: var(--alert); }
 .link { stroke: var(--grid); stroke-width: 2; }
 .flow { stroke: var(--s0); stroke-width: 4; stroke-linecap: round; stroke-dasharray: 0 16; }

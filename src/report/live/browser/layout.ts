@@ -12,7 +12,7 @@ type Point = readonly [x: number, y: number];
 /** A smaller node shows only its name, and neither its role, its term nor its log. */
 export const minLabelledRadius = 24;
 /** The widest row of a log with its count, and the room that the labels need above and below a node, in px. */
-const labelRoom = { width: 108, above: 24, below: 36 };
+const labelRoom = { width: 108, above: 26, below: 36 };
 /** The ring is measured in this many straight pieces. */
 const ringPieces = 720;
 
