@@ -98,7 +98,7 @@ inBrowser.serial('regression: nothing acts on the cluster while the page shows t
       await select(page, 'n2');
       await pressEach(page, 'chridslxepakg');
       await page.locator('[data-node=n1] .name').dragTo(page.locator('[data-node=n3] .name'));
-      await page.locator('#next').click();
+      await page.locator('#next').dblclick();
       await page.locator('#next', { hasText: 'Crash' }).waitFor();
       t.deepEqual(await takeCalls(), [], way);
       t.is(await page.locator('.doing :disabled').count(), 0, way);

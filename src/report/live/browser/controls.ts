@@ -44,7 +44,9 @@ export function attachControls(scene: SVGSVGElement, places: () => readonly Node
   document.addEventListener('keydown', (event) => {
     if (isShortcut(event) && press(event.key)) event.preventDefault();
   });
-  find('next').addEventListener('click', () => {
+  find('next').addEventListener('click', ({ detail: clickCount }) => {
+    // The first click changes what the button does, so a double click would return to live and crash the leader.
+    if (clickCount > 1) return;
     const { main } = currentControls();
     if (main.type === 'goLive') goToPresent();
     if (main.type !== 'call') return;
