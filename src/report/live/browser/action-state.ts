@@ -24,8 +24,14 @@ export interface ActionState {
   readonly script: string;
 }
 
+/** The list shows a write as a call of `propose`, so its outcome repeats the word on the button. */
+const outcomeWords: Partial<Record<ShownAction['outcome'], string>> = {
+  committed: 'write committed',
+  unknown: 'outcome unknown',
+};
+
 /** Returns the outcome in words, followed by its detail. */
 export function describeOutcome({ outcome, detail }: ShownAction): string {
-  const word = outcome === 'unknown' ? 'outcome unknown' : outcome;
+  const word = outcomeWords[outcome] ?? outcome;
   return detail === '' ? word : `${word}: ${detail}`;
 }
