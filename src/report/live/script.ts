@@ -47,17 +47,27 @@ export function writeScript(
   );
   const body: string[] = [];
   let running: ScriptedAction[] = [];
+  let mayHaveOtherMembers = false;
   for (const [at, action] of actions.entries()) {
     if (pausesMs[at] !== 0) body.push(`await cluster.sleep(${pausesMs[at]});`);
     const endedAfter = action.endedAfter ?? actions.length;
     const overlapMs = pausesMs.slice(at + 1, endedAfter).reduce((sum, ms) => sum + ms, 0);
     const timeoutMs = overlapMs + Math.max(minWaitMs, maxPauseMs);
-    if (action.outcome === 'refused') body.push(`// Refused: ${describeCall(action.call)}`);
-    else if (action.nodes !== null) body.push(lineOf(action));
-    else if (endedAfter === action.number) body.push(`await ${expressionOf(action, timeoutMs, false)};`);
+    const isLeftRunning = action.nodes === null && endedAfter !== action.number;
+    const needsQuorum = quorumMethods.has(action.call[0]);
+    // Once the members may have changed, it depends on the elections whether a call finds its node.
+    const mayFail = needsQuorum || isLeftRunning || mayHaveOtherMembers || action.outcome === 'unknown';
+    const handler = mayFail ? '.catch(report)' : '';
+    const call = needsQuorum ? withTimeout(action.call, timeoutMs) : action.call;
+    // Other actions may have met the effects of a refused call while it ran, such as a node that was being added.
+    if (action.outcome === 'refused' && !(needsQuorum && isLeftRunning))
+      body.push(`// Refused: ${describeCall(action.call)}`);
     else {
-      body.push(`const action${action.number} = ${expressionOf(action, timeoutMs, true)};`);
-      running.push(action);
+      if (isLeftRunning) {
+        body.push(`const action${action.number} = ${expressionOf(call)}${handler};`);
+        running.push(action);
+      } else body.push(lineOf({ call, nodes: action.nodes }, handler));
+      if (call[0] === 'addNode' || call[0] === 'removeNode') mayHaveOtherMembers = true;
     }
     for (const { number } of running.filter((other) => other.endedAfter === action.number))
       body.push(`await action${number};`);
@@ -78,11 +88,11 @@ export function writeScript(
   return `${lines.join('\n')}\nawait cluster.stop();\n`;
 }
 
-/** Returns the statement that makes one call and waits for it. */
-export function lineOf({ call, nodes }: Pick<ScriptedAction, 'call' | 'nodes'>): string {
-  if (nodes === null) return `await ${receiverOf(call)}${describeCall(call)};`;
+/** Returns the statement that makes one call and waits for it. `handler` follows the call's promise. */
+export function lineOf({ call, nodes }: Pick<ScriptedAction, 'call' | 'nodes'>, handler = ''): string {
+  if (nodes === null) return `await ${expressionOf(call)}${handler};`;
   const args = ['id', ...call.slice(2).map(literalOf)];
-  return `for (const id of ${literalOf(nodes)}) await cluster.${call[0]}(${args.join(', ')});`;
+  return `for (const id of ${literalOf(nodes)}) await cluster.${call[0]}(${args.join(', ')})${handler};`;
 }
 
 /** Returns a call as JavaScript on one line, as in `crash('n1')`. */
@@ -98,16 +108,13 @@ function startOptions(given: ClusterOptions, { seed, voters, learners }: Resolve
   return { ...others, voters, learners, seed };
 }
 
-function expressionOf({ call, outcome }: ScriptedAction, timeoutMs: number, isLeftRunning: boolean): string {
-  const [method, first, options] = call;
-  if (quorumMethods.has(method))
-    return `cluster.${describeCall([method, first, { timeoutMs, ...Object(options) }])}.catch(report)`;
-  const mayFail = isLeftRunning || outcome === 'unknown';
-  return `${receiverOf(call)}${describeCall(call)}${mayFail ? '.catch(report)' : ''}`;
+/** Each call that waits for a quorum takes its options as the second argument. */
+function withTimeout([method, first, options]: Call, timeoutMs: number): Call {
+  return [method, first, { timeoutMs, ...Object(options) }];
 }
 
-function receiverOf([method]: Call): string {
-  return method === 'burn' ? '' : 'cluster.';
+function expressionOf(call: Call): string {
+  return `${call[0] === 'burn' ? '' : 'cluster.'}${describeCall(call)}`;
 }
 
 function literalOf(value: unknown): string {

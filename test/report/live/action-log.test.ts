@@ -82,6 +82,12 @@ for (const name of ['disk', 'busy'] as const)
     t.regex(run.log.state().script, /for \(const id of \[ 'n1', 'n2' \]\)[^]*\('n3', \{[^]*\('n4', \{ type/u);
   });
 
+test('after a membership change, a call whose node is missing does not end the script', async (t) => {
+  await using run = await start();
+  await run.act(['hang', 'n3'], ['addNode', 'n4'], ['crash', 'n4'], sliderCalls.disk(5));
+  t.regex(run.log.state().script, /hang\('n3'\);[^]*crash\('n4'\)\.catch[^]*ms: 5 \}\)\.catch/u);
+});
+
 test('pending writes are limited, and do not keep a restart out', async (t) => {
   await using run = await start({ ...simulated, nodes: 1 });
   await run.act(['crash', 'n1']);

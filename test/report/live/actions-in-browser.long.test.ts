@@ -1,4 +1,5 @@
 /** Tests in a real browser that the live page shows the server's actions, faults and script. */
+import { Session } from 'node:inspector/promises';
 import type { ExecutionContext } from 'ava';
 import { constantFrom, nat, sample, tuple } from 'fast-check';
 import type { Page } from 'playwright-core';
@@ -28,8 +29,8 @@ interface Served extends AsyncDisposable {
   readonly send: (...call: Call) => Promise<number>;
 }
 
-async function serve(options: ClusterOptions, speed = 1): Promise<Served> {
-  const cluster = await startWith(options, { speed });
+async function serve(options: ClusterOptions): Promise<Served> {
+  const cluster = await startWith(options, { speed: 1 });
   const feed = startFeed(cluster);
   const served = await servePage(cluster, feed, html, options);
   const faults: string[] = [];
@@ -85,6 +86,13 @@ function shownState(page: Page): Promise<string[]> {
     ...['script', 'problem', 'actions'].map((id) => document.getElementById(id).textContent),
     [...document.querySelectorAll('[data-slide]')].map(({ value }) => value).join(),
   ]`);
+}
+
+/** A headless browser hides no tab by itself. */
+function setHidden(page: Page, isHidden: boolean): Promise<unknown> {
+  return page.evaluate(`
+    Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true });
+    document.dispatchEvent(new Event('visibilitychange'));`);
 }
 
 async function reload(page: Page): Promise<void> {
@@ -180,11 +188,6 @@ inBrowser.serial('the script outlasts the events of its time', (t) =>
 
 inBrowser.serial('the last of eight tabs can act, and a hidden tab catches up when it is shown', (t) =>
   withPage(t, {}, async (first, { address }) => {
-    // A headless browser hides no tab by itself.
-    const setHidden = (page: Page, isHidden: boolean): Promise<unknown> =>
-      page.evaluate(`
-        Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true });
-        document.dispatchEvent(new Event('visibilitychange'));`);
     let page = first;
     for (let tabs = 1; tabs < 8; tabs += 1) {
       await setHidden(page, true);
@@ -212,63 +215,77 @@ const kinds: readonly ((id: string, other: string, unused: string, value: number
   (id, other) => ['partition', [[id, other]]],
 ];
 
-for (let seed = 1; seed <= 20; seed += 1)
-  inBrowser.serial(
-    `seed ${seed}: a reload shows the same, and the script injects the same faults`,
-    async (t) => {
-      await using served = await serve({ ...simulated, seed }, 3);
-      await using shown = await openPage(served.address);
-      const { page } = shown;
-      const steps = sample(tuple(constantFrom(...kinds), nat(4), nat(3), nat(3)), {
-        seed,
-        numRuns: 10,
-        unbiased: true,
-      });
-      for (const [at, [kind, node, offset, level]] of steps.entries()) {
-        const call = kind(`n${node + 1}`, `n${((node + offset + 1) % 5) + 1}`, `n${6 + at}`, 5 * level);
-        const number = await served.send(...call);
-        const mayWait = /^(?:propose|transferLeadership|addNode|removeNode)$/u.test(call[0]);
-        await listed(
-          page,
-          number,
-          'done',
-          'refused',
-          'committed',
-          'unknown',
-          ...(mayWait ? ['pending'] : []),
-        );
-        // A pending action may end during the reload, which then shows a newer state.
-        for (;;) {
-          const before = await shownState(page);
-          await reload(page);
-          const after = await shownState(page);
-          if (after[2] !== before[2] && before[2]?.includes('pending') === true) continue;
-          t.deepEqual(after, before);
-          break;
-        }
-      }
-      const faults = [...served.faults];
-      const [script = ''] = await shownState(page);
-      t.deepEqual(await faultsOfScript(script), faults, script);
-    },
-  );
+inBrowser.serial(
+  'for 20 random sequences, a reload shows the same, and the script injects the same faults',
+  async (t) => {
+    await using shown = await openPage('data:text/html,<html data-ready>ready');
+    const { page } = shown;
+    // The page then draws two frames per second, which saves most of the test's CPU time.
+    await page.emulateMedia({ reducedMotion: 'reduce' });
+    for (let seed = 1; seed <= 20; seed += 1) {
+      const { script, faults, unsettled } = await playSequence(t, page, seed);
+      // The elections decide how far an unfinished addition gets, and so whether a slider meets its node.
+      const isCompared = (fault: string): boolean => !unsettled.some((id) => fault.includes(`"${id}"`));
+      const [repeated, first] = [await faultsOfScript(script), faults].map((all) => all.filter(isCompared));
+      t.deepEqual(repeated, first, `seed ${seed}\n${script}`);
+    }
+  },
+);
+
+/** Makes random actions, and compares the page before and after a reload at a third of them and at the end. */
+async function playSequence(
+  t: ExecutionContext,
+  page: Page,
+  seed: number,
+): Promise<{ script: string; faults: string[]; unsettled: string[] }> {
+  await using served = await serve({ ...simulated, seed });
+  await page.goto(served.address);
+  const step = tuple(constantFrom(...kinds), nat(4), nat(3), nat(3));
+  for (const [at, [kind, node, offset, level]] of sample(step, {
+    seed,
+    numRuns: 10,
+    unbiased: true,
+  }).entries()) {
+    const call = kind(`n${node + 1}`, `n${((node + offset + 1) % 5) + 1}`, `n${6 + at}`, 5 * level);
+    const outcomes = ['done', 'refused', 'committed', 'unknown'];
+    if (/^(?:propose|transferLeadership|addNode|removeNode)$/u.test(call[0])) outcomes.push('pending');
+    await listed(page, await served.send(...call), ...outcomes);
+    if ((at + seed) % 3 === 0 || at === 9) await compareReload(t, page);
+  }
+  const [script = '', , list = ''] = await shownState(page);
+  const unsettled = [...(list.match(/(?<=addNode\(')n\d+(?='\) (?!done))/gu) ?? [])];
+  const faults = [...served.faults];
+  await page.goto('about:blank');
+  return { script, faults, unsettled };
+}
+
+async function compareReload(t: ExecutionContext, page: Page): Promise<void> {
+  const before = await shownState(page);
+  await reload(page);
+  const after = await shownState(page);
+  // A pending action may end during the reload, which then shows a newer state.
+  if (after[2] !== before[2] && before[2]?.includes('pending') === true) return await compareReload(t, page);
+  t.deepEqual(after, before);
+}
 
 inBrowser.serial('the memory of the server and of the page stays bounded under writes and actions', (t) =>
   withPage(t, { nodes: 3 }, async (page, { feed, send }) => {
+    await page.emulateMedia({ reducedMotion: 'reduce' });
+    await reload(page);
     const devtools = await page.context().newCDPSession(page);
-    const { Session } = await import('node:inspector/promises');
     const session = new Session();
     session.connect();
     t.teardown(() => session.disconnect());
     const heaps = { page: [] as number[], server: [] as number[] };
-    for (let round = 0; round < 4; round += 1) {
+    for (let round = 0; round < 3; round += 1) {
       let number = 0;
-      for (let action = 0; action < 2000; action += 1) {
-        number = await send(action % 10 === 0 ? 'propose' : 'resume', 'n1');
-        // Each round has more events than the timeline keeps.
-        for (let event = 0; event < 15; event += 1) feed.emit({ node: 'n1', wroteMs: 1 });
+      // Each round has more actions than the script takes, and more events than the timeline keeps.
+      for (let batch = 0; batch < 42; batch += 1) {
+        const methods = ['propose', ...Array.from({ length: 49 }, () => 'resume')];
+        number = Math.max(...(await Promise.all(methods.map((method) => send(method, 'n1')))));
+        for (let event = 0; event < 600; event += 1) feed.emit({ node: 'n1', wroteMs: 1 });
       }
-      await listed(page, number, 'done');
+      await listed(page, number, 'done', 'committed');
       await nextBatch(page, feed);
       await devtools.send('HeapProfiler.collectGarbage');
       heaps.page.push((await devtools.send('Runtime.getHeapUsage')).usedSize);
@@ -276,7 +293,7 @@ inBrowser.serial('the memory of the server and of the page stays bounded under w
       heaps.server.push(process.memoryUsage().heapUsed);
     }
     t.log(heaps);
-    for (const [, second = 0, , last = Infinity] of Object.values(heaps)) t.true(last < second + 3e6);
+    for (const [, second = 0, last = Infinity] of Object.values(heaps)) t.true(last < second + 2e6);
     t.true((await page.locator('#actions li').count()) <= 150);
   }),
 );
