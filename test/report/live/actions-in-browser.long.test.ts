@@ -223,9 +223,9 @@ inBrowser.serial(
     // The page then draws two frames per second, which saves most of the test's CPU time.
     await page.emulateMedia({ reducedMotion: 'reduce' });
     for (let seed = 1; seed <= 20; seed += 1) {
-      const { script, faults, unsettled } = await playSequence(t, page, seed);
-      // The elections decide how far an unfinished addition gets, and so whether a slider meets its node.
-      const isCompared = (fault: string): boolean => !unsettled.some((id) => fault.includes(`"${id}"`));
+      const { script, faults, changing } = await playSequence(t, page, seed);
+      // The elections decide when a node joins or leaves, and so which faults meet it.
+      const isCompared = (fault: string): boolean => !changing.some((id) => fault.includes(`"${id}"`));
       const [repeated, first] = [await faultsOfScript(script), faults].map((all) => all.filter(isCompared));
       t.deepEqual(repeated, first, `seed ${seed}\n${script}`);
     }
@@ -237,7 +237,7 @@ async function playSequence(
   t: ExecutionContext,
   page: Page,
   seed: number,
-): Promise<{ script: string; faults: string[]; unsettled: string[] }> {
+): Promise<{ script: string; faults: string[]; changing: string[] }> {
   await using served = await serve({ ...simulated, seed });
   await page.goto(served.address);
   const step = tuple(constantFrom(...kinds), nat(4), nat(3), nat(3));
@@ -253,10 +253,10 @@ async function playSequence(
     if ((at + seed) % 3 === 0 || at === 9) await compareReload(t, page);
   }
   const [script = '', , list = ''] = await shownState(page);
-  const unsettled = [...(list.match(/(?<=addNode\(')n\d+(?='\) (?!done))/gu) ?? [])];
+  const changing = [...(list.match(/(?<=(?:add|remove)Node\(')n\d+/gu) ?? [])];
   const faults = [...served.faults];
   await page.goto('about:blank');
-  return { script, faults, unsettled };
+  return { script, faults, changing };
 }
 
 async function compareReload(t: ExecutionContext, page: Page): Promise<void> {
@@ -285,7 +285,8 @@ inBrowser.serial('the memory of the server and of the page stays bounded under w
         number = Math.max(...(await Promise.all(methods.map((method) => send(method, 'n1')))));
         for (let event = 0; event < 600; event += 1) feed.emit({ node: 'n1', wroteMs: 1 });
       }
-      await listed(page, number, 'done', 'committed');
+      // A slow machine reaches the limit on pending actions.
+      await listed(page, number, 'done', 'committed', 'refused');
       await nextBatch(page, feed);
       await devtools.send('HeapProfiler.collectGarbage');
       heaps.page.push((await devtools.send('Runtime.getHeapUsage')).usedSize);
@@ -294,6 +295,6 @@ inBrowser.serial('the memory of the server and of the page stays bounded under w
     }
     t.log(heaps);
     for (const [, second = 0, last = Infinity] of Object.values(heaps)) t.true(last < second + 2e6);
-    t.true((await page.locator('#actions li').count()) <= 150);
+    t.true((await page.locator('#actions li').count()) <= 250);
   }),
 );

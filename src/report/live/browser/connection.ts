@@ -11,6 +11,7 @@ let serverState: ActionState | null = null;
 let isDisconnected = false;
 /** Why the latest call of this page did not become an action. */
 let sendError = '';
+let scheduledFrame = 0;
 let unansweredCalls = 0;
 /** The number that the server gave to the latest call of this page. */
 let sentNumber = 0;
@@ -33,12 +34,12 @@ export function followServer(onEvents: (json: string) => void): void {
     source.addEventListener('actions', ({ data }) => {
       serverState = JSON.parse(data as string) as ActionState;
       sendError = '';
-      showServerState();
+      scheduleShow();
     });
     for (const type of ['open', 'error'])
       source.addEventListener(type, () => {
         isDisconnected = type === 'error';
-        showServerState();
+        scheduleShow();
       });
   };
   document.addEventListener('visibilitychange', connect);
@@ -62,7 +63,13 @@ async function postCall(request: Call): Promise<void> {
     sendError = stoppedText;
   }
   unansweredCalls -= 1;
-  showServerState();
+  scheduleShow();
+}
+
+/** Renders at most once per frame, because a long script takes longer to lay out than states take to arrive. */
+function scheduleShow(): void {
+  cancelAnimationFrame(scheduledFrame);
+  scheduledFrame = requestAnimationFrame(showServerState);
 }
 
 function showServerState(): void {
