@@ -12,7 +12,7 @@ import type { NodeStatus } from '../runtime/actor/node-status.js';
 import type { SupervisedNode } from '../runtime/supervision/supervised.js';
 import { messageOf } from '../base/errors.js';
 import type { Block } from '../report/blocks.js';
-import { unusedName, actions } from '../report/live/browser/actions.js';
+import { unusedName, actions, type Action, type ActionTarget } from '../report/live/browser/actions.js';
 import { renderText } from '../report/render/text.js';
 import { describeUnfitness } from '../base/text/unfitness.js';
 import { wrap } from '../report/render/wrap.js';
@@ -56,6 +56,8 @@ export async function showLive(
    */
   let shown: readonly string[] = cluster.nodeIds;
   let selected = shown[0] ?? '';
+  /** The state that each node has on screen. */
+  let lifecycles = new Map<string, Lifecycle>(shown.map((id) => [id, 'up']));
   /**
    * Every node id seen so far. A new node never reuses one, because it would inherit the old node's store,
    * which may be faulty.
@@ -84,10 +86,12 @@ export async function showLive(
   };
   const act = async (key: string): Promise<void> => {
     const action = actions.find((each) => each.key === key);
+    if (action === undefined) return;
     try {
-      if (action !== undefined) await callCluster(cluster, action.call(selected, unusedName(used)));
+      checkState(action, selected, lifecycles.get(selected) ?? 'down');
+      await callCluster(cluster, action.call(selected, unusedName(used)));
     } catch (error) {
-      addLine(`${' '.repeat(timeWidth)}${action?.name}: ${messageOf(error)}`, clockOf(cluster).nowMs());
+      addLine(`${' '.repeat(timeWidth)}${action.name}: ${messageOf(error)}`, clockOf(cluster).nowMs());
     }
   };
   // A resize reflows the old lines to unknown positions, so clear the whole screen.
@@ -122,6 +126,7 @@ export async function showLive(
       if (found === undefined) break;
       const nodes = found.map((node) => ({ ...node, isolated: isolated.has(node.id) }));
       shown = nodes.map(({ id }) => id);
+      lifecycles = new Map(nodes.map(({ id, lifecycle }) => [id, lifecycle]));
       if (!shown.includes(selected)) selected = shown[0] ?? '';
       const logLines = lines.map(({ line }) => line);
       const frame = frameOf(nodes, selected, logLines, stdout);
@@ -143,6 +148,15 @@ export async function showLive(
     screen.done();
   }
   if (end.reason instanceof Interrupted) throw end.reason;
+}
+
+type Lifecycle = SupervisedNode['lifecycle'];
+
+/** Throws if the action does not apply to a node in this state. As on the page, a node that does not run is down. */
+function checkState({ to }: Action, id: string, lifecycle: Lifecycle): void {
+  const state: ActionTarget = lifecycle === 'up' || lifecycle === 'hung' ? lifecycle : 'down';
+  if (to.includes('cluster') || to.includes(state)) return;
+  throw new Error(`${id} is ${state}, and this key needs a node that is ${to.join(' or ')}`);
 }
 
 type Node = SupervisedNode & { readonly status: NodeStatus | null; readonly isolated: boolean };

@@ -24,10 +24,15 @@ function setUp(): {
   readonly lines: () => string[];
   readonly resize: (columns: number) => void;
   /** All nodes of the supervisor. The cluster does not know those in `strangers`. */
-  readonly nodes: { ids: string[]; strangers: string[]; status: object | null };
+  readonly nodes: { ids: string[]; strangers: string[]; status: object | null; lifecycle: string };
 } {
   const calls: string[] = [];
-  const nodes: ReturnType<typeof setUp>['nodes'] = { ids: ['n1', 'n2', 'n3'], strangers: [], status: null };
+  const nodes: ReturnType<typeof setUp>['nodes'] = {
+    ids: ['n1', 'n2', 'n3'],
+    strangers: [],
+    status: null,
+    lifecycle: 'up',
+  };
   const rawModes: boolean[] = [];
   const listeners = new Set<(event: ClusterEvent) => void>();
   const emit = (event: ClusterEvent): void => {
@@ -71,7 +76,7 @@ function setUp(): {
       Promise.resolve({
         nodes: nodes.ids.map((id) => ({
           id,
-          lifecycle: 'up',
+          lifecycle: nodes.lifecycle,
           incarnation: 1,
           restarts: 0,
           threadId: 1,
@@ -118,15 +123,34 @@ test('keys select a node and act on it as the help line says', async (t) => {
   await shows('▸ n1');
   press('c\u001B[B');
   await shows('▸ n2');
-  press('ireslp');
+  press('ielp');
   press('\u001B[A\u001B[A');
   await shows('▸ n3');
   press('h');
   await shows('hang: no such luck');
   press('q');
   await done;
-  t.deepEqual(calls, ['crash n1', 'isolate n2', 'resume n2', 'heal', 'restart n2', 'lead n2', 'propose']);
+  t.deepEqual(calls, ['crash n1', 'isolate n2', 'heal', 'lead n2', 'propose']);
 });
+
+for (const [lifecycle, expected, reason] of [
+  ['up', ['crash n1', 'heal', 'remove n1'], 'restart: n1 is up, and this key needs a node that is down'],
+  ['hung', ['resume n1', 'heal', 'remove n1'], 'crash: n1 is hung, and this key needs a node that is up'],
+  ['down', ['restart n1', 'heal', 'remove n1'], 'resume: n1 is down, and this key needs a node that is hung'],
+  ['failed', ['restart n1', 'heal', 'remove n1'], 'crash: n1 is down, and this key needs a node that is up'],
+] as const) {
+  test(`a key that does not apply to a node that is ${lifecycle} only says why`, async (t) => {
+    const { cluster, terminal, calls, nodes, press, shows } = setUp();
+    nodes.lifecycle = lifecycle;
+    const done = showLive(cluster, new AbortController().signal, terminal);
+    await shows('▸ n1');
+    press('crsex');
+    await shows(reason);
+    press('q');
+    await done;
+    t.deepEqual(calls, [...expected]);
+  });
+}
 
 test('added nodes get unused names, and keys act on the node that is shown as selected', async (t) => {
   const { cluster, terminal, calls, emit, press, shows } = setUp();

@@ -28,8 +28,8 @@ const leaderless = { ...live.cluster, leader: null };
 const situations: readonly (readonly [string, Partial<PageState>, string | null, string])[] = [
   ['no node is picked', {}, 'n1', 'acdehilmpx'],
   ['a follower is picked', { pickedId: 'n2' }, 'n2', 'acdehilmpx'],
-  ['a crashed node is picked', { pickedId: 'n3' }, 'n3', 'aemps'],
-  ['a hung node is picked', { pickedId: 'n4' }, 'n4', 'aempr'],
+  ['a crashed node is picked', { pickedId: 'n3' }, 'n3', 'aempsx'],
+  ['a hung node is picked', { pickedId: 'n4' }, 'n4', 'aemprx'],
   ['the picked node was removed', { pickedId: 'n5' }, 'n1', 'acdehilmpx'],
   ['a picked node named constructor was removed', { pickedId: 'constructor' }, 'n1', 'acdehilmpx'],
   ['there is no leader', { cluster: leaderless }, null, 'aep'],

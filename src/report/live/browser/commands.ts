@@ -2,7 +2,7 @@
  * Derives the selection and the available commands from the state of the page. Buttons and shortcuts both come from
  * here, so they cannot disagree.
  */
-import { actions, type Action, type Call } from './actions.js';
+import { actions, type ActionTarget, type Call } from './actions.js';
 import type { ClusterView } from './timeline.js';
 
 /** What the page shows, and what the user has chosen on it. */
@@ -110,10 +110,10 @@ function clusterCommands(state: PageState, markedMembers: readonly string[]): Co
   return commands;
 }
 
-function actionCommands(state: PageState, target: Action['to'] | undefined, id: string): Command[] {
+function actionCommands(state: PageState, target: ActionTarget | undefined, id: string): Command[] {
   const commands: Command[] = [];
   for (const { key, name, about, to, call: callFor } of actions) {
-    if (to !== target) continue;
+    if (target === undefined || !to.includes(target)) continue;
     const call = callFor(id, state.unusedId);
     if (state.allowedMethods.has(call[0]))
       commands.push({ key, name, about, effect: { type: 'call', call } });
