@@ -172,6 +172,7 @@ select { font: inherit; color: inherit; background: var(--panel); border: 1px so
 .scripted { display: grid; gap: 8px; } .scripted:has(#script:empty) { display: none; } #script { user-select: text; white-space: pre-wrap; }
 .acted { display: grid; gap: 8px; } .acted:has(#actions:empty) { display: none; }
 #actions { list-style: none; margin: 0; padding: 0; max-height: 7.5em; overflow-y: auto; font-size: .92rem; overflow-wrap: anywhere; }
+#actions code { white-space: normal; }
 #actions .outcome { font-weight: 600; color: var(--muted); } #actions [data-outcome=pending] .outcome { color: var(--ink); }
 #actions [data-outcome=committed] .outcome { color: var(--good); }
 #actions :is([data-outcome=refused], [data-outcome=unknown]) .outcome { color: var(--alert); }

@@ -180,6 +180,19 @@ inBrowser.serial('regression: the script scrolls to its newest line, also after 
     await page.reload();
     await page.locator('#script', { hasText: 'isolate' }).waitFor();
     t.deepEqual(await page.evaluate(overflow), { isAbove: true, isBelow: false });
+    await page.setViewportSize({ width: 390, height: 800 });
+    await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
+    t.deepEqual(await page.evaluate(overflow), { isAbove: true, isBelow: false }, 'after a resize');
+  }),
+);
+
+inBrowser.serial('regression: a long action wraps on a narrow page', (t) =>
+  withPage(t, async ({ page }) => {
+    await page.setViewportSize({ width: 390, height: 800 });
+    await page.press('[data-slide=busy]', 'ArrowRight');
+    await page.locator('#actions', { hasText: 'burden' }).waitFor();
+    const list = `document.querySelector('#actions')`;
+    t.is(await page.evaluate(`${list}.scrollWidth - ${list}.clientWidth`), 0);
   }),
 );
 

@@ -1,10 +1,11 @@
 /** Keeps the lines that matter in sight: the newest ones on the live page, and the current one in a replay. */
 import { clock, find } from './page-state.js';
 
-/** Scrolls the script to its newest line whenever it changes. */
+/** Scrolls the script to its newest line whenever its text or its size changes. */
 export function attachScrolling(): void {
   const changes = { childList: true, characterData: true, subtree: true };
   new MutationObserver(scrollScriptToEnd).observe(find('script'), changes);
+  new ResizeObserver(scrollScriptToEnd).observe(find('script'));
 }
 
 /** Scrolls the event log and the script to their newest lines. A log that is at its top stays there as lines arrive. */
