@@ -236,12 +236,12 @@ inBrowser.serial('regression: a shortcut without a button does nothing', (t) =>
     t.deepEqual(await takeCalls(), [], 'a running node');
     await cluster.hang(id);
     await page.waitForSelector(`.node.hung[data-node=${id}]`);
-    await pressEach(page, 'chidslx');
+    await pressEach(page, 'chidsl');
     t.deepEqual(await takeCalls(), [], 'a hung node');
     await cluster.resume(id);
     await cluster.crash(id);
     await page.waitForSelector(`.node.down[data-node=${id}]`);
-    await pressEach(page, 'chridlxs');
+    await pressEach(page, 'chridls');
     t.deepEqual(await takeCalls(), [['restart', id]], 'a crashed node');
     await crashLeader(page);
     await takeCalls();
