@@ -21,6 +21,7 @@ import { checkOutput, outputPath } from '../report/output/files.js';
 import { outputTable } from './output/flags.js';
 import { writeStream } from '../report/output/stream-output.js';
 import { recordFeed } from '../report/live/recording.js';
+import { writeScript } from '../report/live/script.js';
 import { servePage } from '../report/live/server.js';
 import { startFeed, type EventFeed } from '../report/live/feed.js';
 import { TimeOrder } from '../report/live/time-order.js';
@@ -113,7 +114,10 @@ export const up: CommandSpec = {
     const show = async (until: AbortSignal): Promise<void> => {
       if (recorded !== null)
         process.stdout.write(`Recording to ${recorded === '-' ? 'stdout' : plainText(recorded)}\n`);
-      if (page !== true) return await watch(cluster, until);
+      if (page !== true) {
+        feed.emit({ wholeScript: writeScript(started, cluster.options, [], 0) });
+        return await watch(cluster, until);
+      }
       await using served = await servePage(cluster, feed, html, started);
       process.stdout.write(`\nLive page: ${served.address}\n\n`);
       openBrowser(served.address);

@@ -113,7 +113,7 @@ for (const [flags, option] of [
     await inProcess(args, { interrupt: { at: 'is elected', by: 'SIGINT' } });
     const story = await readFile(file, 'utf8');
     t.regex(story, /id="story">[^]*is elected/u);
-    const script = /"script":"([^"]*)"/u.exec(story)?.[1] ?? '';
+    const script = /"wholeScript":"([^"]*)"/u.exec(story)?.[1] ?? '';
     t.true(script.includes("engine: 'simulation'") && script.includes(option), script);
     t.false(script.includes('speed'));
   });
