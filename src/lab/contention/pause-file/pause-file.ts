@@ -51,17 +51,12 @@ function describeSource({ format, lengthColumn, lengthUnit, damagedLines = 0 }: 
 }
 
 /** Returns when the longest pause began on the file's clock. `seconds` is null for a timestamp. A stored result may have neither. */
-export function longestStartOf({
-  longestStartMs,
-  clock,
-}: PauseFile): { readonly text: string; readonly seconds: number | null } | null {
+export function longestStartOf(file: PauseFile): { text: string; seconds: number | null } | null {
+  const { longestStartMs, clock } = file;
   if (longestStartMs === undefined) return null;
   const date = new Date(longestStartMs);
   const seconds = longestStartMs / 1000;
   if (clock === 'elapsed' || Number.isNaN(date.getTime())) return { text: `${seconds} s`, seconds };
-  const timestamp = date
-    .toISOString()
-    .replace('T', ' ')
-    .replace(/\.\d+Z$/u, '');
+  const timestamp = date.toISOString().replace(/T(.*)\.\d+Z$/u, ' $1');
   return { text: clock === 'utc' ? `${timestamp} UTC` : timestamp, seconds: null };
 }
