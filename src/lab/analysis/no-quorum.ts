@@ -43,7 +43,7 @@ function reachedBy({ node, requests, otherVoters = [] }: TimelineRound): NodeId[
 }
 
 /**
- * A single round may have lost its messages by chance, or have been overtaken. A minority that campaigns in vain says
+ * A single round may have lost its messages at random, or have been overtaken. A minority that campaigns in vain says
  * nothing about the other nodes, if those are enough for a quorum.
  */
 function rulesOutQuorum(series: readonly TimelineRound[], quorum: number): boolean {
