@@ -12,7 +12,7 @@ import { onExit } from 'signal-exit';
 import { manifest } from '../src/base/version.js';
 import { ownBuild, printHeader } from './support/harness.js';
 
-const guides = ['measuring.md', 'stress.md', 'systems.md', 'compare.md'];
+const guides = ['benchmark.md', 'stress.md', 'systems.md'];
 const commandTimeoutMs = 30 * 60_000;
 const outcomeNotice = /^Failed: /mu;
 /** A command that lacks a tool or a privilege prints such a line, and exits with 0. */

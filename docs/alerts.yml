@@ -1,4 +1,4 @@
-# Prometheus alert rules for replicas. List this file under `rule_files`. See replicas/monitoring.md.
+# Prometheus alert rules for replicas. List this file under `rule_files`. See replicas/operating.md.
 # A service is identified by job, namespace and replica_group.
 groups:
   - name: electorate

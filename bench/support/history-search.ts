@@ -1,5 +1,5 @@
 /**
- * Checks that a healed cluster fails over as fast as a new one. `docs/internals/correctness.md` describes the
+ * Checks that a healed cluster fails over as fast as a new one. `docs/internals/checks.md` describes the
  * method.
  */
 import type { World } from '../../src/lab/core-simulator/world.js';

@@ -6,7 +6,7 @@ import type { NodeId, Term } from './brands.js';
 
 /**
  * The network address and store ID of a member. A member's name can be reused with a new disk, so the core
- * identifies a member by name and store together (docs/internals/replica-protocol.md, "Member identity").
+ * identifies a member by name and store together (docs/internals/protocol.md, "Member identity").
  */
 export interface MemberLocation {
   /** The member's host and port. */

@@ -23,8 +23,8 @@
  * | Leaders: success, or retry further back | `handleAppendEntriesReply` | `leader.ts` |
  * | Leaders: advance the commit index | `advanceCommit` | `replicator.ts` |
  *
- * The design `lease-only` (docs/designs.md) models the description of an election in C++, whose steps map as
- * follows. docs/reference/designs.md lists where the model departs from it.
+ * The design `lease-only` (docs/benchmark.md) models the description of an election in C++, whose steps map as
+ * follows. docs/reference/models.md lists where the model departs from it.
  *
  * | Description | Code | File |
  * | --- | --- | --- |

@@ -30,7 +30,7 @@ const queues = (await import(queueFile.href)) as {
   work(cluster: Cluster<Queue>, run: (name: string) => unknown, patienceMs: number): Promise<void>;
 };
 
-test.serial('the experiment of docs/measuring.md prints a median for each case', async (t) => {
+test.serial('the experiment of docs/benchmark.md prints a median for each case', async (t) => {
   t.regex(await runScript(codeBlock('experiment')), /^default [\d.]+ ms\nshort [\d.]+ ms\n$/u);
 });
 

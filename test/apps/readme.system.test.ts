@@ -32,7 +32,7 @@ test.serial('the first test of docs/scripts.md passes', async (t) => {
   t.regex(await runScript(codeBlock('first test')), /pass 1\n.*fail 0\n/u);
 });
 
-test.serial('the script of docs/simulation.md prints exactly what the page shows', async (t) => {
+test.serial('the script of docs/scripts.md prints exactly what the page shows', async (t) => {
   t.is(await runScript(codeBlock('simulation')), codeBlock('simulation output'));
 });
 

@@ -7,11 +7,9 @@ import { promisify } from 'node:util';
 
 const readme = [
   'README.md',
-  'docs/measuring.md',
+  'docs/benchmark.md',
   'docs/scripts.md',
-  'docs/simulation.md',
   'docs/stress.md',
-  'docs/reference/clusters.md',
   'docs/internals/architecture.md',
 ]
   .map((page) => readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8'))

@@ -1,5 +1,5 @@
 /**
- * The section "Backups" of docs/replicas/members.md. It makes only those old copies that the page says are
+ * The section "Backups" of docs/replicas/operating.md. It makes only those old copies that the page says are
  * detected.
  */
 import { cp } from 'node:fs/promises';

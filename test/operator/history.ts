@@ -18,7 +18,7 @@ export class History {
   readonly #holders: Map<number, string>;
 
   /**
-   * A recovery passes the tokens on. A group that is formed anew may repeat them (docs/replicas/members.md,
+   * A recovery passes the tokens on. A group that is formed anew may repeat them (docs/replicas/operating.md,
    * "Fencing tokens").
    */
   constructor(holders: Map<number, string> = new Map()) {

@@ -1,5 +1,5 @@
 /**
- * The procedures of docs/replicas/members.md, except for backups. Each begins with a group that has converged; the
+ * The procedures of docs/replicas/operating.md, except for backups. Each begins with a group that has converged; the
  * round waits for that again.
  */
 import { addressesOf } from './group.js';

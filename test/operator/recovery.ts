@@ -1,4 +1,4 @@
-/** The recovery procedures of docs/replicas/members.md, with the real command. */
+/** The recovery procedures of docs/replicas/operating.md, with the real command. */
 import { execFile } from 'node:child_process';
 import { mkdir } from 'node:fs/promises';
 import { join as joinPath } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * The procedures that restart one replica after the other: docs/replicas/upgrades.md, deploying.md and
- * security.md.
+ * The procedures that restart one replica after the other: docs/state-machines.md, deploying.md and
+ * deploying.md.
  */
 import { rm } from 'node:fs/promises';
 import { storePathOf } from '../../src/runtime/data-dir/data-dir.js';

@@ -55,7 +55,7 @@ test('the output of each command in the README is that of the results', (t) => {
 });
 
 test('a guide shows the same output as the results for the same command', (t) => {
-  const guides = read('docs/measuring.md') + read('docs/stress.md');
+  const guides = read('docs/benchmark.md') + read('docs/stress.md');
   const lines = all(results, /^\n```\n([^`]+)```/gmu).flatMap((output) => output.split('\n'));
   t.true(lines.length > 4);
   for (const line of lines) t.true(guides.includes(line), line);

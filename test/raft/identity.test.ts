@@ -1,4 +1,4 @@
-/** A member is a name and a store: rules 1 to 5 of docs/internals/replica-protocol.md, "Member identity". */
+/** A member is a name and a store: rules 1 to 5 of docs/internals/protocol.md, "Member identity". */
 import test from 'ava';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import { storeOf } from '../../src/raft/configuration.js';

@@ -1,6 +1,6 @@
 /**
  * The election designs: for each, the rules and times that become the defaults of a cluster. Every value comes from
- * the source or the description that the design models, and none from a measurement. docs/reference/designs.md lists
+ * the source or the description that the design models, and none from a measurement. docs/reference/models.md lists
  * what they leave out.
  */
 import { standardRules, vanillaRules, type CoreOptions, type Rules } from '../../raft/options.js';

@@ -16,4 +16,4 @@ export function oldCopyRemedy(id: string): string {
 /** How an operator chooses between two groups of one name. */
 export const whichGroup: string =
   'To tell which holds the data, run `electorate status` on each: a group that formed by mistake is newer, and usually has a shorter log. ' +
-  'See "Two groups have one name" in docs/replicas/members.md';
+  'See "Two groups have one name" in docs/replicas/operating.md';

@@ -29,7 +29,7 @@ export function rankSuccessors(state: RaftState, time: Time): void {
 }
 
 /**
- * Returns the other voters, best successor first. `docs/internals/partial-failures.md` lists the criteria of
+ * Returns the other voters, best successor first. `docs/internals/protocol.md` lists the criteria of
  * `goesBefore`.
  * @param overdueMs among equals, a peer goes last if its newest reply is this much older than its round trip
  */

@@ -1,7 +1,7 @@
 /**
  * A replica's record of its peers' stores: their last address, incarnation and term. It records only values
  * that a peer wrote to disk before sending them, so lower values later prove that the store was rolled back
- * (see "Old copies" in docs/internals/replica-protocol.md).
+ * (see "Old copies" in docs/internals/protocol.md).
  */
 import type { Delivery } from '../actor/node-ports.js';
 import { isAddress } from '../../base/options/address.js';

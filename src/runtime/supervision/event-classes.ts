@@ -145,7 +145,7 @@ export const eventClasses: {
     class: 'trouble',
     describe: ({ node, endsAt, daysLeft }) =>
       `The certificate of replica ${node} ${daysLeft > 0 ? 'expires' : 'has expired'} at ${endsAt}. ` +
-      'See "Renew certificates" in docs/replicas/security.md',
+      'See "Renew certificates" in docs/replicas/deploying.md',
     repeatKey: ({ node, type, daysLeft }) => [node, `${type} ${daysLeft > 0}`],
   },
   renewalFailed: { class: 'trouble', describe: ({ reason }) => brief(reason), isSilent: true },

@@ -1,6 +1,6 @@
 /**
  * `npm run judge:porcupine`: records histories in rounds and runs both checkers on each. See
- * docs/internals/correctness.md.
+ * docs/internals/checks.md.
  */
 import { randomInt } from 'node:crypto';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';

@@ -133,7 +133,7 @@ export class Replicas implements Group {
     await this.#changeMembers(this.ids(), this.ids());
   }
 
-  /** Follows docs/replicas/members.md: removes the member, and adds its name again with an empty folder. */
+  /** Follows docs/replicas/operating.md: removes the member, and adds its name again with an empty folder. */
   async replace(id: string, { way, signal, duringFault, whileBothRun }: Replacement): Promise<void> {
     const old = this.#storeOf(id);
     const others = this.ids().filter((other) => other !== id);

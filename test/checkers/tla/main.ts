@@ -1,4 +1,4 @@
-/** `npm run judge:tla`: see `docs/internals/correctness.md`. */
+/** `npm run judge:tla`: see `docs/internals/checks.md`. */
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

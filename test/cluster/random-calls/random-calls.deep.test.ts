@@ -1,5 +1,5 @@
 /**
- * Random public calls on a simulated cluster, in any order and concurrently. `docs/internals/correctness.md`
+ * Random public calls on a simulated cluster, in any order and concurrently. `docs/internals/checks.md`
  * lists the checks. `SCENARIO='…' npx ava FILE` replays the scenario that a failure prints.
  */
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Compares the two tables of docs/reference/designs.md with the code. */
+/** Compares the two tables of docs/reference/models.md with the code. */
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { coreOptions } from '../../../src/base/options/core-options.js';
@@ -7,7 +7,7 @@ import { designNames, isModel, type Design } from '../../../src/base/options/des
 import { faultNames } from '../../../src/lab/model/faults.js';
 import { modelScopes } from '../../../src/lab/result/model-scope.js';
 
-const page = readFileSync(new URL('../../../../docs/reference/designs.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../../docs/reference/models.md', import.meta.url), 'utf8');
 
 /** Returns the label and the design's entry of each row of the table that begins with `title`. */
 function columnOf(title: string, design: string) {

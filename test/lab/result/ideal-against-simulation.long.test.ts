@@ -1,5 +1,5 @@
 /**
- * The closed forms in docs/reference/benchmarks.md and the simulation were derived independently and must agree. Seeds are fixed.
+ * The closed forms in docs/reference/method.md and the simulation were derived independently and must agree. Seeds are fixed.
  * Each tolerance is four standard errors of the sample, and at most one per cent.
  */
 import test from 'ava';

@@ -364,7 +364,7 @@ test.serial('a sound case of every kind has no finding, and fails nothing', asyn
 });
 
 test('the manual lists every finding with what it fails', (t) => {
-  const page = readFileSync(new URL('../../../../docs/reference/findings.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../../docs/reference/verdicts.md', import.meta.url), 'utf8');
   const listedRows = [...page.matchAll(/^\| `(\w+)` *\|[^|\n]*\|([^|\n]*)\|([^|\n]*)\|/gmu)];
   t.deepEqual(
     listedRows.map((row) => row.slice(1).map((text) => text.trim())),

@@ -77,7 +77,7 @@ test.serial(
   'the documentation lists every metric, and the dashboard and alert rules use no others',
   async (t) => {
     const text = story.texts.join('');
-    const manual = await readFile(inDocs('replicas/monitoring.md'), 'utf8');
+    const manual = await readFile(inDocs('replicas/operating.md'), 'utf8');
     for (const [name] of text.matchAll(/(?<=^# TYPE electorate_)\w+/gmu))
       t.true(manual.includes(`\`${name}\``), name);
     for (const file of ['grafana.json', 'alerts.yml'])

@@ -1,6 +1,6 @@
 /**
- * Real replicas whose names pass to other folders: docs/replicas/members.md, and rules 6 to 8 of
- * docs/internals/replica-protocol.md, "Member identity".
+ * Real replicas whose names pass to other folders: docs/replicas/operating.md, and rules 6 to 8 of
+ * docs/internals/protocol.md, "Member identity".
  */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 /**
- * Runs the job from docs/replicas/jobs.md, deployed as in docs/replicas/deploying.md: each pod is PID 1 with
+ * Runs the job from docs/replicas/replicas.md, deployed as in docs/replicas/deploying.md: each pod is PID 1 with
  * its own network and hostname.
  */
 import { execFile } from 'node:child_process';

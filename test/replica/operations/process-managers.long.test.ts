@@ -1,5 +1,5 @@
 /**
- * Runs the job from docs/replicas/jobs.md under the real PM2 and nodemon, as docs/replicas/deploying.md
+ * Runs the job from docs/replicas/replicas.md under the real PM2 and nodemon, as docs/replicas/deploying.md
  * describes.
  */
 import { execFile, spawn } from 'node:child_process';

@@ -1,6 +1,6 @@
 /**
  * Which processes a replica lets in, over real sockets: one store for each name (rule 6 of
- * docs/internals/replica-protocol.md, "Member identity"), no old copy, and no client that is outside its
+ * docs/internals/protocol.md, "Member identity"), no old copy, and no client that is outside its
  * group or misbehaves.
  */
 import { once } from 'node:events';

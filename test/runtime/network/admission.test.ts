@@ -1,6 +1,6 @@
 /**
  * One store for each name, and only empty or own folders are added: rules 6 and 7 of
- * docs/internals/replica-protocol.md, "Member identity".
+ * docs/internals/protocol.md, "Member identity".
  */
 import test from 'ava';
 import { areSeparateGroups, belongsToGroup, isOtherGroup } from '../../../src/runtime/network/admission.js';

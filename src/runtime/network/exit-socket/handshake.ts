@@ -2,7 +2,7 @@
  * An exit socket is a silent connection that a replica ends in order only once its service can no longer act.
  * The kernel does so when the process dies, which lets the peer at the other end skip the election timeout.
  * The watching peer requests the socket (`watcher.ts`), and the watched replica's service thread opens it and
- * holds it (`holder.ts`). "Exit sockets" in docs/internals/replica-protocol.md has the rules.
+ * holds it (`holder.ts`). "Exit sockets" in docs/internals/protocol.md has the rules.
  */
 import { readFileSync, readlinkSync } from 'node:fs';
 import type { Socket } from 'node:net';

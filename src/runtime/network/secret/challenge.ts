@@ -1,6 +1,6 @@
 /**
  * Without TLS, both ends of a connection prove that they know their user's secret before the first HTTP request.
- * "The user's secret" in docs/internals/replica-protocol.md has the messages and their reasons. Each message is one
+ * "The user's secret" in docs/internals/protocol.md has the messages and their reasons. Each message is one
  * short write on a direct loopback connection, so it arrives in one piece.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';

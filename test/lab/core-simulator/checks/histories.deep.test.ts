@@ -20,7 +20,7 @@ const quiet: HistorySettings = { profile: 'standard', nodes: [3] };
 
 const replayOf = (seed: number): string => `electorate simulate --profile members --replay ${seed}`;
 
-// These seeds fail if any rule of docs/internals/replica-protocol.md, "Member identity", is removed, except
+// These seeds fail if any rule of docs/internals/protocol.md, "Member identity", is removed, except
 // rule 4, whose scenario is too rare to occur randomly. A change to the core or the generator changes the
 // histories.
 test('80 histories break no rule, and reach every situation, both networks and groups of 1 to 5', (t) => {
