@@ -7,7 +7,7 @@ import type { CellOptions } from '../src/lab/run/cell-options.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { summarize } from '../src/lab/result/statistics.js';
 import { fixedDelay, type Delay } from '../src/base/options/delay.js';
-import { drawInt } from '../src/lab/core-simulator/checks/faults.js';
+import { drawInt } from '../src/checks/histories/faults.js';
 import { drawBetween, type RandomState } from '../src/raft/random.js';
 import { checkTarget, figure, printHeader, size } from './support/harness.js';
 

@@ -1,4 +1,4 @@
 /** Entry point of a worker in the pool that runs simulated histories. */
-import { runChunk } from '../src/lab/core-simulator/checks/histories.js';
+import { runChunk } from '../src/checks/histories/histories.js';
 
 export default runChunk;

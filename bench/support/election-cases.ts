@@ -1,7 +1,7 @@
 /** Draws the cases of `slow-elections.ts`: a network, the options of a cluster, and a fault. */
 import { streamOf } from '../../src/base/random-streams.js';
 import { drawBetween, type RandomState } from '../../src/raft/random.js';
-import { drawInt, pick } from '../../src/lab/core-simulator/checks/faults.js';
+import { drawInt, pick } from '../../src/checks/histories/faults.js';
 import { faults, type Fault } from './election-faults.js';
 import type { Setup } from './election-trial.js';
 

@@ -6,7 +6,7 @@ import type { NodeId } from '../../src/raft/brands.js';
 import type { Outcome } from '../../src/raft/effects.js';
 import type { Rules } from '../../src/raft/options.js';
 import { drawBetween, type RandomState } from '../../src/raft/random.js';
-import { drawInt } from '../../src/lab/core-simulator/checks/faults.js';
+import { drawInt } from '../../src/checks/histories/faults.js';
 import { internId } from '../../src/lab/core-simulator/intern.js';
 import type { WorldObserver } from '../../src/lab/core-simulator/observer.js';
 import type { World } from '../../src/lab/core-simulator/world.js';

@@ -1,6 +1,6 @@
 /** The cases of `partial-failures.ts --histories`: a cluster, the faults that it recovers from, and one last fault. */
 import { streamOf } from '../../src/base/random-streams.js';
-import { drawInt, pick } from '../../src/lab/core-simulator/checks/faults.js';
+import { drawInt, pick } from '../../src/checks/histories/faults.js';
 import { drawBetween } from '../../src/raft/random.js';
 import type { Setup } from './election-trial.js';
 import { T } from './partial-cases.js';

@@ -1,6 +1,6 @@
 /** The cases of `partial-failures.ts`. In each, some node can still work with a quorum. */
 import { streamOf } from '../../src/base/random-streams.js';
-import { drawInt, pick } from '../../src/lab/core-simulator/checks/faults.js';
+import { drawInt, pick } from '../../src/checks/histories/faults.js';
 import type { RandomState } from '../../src/raft/random.js';
 
 /** The fixed election timeout of all cases, in ms. */

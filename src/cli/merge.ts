@@ -12,8 +12,8 @@ import {
   unreadable,
 } from '../lab/result/shape.js';
 import { refuseOption } from '../base/options/option-table.js';
-import { historiesReport } from '../report/histories.js';
-import { mergeHistories, type HistoriesResult } from '../lab/core-simulator/checks/histories.js';
+import { historiesReport } from '../checks/report.js';
+import { mergeHistories, type HistoriesResult } from '../checks/histories/histories.js';
 import { isRecord } from '../base/guards.js';
 import type { CommandSpec } from './command.js';
 import { reserveStreams } from '../report/output/destination.js';

@@ -307,7 +307,7 @@ interface DatedContact {
  * role !== 'follower'  implies  votedFor === id
  * ```
  *
- * `lab/core-simulator/checks/node-invariants.ts` checks these and more.
+ * `checks/oracles/node-invariants.ts` checks these and more.
  */
 export interface RaftState {
   // Figure 2: persistent state on all servers.

@@ -138,9 +138,7 @@ export function testInstallation(source: string, find: (folder: string) => Promi
       // The limits only catch an accident. The size limit is a fifth above the size when it was last set.
       t.true(packages <= 45 && megabytes <= 30);
 
-      const pages = ['README.md', 'docs/scripts.md'].map((page) =>
-        readFile(join(root, page), 'utf8'),
-      );
+      const pages = ['README.md', 'docs/scripts.md'].map((page) => readFile(join(root, page), 'utf8'));
       const readme = (await Promise.all(pages)).join('');
       const shown = (name: string): string =>
         new RegExp(`<!-- ${name} -->\\s*\`\`\`\\w*\\n(.*?)\`\`\``, 'su').exec(readme)?.[1] ?? '';

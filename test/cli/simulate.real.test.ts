@@ -2,9 +2,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import type { HistoriesResult } from '../../src/lab/core-simulator/checks/histories.js';
-import { planHistory } from '../../src/lab/core-simulator/checks/history-plan.js';
-import { runHistory } from '../../src/lab/core-simulator/checks/history.js';
+import type { HistoriesResult } from '../../src/checks/histories/histories.js';
+import { planHistory } from '../../src/checks/histories/history-plan.js';
+import { runHistory } from '../../src/checks/histories/history.js';
 import { inProcess } from './in-process.js';
 import { folderOf } from './support.js';
 

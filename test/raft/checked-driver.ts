@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import type { Effect, HardState, PersistEffect, SetTimerEffect } from '../../src/raft/effects.js';
 import type { Input, TimerName } from '../../src/raft/inputs.js';
-import { brokenInvariants } from '../../src/lab/core-simulator/checks/node-invariants.js';
+import { brokenInvariants } from '../../src/checks/oracles/node-invariants.js';
 import { configurationInForce, lastIndexOf, type Entry, type LogPosition } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';
 import type { RaftState } from '../../src/raft/state.js';

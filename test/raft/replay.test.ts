@@ -7,11 +7,11 @@ import { asLogIndex, asNodeId, asTerm, type NodeId } from '../../src/raft/brands
 import type { Effect } from '../../src/raft/effects.js';
 import type { Input, TimerName } from '../../src/raft/inputs.js';
 import { InvariantError } from '../../src/raft/invariant.js';
-import { brokenInvariants } from '../../src/lab/core-simulator/checks/node-invariants.js';
+import { brokenInvariants } from '../../src/checks/oracles/node-invariants.js';
 import { lastIndexOf, termAt } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';
 import { standardRules, vanillaRules, type CoreOptions } from '../../src/raft/options.js';
-import { cloneState } from '../../src/lab/core-simulator/checks/exploration/state-copies.js';
+import { cloneState } from '../../src/checks/exploration/state-copies.js';
 import type { RaftState } from '../../src/raft/state.js';
 import { step } from '../../src/raft/step.js';
 import { seeded } from '../support/seeded.js';

@@ -7,7 +7,7 @@ import { asNodeId, asTerm } from '../../src/raft/brands.js';
 import type { Configuration } from '../../src/raft/configuration.js';
 import type { Effect, HardState, Outcome } from '../../src/raft/effects.js';
 import type { Input, TimerName } from '../../src/raft/inputs.js';
-import { brokenInvariants } from '../../src/lab/core-simulator/checks/node-invariants.js';
+import { brokenInvariants } from '../../src/checks/oracles/node-invariants.js';
 import { configurationInForce, type Entry } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';
 import { createState, type RaftState } from '../../src/raft/state.js';

@@ -7,7 +7,7 @@ import { advise } from '../../src/lab/result/advice.js';
 import type { CellOptions } from '../../src/lab/run/cell-options.js';
 import type { Election } from '../../src/lab/result/election.js';
 import type { CellResult, Result, Throughput } from '../../src/lab/result/result.js';
-import { partitionsReport } from '../../src/report/histories.js';
+import { partitionsReport } from '../../src/checks/report.js';
 import { renderPage } from '../../src/report/render/page.js';
 import { reportOf } from '../../src/report/report.js';
 import { renderText } from '../../src/report/render/text.js';

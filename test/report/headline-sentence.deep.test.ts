@@ -1,6 +1,6 @@
 /** Tests that each headline is one sentence, also with long names and bad news. */
 import test from 'ava';
-import { exploreInParts } from '../../src/lab/core-simulator/checks/exploration/explore.js';
+import { exploreInParts } from '../../src/checks/exploration/explore.js';
 import { judgeInParts } from '../../src/lab/core-simulator/verdicts.js';
 import { compareCases } from '../../src/lab/comparison/compare.js';
 import { measureDynatune, measureWideArea } from '../../src/lab/experiments/long-links.js';
@@ -10,7 +10,7 @@ import { headlineOf } from '../../src/report/live/browser/headline.js';
 import { say, type Report } from '../../src/report/blocks.js';
 import { comparisonReport } from '../../src/report/compare/compare.js';
 import { explanationReport } from '../../src/report/explain.js';
-import { explorationReport, historiesReport, partitionsReport } from '../../src/report/histories.js';
+import { explorationReport, historiesReport, partitionsReport } from '../../src/checks/report.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';
 import { cellOf, electionOf, needlessOf, resultOf, throughputOf, unwon } from './fixture.js';

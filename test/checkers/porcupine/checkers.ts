@@ -3,10 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runInNewContext } from 'node:vm';
-import {
-  checkLinearizability,
-  type Operation,
-} from '../../../src/lab/core-simulator/checks/linearizability.js';
+import { checkLinearizability, type Operation } from '../../../src/checks/oracles/linearizability.js';
 import { lockKey, type History } from './history.js';
 
 /** Porcupine's verdict names. `Unknown` means that the checker timed out. */

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sharedNowMs } from '../../../src/base/time/clock.js';
 import type { RandomState } from '../../../src/raft/random.js';
-import { drawInt } from '../../../src/lab/core-simulator/checks/faults.js';
-import type { Operation } from '../../../src/lab/core-simulator/checks/linearizability.js';
+import { drawInt } from '../../../src/checks/histories/faults.js';
+import type { Operation } from '../../../src/checks/oracles/linearizability.js';
 import type { Reply, Group } from './group.js';
 import { pick } from './history.js';
 

@@ -1,7 +1,7 @@
 /** The history format shared by real processes and the simulation. */
 import type { RandomState } from '../../../src/raft/random.js';
-import { drawInt } from '../../../src/lab/core-simulator/checks/faults.js';
-import type { Operation } from '../../../src/lab/core-simulator/checks/linearizability.js';
+import { drawInt } from '../../../src/checks/histories/faults.js';
+import type { Operation } from '../../../src/checks/oracles/linearizability.js';
 
 /** Times are in milliseconds since the start of the history. */
 export interface History {

@@ -1,6 +1,6 @@
 /** Draws the target and the length of each fault, and injects it: alone, or during a step of a replacement. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { drawInt } from '../../../src/lab/core-simulator/checks/faults.js';
+import { drawInt } from '../../../src/checks/histories/faults.js';
 import { faults, overlappingKinds, type Scene } from './faults.js';
 import { pick } from './history.js';
 

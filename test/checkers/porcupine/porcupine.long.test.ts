@@ -4,11 +4,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { createRandom } from '../../../src/raft/random.js';
-import { drawInt } from '../../../src/lab/core-simulator/checks/faults.js';
-import {
-  checkLinearizability,
-  type Operation,
-} from '../../../src/lab/core-simulator/checks/linearizability.js';
+import { drawInt } from '../../../src/checks/histories/faults.js';
+import { checkLinearizability, type Operation } from '../../../src/checks/oracles/linearizability.js';
 import { temporaryFolder } from '../../cluster/support.js';
 import { Checkers, outcomeOf } from './checkers.js';
 import { Clients } from './clients.js';

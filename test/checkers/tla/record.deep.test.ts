@@ -1,5 +1,5 @@
 import test from 'ava';
-import { foundPlan } from '../../lab/core-simulator/found.js';
+import { foundPlan } from '../../checks/histories/found.js';
 import { planOf, record } from './record.js';
 import type { Fields } from './values.js';
 

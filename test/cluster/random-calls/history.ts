@@ -5,7 +5,7 @@ import {
   checkLinearizability,
   drawHistory,
   type Operation,
-} from '../../../src/lab/core-simulator/checks/linearizability.js';
+} from '../../../src/checks/oracles/linearizability.js';
 import { shared, type Command, type Kind } from './machine.js';
 
 interface Write {

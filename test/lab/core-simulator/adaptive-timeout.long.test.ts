@@ -8,7 +8,7 @@ import { fixedDelay } from '../../../src/base/options/delay.js';
 import { standardRules } from '../../../src/raft/options.js';
 import { createRandom, drawBetween } from '../../../src/raft/random.js';
 import type { SimulatedNode } from '../../../src/lab/core-simulator/node.js';
-import { SafetyChecker } from '../../../src/lab/core-simulator/checks/safety.js';
+import { SafetyChecker } from '../../../src/checks/oracles/safety.js';
 import type { World } from '../../../src/lab/core-simulator/world.js';
 import { createWorld, idsOf } from './worlds.js';
 

@@ -5,7 +5,7 @@ import { coreOptions } from '../../../src/base/options/core-options.js';
 import { wideAreaPercentiles } from '../../../src/lab/result/published.js';
 import { standardRules, vanillaRules } from '../../../src/raft/options.js';
 import { LostLeader } from '../../../src/lab/core-simulator/lost-leader.js';
-import { SafetyChecker } from '../../../src/lab/core-simulator/checks/safety.js';
+import { SafetyChecker } from '../../../src/checks/oracles/safety.js';
 import type { WorldObserver } from '../../../src/lab/core-simulator/observer.js';
 import { createWorld, idsOf, leaderOf } from './worlds.js';
 

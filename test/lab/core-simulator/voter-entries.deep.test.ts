@@ -1,8 +1,8 @@
 /** The rule `voterSendsEntries` in the core simulator. */
 import test from 'ava';
-import { injectFault } from '../../../src/lab/core-simulator/checks/faults.js';
-import { planHistory } from '../../../src/lab/core-simulator/checks/history-plan.js';
-import { runHistory } from '../../../src/lab/core-simulator/checks/history.js';
+import { injectFault } from '../../../src/checks/histories/faults.js';
+import { planHistory } from '../../../src/checks/histories/history-plan.js';
+import { runHistory } from '../../../src/checks/histories/history.js';
 import type { World } from '../../../src/lab/core-simulator/world.js';
 import type { LinkQuality } from '../../../src/lab/core-simulator/links.js';
 import { maxBatchBytes } from '../../../src/raft/log.js';

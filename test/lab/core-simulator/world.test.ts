@@ -4,7 +4,7 @@ import { coreOptions } from '../../../src/base/options/core-options.js';
 import { asTerm, type NodeId } from '../../../src/raft/brands.js';
 import { lastIndexOf } from '../../../src/raft/log.js';
 import { standardRules } from '../../../src/raft/options.js';
-import { injectFault } from '../../../src/lab/core-simulator/checks/faults.js';
+import { injectFault } from '../../../src/checks/histories/faults.js';
 import { createWorld, followersOf, leaderOf } from './worlds.js';
 
 test('§5.2 five nodes elect one leader, replicate a value and elect another when it crashes', (t) => {

@@ -10,7 +10,7 @@ import {
   quorumLeaseEndMs,
 } from '../../../src/raft/extensions/follower-lease.js';
 import type { AppendEntries, GapReport, Message } from '../../../src/raft/messages.js';
-import { canonicalKey, cloneState } from '../../../src/lab/core-simulator/checks/exploration/state-copies.js';
+import { canonicalKey, cloneState } from '../../../src/checks/exploration/state-copies.js';
 import { candidate, follower, followerOf, leader, type TestNode } from '../harness.js';
 import type { Outcome } from '../outcome.js';
 import { isNear } from '../ranges.js';

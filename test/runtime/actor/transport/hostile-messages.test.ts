@@ -6,7 +6,7 @@ import { parseMessage } from '../../../../src/runtime/actor/transport/parse-mess
 import { maxDurationMs } from '../../../../src/base/limits.js';
 import { asNodeId } from '../../../../src/raft/brands.js';
 import type { Input, TimerName } from '../../../../src/raft/inputs.js';
-import { brokenInvariants } from '../../../../src/lab/core-simulator/checks/node-invariants.js';
+import { brokenInvariants } from '../../../../src/checks/oracles/node-invariants.js';
 import {
   standardRules,
   vanillaRules,

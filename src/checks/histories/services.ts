@@ -1,0 +1,156 @@
+/**
+ * Gives each node of a world its own simulated process, which runs the production lease code. Checks that two
+ * services never act as leader at the same time, and that their terms only increase.
+ */
+import type { Mandate } from '../../runtime/lease/service-lease.js';
+import type { ObserveEffect } from '../../raft/effects.js';
+import type { Input } from '../../raft/inputs.js';
+import { unreachable } from '../../raft/invariant.js';
+import { configurationInForce } from '../../raft/log.js';
+import type { Message } from '../../raft/messages.js';
+import { drawBetween } from '../../raft/random.js';
+import { Scheduler, type Run } from './scheduler.js';
+import { pick, type ServiceFault } from './faults.js';
+import type { SimulatedNode } from '../../lab/core-simulator/node.js';
+import { SimulatedProcess } from './process.js';
+import { SafetyViolation } from '../oracles/violation.js';
+import type { Interceptor } from '../../lab/core-simulator/observer.js';
+import type { World } from '../../lab/core-simulator/world.js';
+
+export abstract class Services implements Interceptor {
+  readonly scheduler: Scheduler;
+  /** The newest process of each node, by the node's index. */
+  protected readonly processes: SimulatedProcess[] = [];
+  /** The last time at which a service started acting as leader. */
+  protected begunMs = 0;
+  readonly #world: World;
+  #lastTerm = 0;
+
+  /** @param tickMs the interval at which `tick` is called */
+  constructor(world: World, tickMs: number) {
+    this.#world = world;
+    this.scheduler = new Scheduler(world);
+    const tick = (): void => {
+      this.#checkSingleLeader();
+      this.tick();
+      this.scheduler.at(world.nowMs + tickMs, tick);
+    };
+    this.scheduler.at(tickMs, tick);
+  }
+
+  /** The periodic work of a subclass. */
+  protected abstract tick(): void;
+
+  /** Runs the world together with all its processes. */
+  get run(): Run {
+    return this.scheduler.run;
+  }
+
+  stepped(node: SimulatedNode, input: Input): void {
+    if (input.type === 'start') this.processOf(node).reportConfiguration();
+  }
+
+  written(node: SimulatedNode): void {
+    this.processOf(node).reportConfiguration();
+  }
+
+  observed(node: SimulatedNode, { event }: ObserveEffect): void {
+    const { leaseManager, supervisor } = this.processOf(node);
+    if (event.type === 'ready' || event.type === 'transferPlanned' || event.type === 'steppedDown')
+      supervisor.soon(() => leaseManager.observe(event));
+    if (
+      event.type === 'handedOver' &&
+      !configurationInForce(node.state.log).configuration.voters.includes(event.to)
+    )
+      throw new SafetyViolation(
+        'hand-over',
+        `${node.id} transfers leadership to ${event.to}, which is not a voter`,
+      );
+  }
+
+  maySend(node: SimulatedNode, message: Message): boolean {
+    return this.processOf(node).maySend(message);
+  }
+
+  receive(node: SimulatedNode, message: Message): void {
+    this.processOf(node).observeIncoming(message);
+  }
+
+  /** A process that says no goodbye still ends its exit sockets, but only some peers have one. */
+  exitNoticeDelayMs(): number {
+    const { options, random } = this.#world;
+    const { exitNoticeDelayMs: goodbyeMs, exitSocketShare = 0 } = options;
+    if (exitSocketShare === 0) return goodbyeMs;
+    if (drawBetween(random, 0, 1) >= exitSocketShare) return goodbyeMs;
+    // The kernel frees the memory of a process before it closes its sockets, and a stalled peer reads late.
+    return Math.min(goodbyeMs, drawBetween(random, 0.1, pick(random, [1, 20, 500])));
+  }
+
+  /** Injects a fault into the process of a node that is up. */
+  injectServiceFault(fault: ServiceFault, node: SimulatedNode): void {
+    const { id } = node;
+    const process = this.processOf(node);
+    const { serviceLease, service, supervisor } = process;
+    switch (fault.type) {
+      case 'freeze':
+        for (const thread of [service, supervisor]) thread.stall(fault.forMs);
+        return this.#world.stall(id, fault.forMs);
+      case 'sleep':
+        return this.#world.suspend(id, fault.forMs);
+      case 'block':
+        return service.stall(fault.forMs);
+      case 'windUp':
+      case 'fail':
+        return process[fault.type](fault.forMs);
+      case 'setClock':
+        // A suspend is undetectable if the wall clock is set back by the same amount between two checks, so
+        // avoid that case.
+        process.aheadMs += process.acts ? fault.byMs : Math.abs(fault.byMs);
+        if (process.acts) serviceLease.current?.isCurrent();
+        return;
+      default:
+        unreachable(fault);
+    }
+  }
+
+  /** Returns the process of a running node, creating it after each restart. */
+  processOf(node: SimulatedNode): SimulatedProcess {
+    const known = this.processes[node.index];
+    if (known?.epoch === node.epoch) return known;
+    const process = new SimulatedProcess(this.#world, this.scheduler, node, (mandate) =>
+      this.#checkBegun(node, mandate),
+    );
+    this.processes[node.index] = process;
+    return process;
+  }
+
+  #checkBegun(node: SimulatedNode, { term }: Mandate): void {
+    const { id } = node;
+    if (term <= this.#lastTerm)
+      throw new SafetyViolation(
+        'fencing token',
+        `${id} acts as leader in term ${term} after a leader acted in term ${this.#lastTerm}`,
+      );
+    this.#lastTerm = term;
+    this.begunMs = this.#world.nowMs;
+    this.#checkSingleLeader();
+  }
+
+  /** Checks that no service is acting in an earlier term than the latest one that has started. */
+  #checkSingleLeader(): void {
+    for (const {
+      acts,
+      serviceLease: { current },
+      node,
+      sleptNs,
+    } of this.processes) {
+      if (!acts || current === null || current.term === this.#lastTerm) continue;
+      // After a suspend, a service learns that its leader lease has ended only when it calls `isCurrent`.
+      if (node.sleptNs !== sleptNs && !current.isCurrent()) continue;
+      throw new SafetyViolation(
+        'two leaders',
+        `${node.id} still acts as leader in term ${current.term}, while another node leads term ${this.#lastTerm}`,
+      );
+    }
+  }
+}
