@@ -7,8 +7,8 @@
 import { availableParallelism } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { burnInThreads } from '../src/lab/contention/burners.js';
-import { isWon } from '../src/lab/result/election.js';
-import { median, summarize } from '../src/lab/result/statistics.js';
+import { isWon } from '../src/lab/result/format/election.js';
+import { median, summarize } from '../src/lab/result/statistics/statistics.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { BareCampaign } from './support/bare-campaign.js';
 import { checkTarget, printHeader, figure, size } from './support/harness.js';

@@ -8,7 +8,7 @@
  */
 import { fixedDelay } from '../src/base/options/delay.js';
 import { messageOf } from '../src/base/errors.js';
-import type { BlameCause, Election } from '../src/lab/result/election.js';
+import type { BlameCause, Election } from '../src/lab/result/format/election.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import type { ClusterOptions } from '../src/base/options/cluster-options.js';
 import { causeWords } from '../src/report/words.js';

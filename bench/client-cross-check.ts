@@ -7,7 +7,7 @@ import { spawnSync, fork, type ChildProcess } from 'node:child_process';
 import { on } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { parseResult } from '../src/lab/result/read.js';
+import { parseResult } from '../src/lab/result/files/read.js';
 import { figure, isSmoke, printHeader, size } from './support/harness.js';
 import type { ScriptTask, WriteFigures } from './support/scheduled-script.js';
 

@@ -3,9 +3,9 @@
  * timeouts, with plain Raft and with an ideal election. Usage: `networks.js [SEED] [KIND...]`
  */
 import { streamOf } from '../src/base/random-streams.js';
-import type { CellOptions } from '../src/lab/run/cell-options.js';
+import type { CellOptions } from '../src/lab/run/options/cell-options.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
-import { summarize } from '../src/lab/result/statistics.js';
+import { summarize } from '../src/lab/result/statistics/statistics.js';
 import { fixedDelay, type Delay } from '../src/base/options/delay.js';
 import { drawInt } from '../src/checks/histories/faults.js';
 import { drawBetween, type RandomState } from '../src/raft/random.js';

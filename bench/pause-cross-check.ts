@@ -5,7 +5,7 @@
 import { seedOf } from '../src/base/random-streams.js';
 import { startsOf, type DutyCycle } from '../src/cluster/pause-schedule.js';
 import { dutyCycleText } from '../src/lab/contention/level.js';
-import type { CellOptions } from '../src/lab/run/cell-options.js';
+import type { CellOptions } from '../src/lab/run/options/cell-options.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { checkResult } from '../src/lab/verdict/check-result.js';
 import { printHeader, size } from './support/harness.js';

@@ -7,8 +7,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Result } from '../src/lab/result/result.js';
-import { median } from '../src/lab/result/statistics.js';
+import type { Result } from '../src/lab/result/format/result.js';
+import { median } from '../src/lab/result/statistics/statistics.js';
 import { checkTarget, figure, inTurns, otherBuild, ownBuild, printHeader, size } from './support/harness.js';
 
 interface Turn {

@@ -8,7 +8,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { median } from '../src/lab/result/statistics.js';
+import { median } from '../src/lab/result/statistics/statistics.js';
 import {
   checkTarget,
   figure,

@@ -4,8 +4,8 @@
  * build with a built checkout. The builds alternate, each time in a new process.
  */
 import { execFileSync } from 'node:child_process';
-import { median } from '../src/lab/result/statistics.js';
-import { after, callAgain } from '../src/lab/run/throughput.js';
+import { median } from '../src/lab/result/statistics/statistics.js';
+import { after, callAgain } from '../src/lab/run/threads/throughput.js';
 import { measureWarmNodes } from '../src/runtime/supervision/warm-up/measured.js';
 import type BusyMachine from './support/busy-machine.js';
 import { figure, inTurns, libraryOf, otherBuild, ownBuild, printHeader, size } from './support/harness.js';

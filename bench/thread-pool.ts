@@ -8,7 +8,7 @@ import { Cluster } from '../src/cluster/cluster.js';
 import { burnInThreads } from '../src/lab/contention/burners.js';
 import type { RunningLoad } from '../src/lab/contention/running-load.js';
 import { fillThreadPool } from '../src/lab/contention/thread-pool.js';
-import { median } from '../src/lab/result/statistics.js';
+import { median } from '../src/lab/result/statistics/statistics.js';
 import { checkTarget, figure, printHeader, size } from './support/harness.js';
 
 measureWarmNodes();

@@ -8,11 +8,11 @@
  * the exit code to 1.
  */
 import { parseArgs } from 'node:util';
-import { isStalled, isWon } from '../src/lab/result/election.js';
-import type { CellOptions } from '../src/lab/run/cell-options.js';
+import { isStalled, isWon } from '../src/lab/result/format/election.js';
+import type { CellOptions } from '../src/lab/run/options/cell-options.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
-import type { CellResult } from '../src/lab/result/result.js';
-import { kolmogorovSmirnov, summarize } from '../src/lab/result/statistics.js';
+import type { CellResult } from '../src/lab/result/format/result.js';
+import { kolmogorovSmirnov, summarize } from '../src/lab/result/statistics/statistics.js';
 import type { ClusterOptions } from '../src/base/options/cluster-options.js';
 import { checkMedians, faultCases, runTrials } from './support/fault-trials.js';
 import { checkTarget, printHeader, figure, ownBuild, size } from './support/harness.js';

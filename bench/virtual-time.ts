@@ -8,7 +8,7 @@ import { runInNewContext } from 'node:vm';
 import { Cluster } from '../src/cluster/cluster.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import type { ClusterOptions } from '../src/base/options/cluster-options.js';
-import { median } from '../src/lab/result/statistics.js';
+import { median } from '../src/lab/result/statistics/statistics.js';
 import { checkTarget, figure, printHeader, size } from './support/harness.js';
 
 setFlagsFromString('--expose-gc');

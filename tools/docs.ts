@@ -6,7 +6,7 @@
  */
 import { readdirSync } from 'node:fs';
 import { contentions } from '../src/lab/contention/kinds.js';
-import type { BlameCause } from '../src/lab/result/election.js';
+import type { BlameCause } from '../src/lab/result/format/election.js';
 import { causeWords } from '../src/report/words.js';
 import { remedyTables } from './remedies.js';
 import { folders, layers } from './layers.js';

@@ -2,6 +2,6 @@
  * Entry point of the child process for one stress run. It takes its instructions from the parent process and
  * cannot run without one.
  */
-import { serveRun } from '../src/lab/run/run-process.js';
+import { serveRun } from '../src/lab/run/contended/run-process.js';
 
 await serveRun();

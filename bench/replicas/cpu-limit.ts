@@ -18,7 +18,7 @@ import { parseArgs } from 'node:util';
 import { sharedNowMs } from '../../src/base/time/clock.js';
 import { Watchdog } from '../../src/cluster/watchdog.js';
 import { refusalOf } from '../../src/lab/contention/cgroup/hold-in-cgroup.js';
-import { median } from '../../src/lab/result/statistics.js';
+import { median } from '../../src/lab/result/statistics/statistics.js';
 import { renderText } from '../../src/report/render/text.js';
 import type { Operation } from '../support/cpu-limit-service.js';
 import { figure, isSmoke, ownBuild, printHeader, size } from '../support/harness.js';

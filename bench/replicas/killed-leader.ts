@@ -48,7 +48,7 @@ async function serve(options: ReplicaOptions, workFile: string): Promise<void> {
 }
 
 async function measure(members: number, kills: number): Promise<void> {
-  const { summarize } = await import('../../src/lab/result/statistics.js');
+  const { summarize } = await import('../../src/lab/result/statistics/statistics.js');
   await using fast = await startGroup(members, true);
   await using slow = await startGroup(members, false);
   for (const group of [fast, slow]) await group.firstJob();

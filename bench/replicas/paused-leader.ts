@@ -80,7 +80,7 @@ async function measure(): Promise<void> {
 /** Prints the result of a case. Returns the number of jobs that ended although their leader resumed in time. */
 async function countEndedJobs(measured: Case, suspensions: number): Promise<number> {
   const { resolveClusterOptions } = await import('../../src/base/options/cluster-options.js');
-  const { withTimeoutFor } = await import('../../src/lab/result/margin.js');
+  const { withTimeoutFor } = await import('../../src/lab/result/figures/margin.js');
   const { pauseMs, hasWrites, hasTls } = measured;
   const named = withTimeoutFor(pauseMs, resolveClusterOptions());
   if (named === null) throw new Error(`No timeout outlasts a pause of ${pauseMs} ms`);

@@ -8,7 +8,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { median } from '../../src/lab/result/statistics.js';
+import { median } from '../../src/lab/result/statistics/statistics.js';
 import { renderText } from '../../src/report/render/text.js';
 import { checkTarget, figure, ownBuild, printHeader, size, libraryOf } from '../support/harness.js';
 import type { Calls } from '../support/replica-cost-service.js';

@@ -9,7 +9,7 @@ import { setTimeout } from 'node:timers/promises';
 import { measureWarmNodes } from '../../src/runtime/supervision/warm-up/measured.js';
 import { sharedNowMs } from '../../src/base/time/clock.js';
 import { runExperiment } from '../../src/lab/run/experiment.js';
-import { median, summarize } from '../../src/lab/result/statistics.js';
+import { median, summarize } from '../../src/lab/result/statistics/statistics.js';
 import { makeAuthority, makeCredentials } from '../../src/runtime/network/tls/certificates.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { Replica } from '../../src/replica/replica.js';

@@ -7,7 +7,7 @@ import { MessageChannel, Worker } from 'node:worker_threads';
 import { measureWarmNodes } from '../../src/runtime/supervision/warm-up/measured.js';
 import { idleTickMsFor } from '../../src/base/time/clock.js';
 import { coreOptions } from '../../src/base/options/core-options.js';
-import { summarize, type Summary } from '../../src/lab/result/statistics.js';
+import { summarize, type Summary } from '../../src/lab/result/statistics/statistics.js';
 import { Cluster } from '../../src/cluster/cluster.js';
 import type { NodeData } from '../support/bare-idle-thread.js';
 import { checkTarget, printHeader, figure, size } from '../support/harness.js';

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { settle } from '../../src/lab/faults/settle.js';
-import { summarize } from '../../src/lab/result/statistics.js';
+import { summarize } from '../../src/lab/result/statistics/statistics.js';
 import type ReplicatedMap from '../../src/runtime/machine/map.js';
 import { checkTarget, printHeader, figure, size } from '../support/harness.js';
 

@@ -1,5 +1,5 @@
 /** Decides whether the samples of a design agree with those of its library. A trial without an election is infinite. */
-import { inOrder, nearestRank } from '../../src/lab/result/statistics.js';
+import { inOrder, nearestRank } from '../../src/lab/result/statistics/statistics.js';
 import type { Case } from './design-cases.js';
 
 export interface Samples {

@@ -1,6 +1,6 @@
 /** The cases in which `designs.ts` compares a library with its design. */
 import { faultNames, type FaultName } from '../../src/lab/model/faults.js';
-import { modelScopes } from '../../src/lab/result/model-scope.js';
+import { modelScopes } from '../../src/lab/result/cases/model-scope.js';
 import { invariant } from '../../src/raft/invariant.js';
 import { isSmoke, size } from './harness.js';
 

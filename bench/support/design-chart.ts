@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { designs } from '../../src/base/options/designs.js';
-import { inOrder, nearestRank } from '../../src/lab/result/statistics.js';
+import { inOrder, nearestRank } from '../../src/lab/result/statistics/statistics.js';
 import type { Chart, Line } from '../../src/report/blocks.js';
 import { renderPictures } from '../../src/report/render/pictures.js';
 import type { Comparison } from './design-latency.js';

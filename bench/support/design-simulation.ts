@@ -1,10 +1,10 @@
 /** Simulates a design in a case of `design-cases.ts`. */
 import { isSettled } from '../../src/lab/core-simulator/settled.js';
 import type { Cell } from '../../src/lab/model/cell.js';
-import { whyOutsideModel } from '../../src/lab/result/model-scope.js';
-import { resolveCell } from '../../src/lab/run/cell.js';
-import { createWorld } from '../../src/lab/run/simulated-world.js';
-import { electionJob } from '../../src/lab/run/simulated.js';
+import { whyOutsideModel } from '../../src/lab/result/cases/model-scope.js';
+import { resolveCell } from '../../src/lab/run/options/cell.js';
+import { createWorld } from '../../src/lab/run/simulation/simulated-world.js';
+import { electionJob } from '../../src/lab/run/simulation/simulated.js';
 import { invariant } from '../../src/raft/invariant.js';
 import { drawBetween } from '../../src/raft/random.js';
 import type { Case } from './design-cases.js';

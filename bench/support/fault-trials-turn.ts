@@ -1,6 +1,6 @@
 /** Runs one benchmark case on one build, and prints its `Trials`. Its arguments are the folder and the case as JSON. */
-import { isFaultInduced } from '../../src/lab/result/election.js';
-import type { CellOptions } from '../../src/lab/run/cell-options.js';
+import { isFaultInduced } from '../../src/lab/result/format/election.js';
+import type { CellOptions } from '../../src/lab/run/options/cell-options.js';
 import type { Trials } from './fault-trials.js';
 import { libraryOf } from './harness.js';
 

@@ -2,9 +2,9 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { faultNames, type FaultName } from '../../src/lab/model/faults.js';
-import type { CellResult } from '../../src/lab/result/result.js';
-import { median } from '../../src/lab/result/statistics.js';
-import type { CellOptions } from '../../src/lab/run/cell-options.js';
+import type { CellResult } from '../../src/lab/result/format/result.js';
+import { median } from '../../src/lab/result/statistics/statistics.js';
+import type { CellOptions } from '../../src/lab/run/options/cell-options.js';
 import type { ClusterOptions } from '../../src/base/options/cluster-options.js';
 import { figure, isSmoke, size } from './harness.js';
 

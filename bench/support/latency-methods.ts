@@ -4,7 +4,7 @@
  */
 import { fixedDelay } from '../../src/base/options/delay.js';
 import { runExperiment } from '../../src/lab/run/experiment.js';
-import { median } from '../../src/lab/result/statistics.js';
+import { median } from '../../src/lab/result/statistics/statistics.js';
 import { crashLeaders } from './user-script.js';
 
 /**

@@ -2,7 +2,7 @@
  * Reports for the correctness checks: randomized fault simulation, state space exploration and partial
  * partitions.
  */
-import { median } from '../lab/result/statistics.js';
+import { median } from '../lab/result/statistics/statistics.js';
 import { counted, listed } from '../base/text/format.js';
 import type { ExplorationResult } from './exploration/explore.js';
 import { situations } from '../lab/core-simulator/situations.js';

@@ -1,7 +1,7 @@
 /** Completes the cases of `bench --contention`, which a script spells out one by one. */
 import { readContention } from '../lab/contention/contentions.js';
 import { refuseBareLevels } from '../lab/contention/scenarios.js';
-import { defaultElections, placedFor } from '../lab/run/cell.js';
+import { defaultElections, placedFor } from '../lab/run/options/cell.js';
 import type { ClusterOptions } from '../base/options/cluster-options.js';
 import { refuseOption } from '../base/options/option-table.js';
 import type { Options } from './command.js';

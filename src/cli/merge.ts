@@ -10,7 +10,7 @@ import {
   readText,
   string,
   unreadable,
-} from '../lab/result/shape.js';
+} from '../lab/result/files/shape.js';
 import { refuseOption } from '../base/options/option-table.js';
 import { historiesReport } from '../checks/report.js';
 import { mergeHistories, type HistoriesResult } from '../checks/histories/histories.js';

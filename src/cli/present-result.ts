@@ -1,6 +1,6 @@
 /** Writes the outputs of a result, prints its report and sets the exit code, after a run and for `electorate report`. */
 import { plainText } from '../base/text/plain-text.js';
-import type { Result } from '../lab/result/result.js';
+import type { Result } from '../lab/result/format/result.js';
 import { judgeResult } from '../lab/verdict/check-result.js';
 import type { Limit } from '../lab/verdict/limits.js';
 import { verdictIfStress } from '../lab/verdict/stress-verdict.js';

@@ -1,7 +1,7 @@
 /** The command `report`, which presents a saved result as its run did. */
-import { layoutOf } from '../lab/result/layout.js';
-import { readResult } from '../lab/result/read.js';
-import { restoreResult } from '../lab/result/restore.js';
+import { layoutOf } from '../lab/result/cases/layout.js';
+import { readResult } from '../lab/result/files/read.js';
+import { restoreResult } from '../lab/result/files/restore.js';
 import { optionsOf, parseLimits } from '../lab/verdict/limits.js';
 import { reportOf } from '../report/report.js';
 import type { CommandSpec } from './command.js';

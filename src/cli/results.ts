@@ -1,9 +1,9 @@
 /** The commands that read saved results: `explain`, `compare` and `replay`. */
 import { isStressCase } from '../lab/model/cell.js';
-import type { Election } from '../lab/result/election.js';
-import { withLabels } from '../lab/result/labels.js';
-import { readResult } from '../lab/result/read.js';
-import type { CellResult } from '../lab/result/result.js';
+import type { Election } from '../lab/result/format/election.js';
+import { withLabels } from '../lab/result/cases/labels.js';
+import { readResult } from '../lab/result/files/read.js';
+import type { CellResult } from '../lab/result/format/result.js';
 import { checkValue, refuseOption, resolveOptions } from '../base/options/option-table.js';
 import { say } from '../report/blocks.js';
 import { explanationReport } from '../report/explain.js';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { tmpdirVariable } from '../base/files/files.js';
 import type { Cell } from '../lab/model/cell.js';
-import type { Result } from '../lab/result/result.js';
+import type { Result } from '../lab/result/format/result.js';
 import type { ExperimentRun } from '../lab/run/experiment-run.js';
 import { parseLimits } from '../lab/verdict/limits.js';
 import { showExperiment } from '../report/live/experiment-page.js';

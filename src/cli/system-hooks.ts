@@ -1,6 +1,6 @@
 /** What the command line adds to a measurement with `--system`: notes on stderr, and blame for uncaught errors. */
 import { ElectorateError } from '../base/errors.js';
-import type { Result } from '../lab/result/result.js';
+import type { Result } from '../lab/result/format/result.js';
 import { InvariantError } from '../raft/invariant.js';
 import type { SystemHooks } from '../lab/systems/adapter.js';
 import { isBuiltIn } from '../lab/model/cell.js';

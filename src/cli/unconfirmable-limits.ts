@@ -2,10 +2,10 @@
 import { ElectorateError } from '../base/errors.js';
 import { hourMs, weekMs } from '../base/options/units.js';
 import { isSimulatedControl, type Cell } from '../lab/model/cell.js';
-import { cellOptionTable } from '../lab/run/cell-options.js';
-import { faultEveryMs } from '../lab/run/leader-faults.js';
-import { loadNeedingClients, minClientIntervalMs } from '../lab/run/run-length.js';
-import { briefDurationMs, longRunMs } from '../lab/run/simulated-stability.js';
+import { cellOptionTable } from '../lab/run/options/cell-options.js';
+import { faultEveryMs } from '../lab/run/contended/leader-faults.js';
+import { loadNeedingClients, minClientIntervalMs } from '../lab/run/options/run-length.js';
+import { briefDurationMs, longRunMs } from '../lab/run/simulation/simulated-stability.js';
 import type { Limit } from '../lab/verdict/limits.js';
 import { describeSamples, neededSamples, type SampleSize } from '../lab/verdict/sample-sizes.js';
 

@@ -11,7 +11,7 @@ import { engineTable } from '../base/options/engine.js';
 import { counted } from '../base/text/format.js';
 import { livePage } from '../report/live/page.js';
 import { methodsOf } from '../report/live/calls.js';
-import { unwritable } from '../lab/result/shape.js';
+import { unwritable } from '../lab/result/files/shape.js';
 import type { CommandSpec } from './command.js';
 import { destinationOf, reserveStreams } from '../report/output/destination.js';
 import { Interrupted, untilInterrupted } from './exit.js';

@@ -2,10 +2,10 @@
  * The data model of a report: a list of blocks in reading order. `text.ts` renders them for a terminal and
  * `page.ts` as HTML. Charts hold only numbers until they are drawn, for the page or an SVG file.
  */
-import type { BlameCause, Election, Phases } from '../lab/result/election.js';
-import type { CellResult, Result } from '../lab/result/result.js';
-import type { Run, RunSeries } from '../lab/result/run.js';
-import type { Interval, Summary } from '../lab/result/statistics.js';
+import type { BlameCause, Election, Phases } from '../lab/result/format/election.js';
+import type { CellResult, Result } from '../lab/result/format/result.js';
+import type { Run, RunSeries } from '../lab/result/format/run.js';
+import type { Interval, Summary } from '../lab/result/statistics/statistics.js';
 import type { Finding } from '../lab/verdict/findings.js';
 
 /** A report. Its order is: errors, the headline, warnings, one table, a small picture and the setup. The rest is `pageOnly`. */

@@ -2,10 +2,10 @@
  * Explains one election: one sentence, all findings, then each step. `explain` prints this, and the HTML report shows it in a
  * dialog.
  */
-import { electionFigures, valueInElection } from '../lab/result/election-figures.js';
-import type { Election, Phases } from '../lab/result/election.js';
+import { electionFigures, valueInElection } from '../lab/result/figures/election-figures.js';
+import type { Election, Phases } from '../lab/result/format/election.js';
 import { explain } from '../lab/analysis/explain.js';
-import type { CellResult } from '../lab/result/result.js';
+import type { CellResult } from '../lab/result/format/result.js';
 import type { Step } from '../lab/analysis/steps.js';
 import { inMs } from '../base/text/format.js';
 import { say, type Block, type Report } from './blocks.js';

@@ -1,14 +1,14 @@
 /** The rate of false elections in the run without a fault that a simulated case has beside its trials. */
 import { counted, formatDuration, formatRate } from '../base/text/format.js';
 import { replaysFile } from '../lab/contention/loads.js';
-import { inObservedTime } from '../lab/result/observed-time.js';
-import type { CellResult } from '../lab/result/result.js';
-import { burstyCountInterval } from '../lab/result/bursts.js';
-import type { Interval } from '../lab/result/statistics.js';
+import { inObservedTime } from '../lab/result/figures/observed-time.js';
+import type { CellResult } from '../lab/result/format/result.js';
+import { burstyCountInterval } from '../lab/result/figures/bursts.js';
+import type { Interval } from '../lab/result/statistics/statistics.js';
 import { hasFinding } from '../lab/verdict/findings.js';
 import { formatRange } from './words.js';
-import { burstsIn } from '../lab/result/case-bursts.js';
-import { asksForStability, falseElectionsOf } from '../lab/result/false-elections.js';
+import { burstsIn } from '../lab/result/figures/case-bursts.js';
+import { asksForStability, falseElectionsOf } from '../lab/result/figures/false-elections.js';
 
 /** A case that has such a run. */
 export type Watched = CellResult & { readonly stability: NonNullable<CellResult['stability']> };

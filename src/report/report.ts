@@ -1,7 +1,7 @@
 /** Selects the report for a result, based on the kind of its run. */
-import { withLabels } from '../lab/result/labels.js';
-import { casesOutsideLayout, layoutOf } from '../lab/result/layout.js';
-import type { Result } from '../lab/result/result.js';
+import { withLabels } from '../lab/result/cases/labels.js';
+import { casesOutsideLayout, layoutOf } from '../lab/result/cases/layout.js';
+import type { Result } from '../lab/result/format/result.js';
 import { describeCoverage } from '../lab/verdict/coverage.js';
 import { ablationReport } from './experiments/ablate.js';
 import { adviceReport } from './experiments/advise.js';

@@ -1,5 +1,5 @@
 /** Lets a table name the one load of a report once, instead of in every row. */
-import type { CellResult } from '../lab/result/result.js';
+import type { CellResult } from '../lab/result/format/result.js';
 import type { Block } from './blocks.js';
 
 type Table = Extract<Block, { type: 'table' }>;

@@ -6,18 +6,18 @@ import {
   type Election,
   type WonElection,
   type TimedElection,
-} from '../lab/result/election.js';
-import type { CellResult } from '../lab/result/result.js';
-import { medianInterval, minSamplesForP99, type Summary } from '../lab/result/statistics.js';
+} from '../lab/result/format/election.js';
+import type { CellResult } from '../lab/result/format/result.js';
+import { medianInterval, minSamplesForP99, type Summary } from '../lab/result/statistics/statistics.js';
 import { hasFinding } from '../lab/verdict/findings.js';
 import { latencyInMs } from '../base/text/format.js';
 import type { Block, Chart, Line } from './blocks.js';
 import { noteOmittedFaults } from './findings/omitted-faults.js';
 import { counted, digits } from './words.js';
-import { falseElectionsOf } from '../lab/result/false-elections.js';
-import { latenciesOf } from '../lab/result/latency.js';
-import { inObservedTime } from '../lab/result/observed-time.js';
-import { hasKeptLeader } from '../lab/result/kept-leader.js';
+import { falseElectionsOf } from '../lab/result/figures/false-elections.js';
+import { latenciesOf } from '../lab/result/figures/latency.js';
+import { inObservedTime } from '../lab/result/figures/observed-time.js';
+import { hasKeptLeader } from '../lab/result/figures/kept-leader.js';
 import { describeRate, hasRate, isWatched } from './false-election-rate.js';
 
 /** The minimum number of elections for a comparison with a published figure. */

@@ -2,10 +2,10 @@
  * Display labels for the identifiers in result data, and number formatting. An identifier without a label is
  * a compile error.
  */
-import type { BlameCause, Election, Mark, Phases } from '../lab/result/election.js';
+import type { BlameCause, Election, Mark, Phases } from '../lab/result/format/election.js';
 import type { Cell } from '../lab/model/cell.js';
 import { firstPhaseName, losses } from '../lab/model/losses.js';
-import type { Difference } from '../lab/result/difference.js';
+import type { Difference } from '../lab/result/statistics/difference.js';
 import { inMs } from '../base/text/format.js';
 
 export const outcomeWords: Readonly<Record<Election['outcome'], string>> = {

@@ -5,8 +5,8 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import test from 'ava';
-import { readResult } from '../../src/lab/result/read.js';
-import { resolveCell } from '../../src/lab/run/cell.js';
+import { readResult } from '../../src/lab/result/files/read.js';
+import { resolveCell } from '../../src/lab/run/options/cell.js';
 import { testRequiring } from '../support/requirements.js';
 import { writeProgram } from './program.js';
 

@@ -10,7 +10,7 @@ import { seriesOf } from '../../src/lab/analysis/run-series.js';
 import { blameFor } from '../../src/lab/blame/blame.js';
 import { heartbeatGapsOf } from '../../src/lab/analysis/heartbeat-gaps.js';
 import { slicesOf, suspensionsOf, withThrottledNodes } from '../../src/lab/blame/slices.js';
-import { RunWatch } from '../../src/lab/run/run-watch.js';
+import { RunWatch } from '../../src/lab/run/contended/run-watch.js';
 import { n1, n2 } from '../lab/events.js';
 import { runOf } from '../lab/runs.js';
 

@@ -1,7 +1,7 @@
 /** Tests how the flags of `bench --contention` become cases. */
 import test from 'ava';
 import { benchCases } from '../../src/cli/bench-cases.js';
-import { resolveCell } from '../../src/lab/run/cell.js';
+import { resolveCell } from '../../src/lab/run/options/cell.js';
 
 test('the control of a benchmark gets the placement that its load needs', (t) => {
   for (const [contention, placement] of [

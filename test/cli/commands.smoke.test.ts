@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { isFaultInduced } from '../../src/lab/result/election.js';
-import { readResult } from '../../src/lab/result/read.js';
+import { isFaultInduced } from '../../src/lab/result/format/election.js';
+import { readResult } from '../../src/lab/result/files/read.js';
 import { temporaryFolder } from '../cluster/support.js';
 import type { Ended } from './electorate.js';
 import { checkResult } from '../../src/lab/verdict/check-result.js';

@@ -3,8 +3,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { isFaultInduced } from '../../src/lab/result/election.js';
-import { readResult } from '../../src/lab/result/read.js';
+import { isFaultInduced } from '../../src/lab/result/format/election.js';
+import { readResult } from '../../src/lab/result/files/read.js';
 import { electorate, shell } from './electorate.js';
 
 async function folderOf(t: ExecutionContext): Promise<string> {

@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { librarySettings } from '../../src/lab/result/library-settings.js';
-import type { Result } from '../../src/lab/result/result.js';
+import { librarySettings } from '../../src/lab/result/prediction/library-settings.js';
+import type { Result } from '../../src/lab/result/format/result.js';
 import { measuring } from '../../src/cli/experiments.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { inProcess } from './in-process.js';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { readResult } from '../../src/lab/result/read.js';
+import { readResult } from '../../src/lab/result/files/read.js';
 import { testRequiring } from '../support/requirements.js';
 import { electorate, shell } from './electorate.js';
 import { brisk, folderOf, upWithScreen, withSmallHeap } from './support.js';

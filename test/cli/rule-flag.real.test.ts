@@ -1,7 +1,7 @@
 /** `--rule`, from the command line to the result file. */
 import { join } from 'node:path';
 import test from 'ava';
-import { readResult } from '../../src/lab/result/read.js';
+import { readResult } from '../../src/lab/result/files/read.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { inProcess } from './in-process.js';
 

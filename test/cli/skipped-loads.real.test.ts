@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { readResult } from '../../src/lab/result/read.js';
+import { readResult } from '../../src/lab/result/files/read.js';
 import { testRequiring } from '../support/requirements.js';
 import { inProcess } from './in-process.js';
 import { folderOf } from './support.js';

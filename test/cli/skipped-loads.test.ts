@@ -2,7 +2,7 @@
 import test, { type ExecutionContext } from 'ava';
 import { announceSkippedLoads } from '../../src/cli/skipped-loads.js';
 import { stressCells } from '../../src/lab/experiments/stress.js';
-import { resolveCells } from '../../src/lab/run/cells.js';
+import { resolveCells } from '../../src/lab/run/options/cells.js';
 import { replace } from '../support/replace.js';
 
 async function announcement(t: ExecutionContext, contentions: string[]): Promise<string> {

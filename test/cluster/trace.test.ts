@@ -3,7 +3,7 @@ import test from 'ava';
 import { maxUnreadTurns } from '../../src/base/limits.js';
 import type { ClusterOptions } from '../../src/base/options/cluster-options.js';
 import { Cluster } from '../../src/cluster/cluster.js';
-import { resolveCell } from '../../src/lab/run/cell.js';
+import { resolveCell } from '../../src/lab/run/options/cell.js';
 import { resolveReplicaOptions, type ReplicaOptions } from '../../src/replica/options.js';
 import { record } from '../../src/report/live/record.js';
 import type { ClusterEvent } from '../../src/runtime/supervision/events.js';

@@ -2,7 +2,7 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const timeoutAdvice: MutantsByFile = {
-  'lab/result/margin.ts': [
+  'lab/result/figures/margin.ts': [
     ['the named timeout has no room for a busy machine', 'pauseMs + busyMachineMs', 'pauseMs'],
     [
       'the worst moment of a file lacks its heartbeat interval',

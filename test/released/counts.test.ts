@@ -1,7 +1,7 @@
 /** Programs do arithmetic on the counts of a result. This file fails to compile if a count can be null. */
 import test from 'ava';
 import { explain, type Result } from '../../src/lab.js';
-import { parseResult } from '../../src/lab/result/read.js';
+import { parseResult } from '../../src/lab/result/files/read.js';
 import { readReleased } from './files.js';
 
 function countsOf({ cells }: Result): number[] {

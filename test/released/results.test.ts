@@ -1,6 +1,6 @@
 /** Every stored result and recording opens completely. */
 import test from 'ava';
-import { parseResult } from '../../src/lab/result/read.js';
+import { parseResult } from '../../src/lab/result/files/read.js';
 import { readRecording } from '../../src/report/live/recording.js';
 import { readReleased, releasedFile, releasedFiles, releasedResults } from './files.js';
 

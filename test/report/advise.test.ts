@@ -1,7 +1,7 @@
 /** What advice under a load claims about its check. */
 import test from 'ava';
-import { advise } from '../../src/lab/result/advice.js';
-import type { CellResult } from '../../src/lab/result/result.js';
+import { advise } from '../../src/lab/result/prediction/advice.js';
+import type { CellResult } from '../../src/lab/result/format/result.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';
 import { cellOf, electionOf, resultOf, runOf } from './fixture.js';

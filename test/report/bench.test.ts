@@ -1,7 +1,7 @@
 /** Tests what the report of a single case says about its slowest elections. */
 import test from 'ava';
-import type { Election } from '../../src/lab/result/election.js';
-import type { CellOptions } from '../../src/lab/run/cell-options.js';
+import type { Election } from '../../src/lab/result/format/election.js';
+import type { CellOptions } from '../../src/lab/run/options/cell-options.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { benchReport } from '../../src/report/bench/bench.js';
 import { cellOf, electionOf, resultOf } from './fixture.js';

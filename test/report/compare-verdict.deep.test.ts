@@ -2,8 +2,8 @@
 import test from 'ava';
 import { compare, compareCases } from '../../src/lab/comparison/compare.js';
 import { hasPassed } from '../../src/lab/comparison/outcome.js';
-import type { CellResult } from '../../src/lab/result/result.js';
-import type { Trouble } from '../../src/lab/result/trouble.js';
+import type { CellResult } from '../../src/lab/result/format/result.js';
+import type { Trouble } from '../../src/lab/result/format/trouble.js';
 import { comparisonReport, verdictOf } from '../../src/report/compare/compare.js';
 import { renderMarkdown } from '../../src/report/render/markdown.js';
 import { renderPage } from '../../src/report/render/page.js';

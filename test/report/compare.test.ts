@@ -1,9 +1,9 @@
 /** Tests the comparison of two results: first their settings and machines, then their figures. */
 import test from 'ava';
 import { compareCases } from '../../src/lab/comparison/compare.js';
-import type { CellOptions } from '../../src/lab/run/cell-options.js';
-import type { Election } from '../../src/lab/result/election.js';
-import type { Result } from '../../src/lab/result/result.js';
+import type { CellOptions } from '../../src/lab/run/options/cell-options.js';
+import type { Election } from '../../src/lab/result/format/election.js';
+import type { Result } from '../../src/lab/result/format/result.js';
 import type { Report } from '../../src/report/blocks.js';
 import { setupDifferences } from '../../src/report/compare/setup-differences.js';
 import { comparisonReport } from '../../src/report/compare/compare.js';

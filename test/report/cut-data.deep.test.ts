@@ -3,10 +3,10 @@
  * data. The other reports that are expensive to compute are here too.
  */
 import test from 'ava';
-import { advise } from '../../src/lab/result/advice.js';
-import type { CellOptions } from '../../src/lab/run/cell-options.js';
-import type { Election } from '../../src/lab/result/election.js';
-import type { CellResult, Result, Throughput } from '../../src/lab/result/result.js';
+import { advise } from '../../src/lab/result/prediction/advice.js';
+import type { CellOptions } from '../../src/lab/run/options/cell-options.js';
+import type { Election } from '../../src/lab/result/format/election.js';
+import type { CellResult, Result, Throughput } from '../../src/lab/result/format/result.js';
 import { partitionsReport } from '../../src/checks/report.js';
 import { renderPage } from '../../src/report/render/page.js';
 import { reportOf } from '../../src/report/report.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { CellResult } from '../../src/lab/result/result.js';
+import type { CellResult } from '../../src/lab/result/format/result.js';
 import { caseDetails } from '../../src/report/bench/bench.js';
 import { unfolded } from '../../src/report/blocks.js';
 import { drawMarks } from '../../src/report/draw/marks.js';

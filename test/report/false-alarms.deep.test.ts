@@ -1,7 +1,7 @@
 /** Counts the sweeps of equal cases whose headline claims a difference. */
 import test from 'ava';
 import { streamOf } from '../../src/base/random-streams.js';
-import type { Election } from '../../src/lab/result/election.js';
+import type { Election } from '../../src/lab/result/format/election.js';
 import { drawBetween } from '../../src/raft/random.js';
 import { sweepGridOf } from '../../src/report/sweep/grid.js';
 import { electionLatency, latencyHeadline } from '../../src/report/sweep/latency-summary.js';

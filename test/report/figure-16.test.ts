@@ -1,7 +1,7 @@
 /** Tests the report that compares a run with Figure 16 of the Raft paper. */
 import test from 'ava';
-import { raftFigure16 } from '../../src/lab/result/published.js';
-import type { CellResult } from '../../src/lab/result/result.js';
+import { raftFigure16 } from '../../src/lab/result/prediction/published.js';
+import type { CellResult } from '../../src/lab/result/format/result.js';
 import { renderPage } from '../../src/report/render/page.js';
 import { reportOf } from '../../src/report/report.js';
 import { renderText } from '../../src/report/render/text.js';

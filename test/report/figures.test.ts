@@ -1,9 +1,9 @@
 /** Tests that the sentences of a report hold beside the default options too. */
 import test from 'ava';
 import { electionSamples, runSamples } from '../../src/lab/comparison/figure-samples.js';
-import type { Calls, Result, Throughput } from '../../src/lab/result/result.js';
-import { summarize } from '../../src/lab/result/statistics.js';
-import type { CellOptions } from '../../src/lab/run/cell-options.js';
+import type { Calls, Result, Throughput } from '../../src/lab/result/format/result.js';
+import { summarize } from '../../src/lab/result/statistics/statistics.js';
+import type { CellOptions } from '../../src/lab/run/options/cell-options.js';
 import { reportOf } from '../../src/report/report.js';
 import { settingOf } from '../../src/report/setup/settings.js';
 import { unfolded } from '../../src/report/blocks.js';

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import type { ClusterOptions } from '../../src/base/options/cluster-options.js';
 import { stress } from '../../src/lab/experiments/stress.js';
-import type { Result } from '../../src/lab/result/result.js';
+import type { Result } from '../../src/lab/result/format/result.js';
 import { runExperiment } from '../../src/lab/run/experiment.js';
 import { electionOf, resultOf } from './fixture.js';
 import { broke, caseOf, gap, led, writes, type Sketch } from './stress-cases.js';

@@ -4,7 +4,7 @@ import { exploreInParts } from '../../src/checks/exploration/explore.js';
 import { judgeInParts } from '../../src/lab/core-simulator/verdicts.js';
 import { compareCases } from '../../src/lab/comparison/compare.js';
 import { measureDynatune, measureWideArea } from '../../src/lab/experiments/long-links.js';
-import type { CellResult, Result } from '../../src/lab/result/result.js';
+import type { CellResult, Result } from '../../src/lab/result/format/result.js';
 import { runExperiment } from '../../src/lab/run/experiment.js';
 import { headlineOf } from '../../src/report/live/browser/headline.js';
 import { say, type Report } from '../../src/report/blocks.js';

@@ -2,8 +2,8 @@
 import test from 'ava';
 import { intensityScales } from '../../src/lab/contention/intensity.js';
 import { compareCases } from '../../src/lab/comparison/compare.js';
-import type { CellResult, Result } from '../../src/lab/result/result.js';
-import type { Run } from '../../src/lab/result/run.js';
+import type { CellResult, Result } from '../../src/lab/result/format/result.js';
+import type { Run } from '../../src/lab/result/format/run.js';
 import { checkLimits } from '../../src/lab/verdict/check-limits.js';
 import { judgeResult } from '../../src/lab/verdict/check-result.js';
 import { parseLimits } from '../../src/lab/verdict/limits.js';

@@ -1,6 +1,6 @@
 import test from 'ava';
-import { parseResult } from '../../src/lab/result/read.js';
-import { CellLog } from '../../src/lab/run/cell-log.js';
+import { parseResult } from '../../src/lab/result/files/read.js';
+import { CellLog } from '../../src/lab/run/log/cell-log.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';
 import { cellOf, resultOf } from './fixture.js';

@@ -1,7 +1,7 @@
 /** What the verdict and the report say of a JVM's log without safepoint lines. */
 import test from 'ava';
 import { stress } from '../../src/lab/experiments/stress.js';
-import { parseResult } from '../../src/lab/result/read.js';
+import { parseResult } from '../../src/lab/result/files/read.js';
 import { runExperiment } from '../../src/lab/run/experiment.js';
 import { pauseFile } from '../lab/contention/pause-files.js';
 import { textOf } from './sweep-cases.js';

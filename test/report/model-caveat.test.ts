@@ -2,8 +2,8 @@
 import test from 'ava';
 import { designNames, type Design } from '../../src/base/options/designs.js';
 import { compareCases } from '../../src/lab/comparison/compare.js';
-import { whyOutsideModel } from '../../src/lab/result/model-scope.js';
-import type { CellOptions } from '../../src/lab/run/cell-options.js';
+import { whyOutsideModel } from '../../src/lab/result/cases/model-scope.js';
+import type { CellOptions } from '../../src/lab/run/options/cell-options.js';
 import { checkResult } from '../../src/lab/verdict/check-result.js';
 import { comparisonReport } from '../../src/report/compare/compare.js';
 import { explanationReport } from '../../src/report/explain.js';

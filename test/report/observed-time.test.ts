@@ -1,6 +1,6 @@
 /** Every report gives a count of false elections with its time, and never claims that a machine had no contention. */
 import test from 'ava';
-import type { CellResult } from '../../src/lab/result/result.js';
+import type { CellResult } from '../../src/lab/result/format/result.js';
 import { setupDifferences } from '../../src/report/compare/setup-differences.js';
 import { renderMarkdown } from '../../src/report/render/markdown.js';
 import { reportOf } from '../../src/report/report.js';

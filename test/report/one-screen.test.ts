@@ -1,8 +1,8 @@
 /** A sound result fits a terminal of 24 lines. */
 import test from 'ava';
 import { runExperiment } from '../../src/lab.js';
-import type { CellResult, Result } from '../../src/lab/result/result.js';
-import type { CellOptions } from '../../src/lab/run/cell-options.js';
+import type { CellResult, Result } from '../../src/lab/result/format/result.js';
+import type { CellOptions } from '../../src/lab/run/options/cell-options.js';
 import { isAlert } from '../../src/report/findings/findings.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';

@@ -1,9 +1,9 @@
 /** Reports of machines unlike the developer's: a tmpfs, macOS, Windows, and users who are not root. */
 import test from 'ava';
-import { beyondSlack, isStalled } from '../../src/lab/result/election.js';
-import type { Machine } from '../../src/lab/result/machine.js';
-import { parseResult } from '../../src/lab/result/read.js';
-import type { CellResult, Result } from '../../src/lab/result/result.js';
+import { beyondSlack, isStalled } from '../../src/lab/result/format/election.js';
+import type { Machine } from '../../src/lab/result/format/machine.js';
+import { parseResult } from '../../src/lab/result/files/read.js';
+import type { CellResult, Result } from '../../src/lab/result/format/result.js';
 import { findingsOf } from '../../src/lab/verdict/findings.js';
 import { renderPage } from '../../src/report/render/page.js';
 import { reportOf } from '../../src/report/report.js';

@@ -1,4 +1,4 @@
-import type { Result } from '../../src/lab/result/result.js';
+import type { Result } from '../../src/lab/result/format/result.js';
 import { unfolded, type Report } from '../../src/report/blocks.js';
 import { renderPage } from '../../src/report/render/page.js';
 import { renderText } from '../../src/report/render/text.js';

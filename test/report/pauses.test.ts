@@ -1,10 +1,10 @@
 /** What a report says about pauses, about the limits of a simulation, and about rates in a comparison. */
 import test from 'ava';
 import { learningMs } from '../../src/lab/model/learning-time.js';
-import { falseElectionsOf } from '../../src/lab/result/false-elections.js';
+import { falseElectionsOf } from '../../src/lab/result/figures/false-elections.js';
 import { compareCases } from '../../src/lab/comparison/compare.js';
-import type { CellResult } from '../../src/lab/result/result.js';
-import type { CellOptions } from '../../src/lab/run/cell-options.js';
+import type { CellResult } from '../../src/lab/result/format/result.js';
+import type { CellOptions } from '../../src/lab/run/options/cell-options.js';
 import { checkResult } from '../../src/lab/verdict/check-result.js';
 import { comparisonReport } from '../../src/report/compare/compare.js';
 import { renderText } from '../../src/report/render/text.js';

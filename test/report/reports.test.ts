@@ -1,10 +1,10 @@
 /** Tests the blocks of each report by their fields, not their wording. */
 import test from 'ava';
-import { advise } from '../../src/lab/result/advice.js';
+import { advise } from '../../src/lab/result/prediction/advice.js';
 import { compareCases } from '../../src/lab/comparison/compare.js';
-import { parseResult } from '../../src/lab/result/read.js';
-import { summarize } from '../../src/lab/result/statistics.js';
-import type { CellResult, Result } from '../../src/lab/result/result.js';
+import { parseResult } from '../../src/lab/result/files/read.js';
+import { summarize } from '../../src/lab/result/statistics/statistics.js';
+import type { CellResult, Result } from '../../src/lab/result/format/result.js';
 import type { Report } from '../../src/report/blocks.js';
 import { comparisonReport } from '../../src/report/compare/compare.js';
 import { renderPage } from '../../src/report/render/page.js';

@@ -1,9 +1,9 @@
 /** Tests how rankings and comparisons treat cases with false elections. */
 import test from 'ava';
 import { compareCases } from '../../src/lab/comparison/compare.js';
-import { parseResult } from '../../src/lab/result/read.js';
-import type { CellResult, Result } from '../../src/lab/result/result.js';
-import { summarizeCell } from '../../src/lab/result/summary.js';
+import { parseResult } from '../../src/lab/result/files/read.js';
+import type { CellResult, Result } from '../../src/lab/result/format/result.js';
+import { summarizeCell } from '../../src/lab/result/figures/summary.js';
 import { verdictOf } from '../../src/report/compare/compare.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';

@@ -1,10 +1,10 @@
 /** Builds the cases of a stress test from short sketches, and checks them against limits. */
 import { declaredLoads } from '../../src/lab/contention/loads.js';
-import { withTimeout } from '../../src/lab/result/case-design.js';
-import type { Election } from '../../src/lab/result/election.js';
-import type { CellResult } from '../../src/lab/result/result.js';
-import type { Run, RunLoad } from '../../src/lab/result/run.js';
-import { summarize } from '../../src/lab/result/statistics.js';
+import { withTimeout } from '../../src/lab/result/cases/case-design.js';
+import type { Election } from '../../src/lab/result/format/election.js';
+import type { CellResult } from '../../src/lab/result/format/result.js';
+import type { Run, RunLoad } from '../../src/lab/result/format/run.js';
+import { summarize } from '../../src/lab/result/statistics/statistics.js';
 import { checkLimits } from '../../src/lab/verdict/check-limits.js';
 import { parseLimits } from '../../src/lab/verdict/limits.js';
 import { cellOf, clientsOf, measuredOf, needlessOf, resultOf, runOf, unwon } from './fixture.js';

@@ -1,6 +1,6 @@
 /** Tests that each kind of stress test fits one screen, and that the page keeps the rest. */
 import test from 'ava';
-import type { CellResult } from '../../src/lab/result/result.js';
+import type { CellResult } from '../../src/lab/result/format/result.js';
 import type { Block } from '../../src/report/blocks.js';
 import { renderPage } from '../../src/report/render/page.js';
 import { renderText } from '../../src/report/render/text.js';

@@ -1,8 +1,8 @@
 /** Tests the report, the limits, the comparison and the CSV of `stress --system`, on synthetic results. */
 import test from 'ava';
 import { compareCases } from '../../src/lab/comparison/compare.js';
-import type { CellResult } from '../../src/lab/result/result.js';
-import type { SystemRun } from '../../src/lab/result/run.js';
+import type { CellResult } from '../../src/lab/result/format/result.js';
+import type { SystemRun } from '../../src/lab/result/format/run.js';
 import { checkLimits } from '../../src/lab/verdict/check-limits.js';
 import { parseLimits } from '../../src/lab/verdict/limits.js';
 import { csvOf } from '../../src/report/render/csv.js';

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { compareCases } from '../../src/lab/comparison/compare.js';
 import { hasPassed } from '../../src/lab/comparison/outcome.js';
-import type { Result } from '../../src/lab/result/result.js';
+import type { Result } from '../../src/lab/result/format/result.js';
 import { renderPictures } from '../../src/report/render/pictures.js';
 import { reportOf } from '../../src/report/report.js';
 import { resultOf } from './fixture.js';

@@ -1,6 +1,6 @@
 /** Tests that the verdict of `stress` and its limits claim only what the runs tested. */
 import test from 'ava';
-import type { CellResult, Result } from '../../src/lab/result/result.js';
+import type { CellResult, Result } from '../../src/lab/result/format/result.js';
 import { parseLimits } from '../../src/lab/verdict/limits.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';

@@ -1,8 +1,8 @@
 /** Tests the blocks of the `stress` report. */
 import test from 'ava';
-import type { Result } from '../../src/lab/result/result.js';
-import type { RunSeries } from '../../src/lab/result/run.js';
-import { summarize } from '../../src/lab/result/statistics.js';
+import type { Result } from '../../src/lab/result/format/result.js';
+import type { RunSeries } from '../../src/lab/result/format/run.js';
+import { summarize } from '../../src/lab/result/statistics/statistics.js';
 import { unfolded, type Block, type Report } from '../../src/report/blocks.js';
 import { renderPictures } from '../../src/report/render/pictures.js';
 import { reportOf } from '../../src/report/report.js';

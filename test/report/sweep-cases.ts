@@ -1,6 +1,6 @@
 /** Builds the results of sweeps as the command line does: each combination of the lists, with the last varying fastest. */
-import type { Election, Phases } from '../../src/lab/result/election.js';
-import type { CellResult, Result } from '../../src/lab/result/result.js';
+import type { Election, Phases } from '../../src/lab/result/format/election.js';
+import type { CellResult, Result } from '../../src/lab/result/format/result.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';
 import { cellOf, electionOf, resultOf, runOf } from './fixture.js';

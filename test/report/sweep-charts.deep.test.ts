@@ -1,6 +1,6 @@
 /** Tests the charts that compare the cases of a sweep, and the subtitles of exported charts. */
 import test from 'ava';
-import type { Result } from '../../src/lab/result/result.js';
+import type { Result } from '../../src/lab/result/format/result.js';
 import { unfolded } from '../../src/report/blocks.js';
 import { renderPictures, renderSheet } from '../../src/report/render/pictures.js';
 import { reportOf } from '../../src/report/report.js';

@@ -1,6 +1,6 @@
 /** Tests that the headline and the tables of a sweep compare only cases that differ in one option. */
 import test from 'ava';
-import type { Result } from '../../src/lab/result/result.js';
+import type { Result } from '../../src/lab/result/format/result.js';
 import { renderPage } from '../../src/report/render/page.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';

@@ -1,9 +1,9 @@
 /** Tests what the terminal shows of a sweep, and that it fits one screen. */
 import test from 'ava';
-import type { Result } from '../../src/lab/result/result.js';
-import { summarize } from '../../src/lab/result/statistics.js';
-import type { CellOptions } from '../../src/lab/run/cell-options.js';
-import { resolveCells } from '../../src/lab/run/cells.js';
+import type { Result } from '../../src/lab/result/format/result.js';
+import { summarize } from '../../src/lab/result/statistics/statistics.js';
+import type { CellOptions } from '../../src/lab/run/options/cell-options.js';
+import { resolveCells } from '../../src/lab/run/options/cells.js';
 import { isAlert } from '../../src/report/findings/findings.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';

@@ -1,7 +1,7 @@
 /** Tests what a sweep says about cases whose slowest elections differ. */
 import test from 'ava';
-import type { Election, Phases } from '../../src/lab/result/election.js';
-import type { Result } from '../../src/lab/result/result.js';
+import type { Election, Phases } from '../../src/lab/result/format/election.js';
+import type { Result } from '../../src/lab/result/format/result.js';
 import { isChart } from '../../src/report/blocks.js';
 import { renderMarkdown } from '../../src/report/render/markdown.js';
 import { reportOf } from '../../src/report/report.js';

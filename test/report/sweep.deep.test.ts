@@ -1,9 +1,9 @@
 /** Tests the report and the CSV of a sweep, and the verdict of limits. */
 import test from 'ava';
-import type { Election } from '../../src/lab/result/election.js';
-import type { CellResult, Result } from '../../src/lab/result/result.js';
-import type { CellOptions } from '../../src/lab/run/cell-options.js';
-import { resolveCells } from '../../src/lab/run/cells.js';
+import type { Election } from '../../src/lab/result/format/election.js';
+import type { CellResult, Result } from '../../src/lab/result/format/result.js';
+import type { CellOptions } from '../../src/lab/run/options/cell-options.js';
+import { resolveCells } from '../../src/lab/run/options/cells.js';
 import { checkLimits } from '../../src/lab/verdict/check-limits.js';
 import { parseLimits } from '../../src/lab/verdict/limits.js';
 import { unfolded, type Block } from '../../src/report/blocks.js';

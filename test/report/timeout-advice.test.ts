@@ -2,8 +2,8 @@
 import test, { type ExecutionContext } from 'ava';
 import type { ClusterOptions } from '../../src/base/options/cluster-options.js';
 import { stress } from '../../src/lab/experiments/stress.js';
-import { whyOutsideModel } from '../../src/lab/result/model-scope.js';
-import { resolveCell } from '../../src/lab/run/cell.js';
+import { whyOutsideModel } from '../../src/lab/result/cases/model-scope.js';
+import { resolveCell } from '../../src/lab/run/options/cell.js';
 import { runExperiment } from '../../src/lab/run/experiment.js';
 import { checkLimits } from '../../src/lab/verdict/check-limits.js';
 import { parseLimits } from '../../src/lab/verdict/limits.js';

@@ -1,6 +1,6 @@
 /** A simulated case under a load reports its false elections beside its latency. */
 import test from 'ava';
-import type { CellResult, Result } from '../../src/lab/result/result.js';
+import type { CellResult, Result } from '../../src/lab/result/format/result.js';
 import { isChart } from '../../src/report/blocks.js';
 import { draw } from '../../src/report/draw/draw.js';
 import { placeLabels } from '../../src/report/draw/point-labels.js';

@@ -2,8 +2,8 @@
 import test from 'ava';
 import { streamOf } from '../../src/base/random-streams.js';
 import { percent } from '../../src/base/text/format.js';
-import type { Election } from '../../src/lab/result/election.js';
-import type { CellResult } from '../../src/lab/result/result.js';
+import type { Election } from '../../src/lab/result/format/election.js';
+import type { CellResult } from '../../src/lab/result/format/result.js';
 import { runExperiment } from '../../src/lab/run/experiment.js';
 import { drawUint32 } from '../../src/raft/random.js';
 import { renderText } from '../../src/report/render/text.js';

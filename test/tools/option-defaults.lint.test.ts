@@ -15,7 +15,7 @@ import { measureFigure16 } from '../../src/lab/experiments/figure-16.js';
 import { measureDynatune, measureWideArea } from '../../src/lab/experiments/long-links.js';
 import { stressCells } from '../../src/lab/experiments/stress.js';
 import type { Cell } from '../../src/lab/model/cell.js';
-import { resolveCells } from '../../src/lab/run/cells.js';
+import { resolveCells } from '../../src/lab/run/options/cells.js';
 import { resolveReplicaOptions } from '../../src/replica/options.js';
 import { resolveLinkPolicy } from '../../src/runtime/supervision/routing/link.js';
 import { documentedFields, helpLines, ownRows } from './reference-tables.js';

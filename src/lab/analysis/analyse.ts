@@ -5,10 +5,16 @@
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { CoreEvent } from '../../raft/events.js';
 import type { ActorEvent, EventStamp } from '../../runtime/actor/node-events.js';
-import { toMicrosecond, type Election, type Lateness, type Mark, type Phases } from '../result/election.js';
+import {
+  toMicrosecond,
+  type Election,
+  type Lateness,
+  type Mark,
+  type Phases,
+} from '../result/format/election.js';
 import type { LossName } from '../model/faults.js';
 import { isOfNode, type KeptEvent } from '../watch/recorder.js';
-import type { Costs } from '../result/result.js';
+import type { Costs } from '../result/format/result.js';
 import { UnfitDelays } from './unfit-delays.js';
 
 /** The start of an election: which leader was lost, when and how. */

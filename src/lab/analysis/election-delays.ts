@@ -8,10 +8,10 @@ import {
   type Timeline,
   type TimelineRound,
   type UnfitDelay,
-} from '../result/election.js';
+} from '../result/format/election.js';
 import { victoryOf, type Campaign, type Clause } from './lost-campaigns.js';
-import type { Costs } from '../result/result.js';
-import { medianOrZero } from '../result/statistics.js';
+import type { Costs } from '../result/format/result.js';
+import { medianOrZero } from '../result/statistics/statistics.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { PausedNodes } from './paused-nodes.js';
 import { inMs, named } from '../../base/text/format.js';

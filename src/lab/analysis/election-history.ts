@@ -9,8 +9,8 @@
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import type { Leader } from '../../runtime/supervision/leader-view.js';
-import { isWon, type WonElection } from '../result/election.js';
-import type { CellResult } from '../result/result.js';
+import { isWon, type WonElection } from '../result/format/election.js';
+import type { CellResult } from '../result/format/result.js';
 import { analyse } from './analyse.js';
 import { explain } from './explain.js';
 import { FaultHistory, type Timing } from './fault-history.js';

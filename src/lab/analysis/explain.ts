@@ -7,20 +7,20 @@ import {
   type Election,
   type Timeline,
   type WonElection,
-} from '../result/election.js';
+} from '../result/format/election.js';
 import { losses } from '../model/losses.js';
 import { electionDelays, slowFirstEntry, unfitFindings } from './election-delays.js';
 import { isRefusedUntilTimeout, lostCampaigns, victoryOf, type Clause } from './lost-campaigns.js';
 import { PausedNodes } from './paused-nodes.js';
 import { lostMessages } from './lost-messages.js';
 import { checkOption } from '../../base/options/option-table.js';
-import { expectsIdleMachine, isDisturbed } from '../result/machine-stalls.js';
-import type { CellResult } from '../result/result.js';
+import { expectsIdleMachine, isDisturbed } from '../result/figures/machine-stalls.js';
+import type { CellResult } from '../result/format/result.js';
 import { describeRefusals, mainCause, noQuorum, splitVotesOf, stillFollowed } from './main-cause.js';
 import { withoutQuorumMs } from './no-quorum.js';
 import { stepsOf, type Step } from './steps.js';
 import { describeSilence, inMs, wallSilenceMs } from '../../base/text/format.js';
-import { followsUntilTimeout } from '../result/tolerance.js';
+import { followsUntilTimeout } from '../result/cases/tolerance.js';
 
 /** A readable explanation of one election. */
 interface Explanation {

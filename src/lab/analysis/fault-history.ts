@@ -10,7 +10,7 @@ import {
   layersOf,
   type ResolvedLinkPolicy,
 } from '../../runtime/supervision/routing/link.js';
-import { toleratedShare } from '../result/tolerance.js';
+import { toleratedShare } from '../result/cases/tolerance.js';
 
 /** The options that decide whether a fault is severe enough to cause a timeout. */
 export type Timing = Pick<ResolvedClusterOptions, 'electionTimeoutMs' | 'heartbeatMs'> &

@@ -8,12 +8,12 @@ import { invariant } from '../../raft/invariant.js';
 import { ElectionAnalysis, type LeaderLoss } from './analyse.js';
 import { blameFor, blameForLostQuorum, type Suspicion } from '../blame/blame.js';
 import type { Acknowledged } from '../client/clients.js';
-import type { Blame, Election } from '../result/election.js';
+import type { Blame, Election } from '../result/format/election.js';
 import type { FaultName } from '../model/faults.js';
 import { isOfNode, type KeptEvent } from '../watch/recorder.js';
 import { timelineOf } from './timeline.js';
 import { lastUntil, timeoutAt, type WatchedRun } from '../watch/watched-run.js';
-import { toleratedShare } from '../result/tolerance.js';
+import { toleratedShare } from '../result/cases/tolerance.js';
 import type { LeaderGap } from '../contention/last-pauses.js';
 
 /** A fault that was injected into a leader. */

@@ -3,8 +3,8 @@
  * an injected fault caused. No side effects.
  */
 import type { LateHeartbeat } from '../../runtime/actor/node-status.js';
-import type { Run } from '../result/run.js';
-import { summarize } from '../result/statistics.js';
+import type { Run } from '../result/format/run.js';
+import { summarize } from '../result/statistics/statistics.js';
 import type { InjectedLeaderFault } from './find-elections.js';
 import { eventsOf, timeoutAt, type WatchedRun } from '../watch/watched-run.js';
 import type { LeaderGap } from '../contention/last-pauses.js';

@@ -8,7 +8,7 @@ import type { Leader } from '../../runtime/supervision/leader-view.js';
 import type { LossName } from '../model/faults.js';
 import { partsOf, type FaultHistory, type FaultPeriod, type Part, type Timing } from './fault-history.js';
 import type { EventOf } from '../../cluster/wait-for.js';
-import { toleratedShare } from '../result/tolerance.js';
+import { toleratedShare } from '../result/cases/tolerance.js';
 
 /** One change of leader. */
 interface Succession {

@@ -3,7 +3,7 @@
  * effects.
  */
 import type { NodeId, Term } from '../../raft/brands.js';
-import type { Timeline, TimelineRound } from '../result/election.js';
+import type { Timeline, TimelineRound } from '../result/format/election.js';
 import type { PausedNodes } from './paused-nodes.js';
 import { inMs, listed, named, ordinal, refusalClause } from '../../base/text/format.js';
 

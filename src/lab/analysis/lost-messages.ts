@@ -1,11 +1,11 @@
 /** Infers lost messages from a timeline, which records only the messages that arrived. No side effects. */
 import { counted, inMs, named } from '../../base/text/format.js';
-import type { Timeline, TimelineRound, WonElection } from '../result/election.js';
+import type { Timeline, TimelineRound, WonElection } from '../result/format/election.js';
 import type { Cell } from '../model/cell.js';
-import type { Costs } from '../result/result.js';
-import { medianOrZero } from '../result/statistics.js';
+import type { Costs } from '../result/format/result.js';
+import { medianOrZero } from '../result/statistics/statistics.js';
 import { victoryOf, type Clause } from './lost-campaigns.js';
-import { electsAtFirstTimeout } from '../result/tolerance.js';
+import { electsAtFirstTimeout } from '../result/cases/tolerance.js';
 
 /** The lost messages that delayed an election, by the part that they lengthened. */
 export type LostMessages = Readonly<Record<'detect' | 'lostRounds' | 'voting', readonly Clause[]>>;

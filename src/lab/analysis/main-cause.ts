@@ -2,8 +2,8 @@
 import type { RefusalReason } from '../../raft/messages.js';
 import { inMs, refusalClause } from '../../base/text/format.js';
 import { firstPhaseName, losses } from '../model/losses.js';
-import { countOrNull, type Election, type Phases, type UnfitDelay } from '../result/election.js';
-import type { CellSummary } from '../result/result.js';
+import { countOrNull, type Election, type Phases, type UnfitDelay } from '../result/format/election.js';
+import type { CellSummary } from '../result/format/result.js';
 import { describeUnfitDelay, type ElectionDelays } from './election-delays.js';
 import type { Clause } from './lost-campaigns.js';
 import type { LostMessages } from './lost-messages.js';

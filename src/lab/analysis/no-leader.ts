@@ -5,7 +5,7 @@ import type { NodeId } from '../../raft/brands.js';
 import { longestTimeout } from '../../raft/options.js';
 import { delayBetween, preferredLeader } from '../model/network.js';
 import type { Cell } from '../model/cell.js';
-import { toleratedShare } from '../result/tolerance.js';
+import { toleratedShare } from '../result/cases/tolerance.js';
 
 /** Loss is blamed once this share of the requests gets no reply. */
 const heavyLoss = 1 / 3;

@@ -1,6 +1,6 @@
 /** Infers from a timeline for how long no candidate could reach a quorum. No side effects. */
 import type { NodeId } from '../../raft/brands.js';
-import type { Election, Timeline, TimelineRound } from '../result/election.js';
+import type { Election, Timeline, TimelineRound } from '../result/format/election.js';
 
 /**
  * Returns the time in which no quorum was reachable, in ms. That is each series of rounds whose requests reached too

@@ -1,7 +1,7 @@
 /** Finds the time in which an election waited for nodes that were paused. No side effects. */
 import type { NodeId } from '../../raft/brands.js';
-import type { Timeline, TimelineRound } from '../result/election.js';
-import type { Costs } from '../result/result.js';
+import type { Timeline, TimelineRound } from '../result/format/election.js';
+import type { Costs } from '../result/format/result.js';
 
 type Request = TimelineRound['requests'][number];
 

@@ -1,6 +1,6 @@
 /** Condenses the recording of a run into a few short time series, whatever its length. No side effects. */
 import type { NodeId } from '../../raft/brands.js';
-import type { RunSeries } from '../result/run.js';
+import type { RunSeries } from '../result/format/run.js';
 import type { LongGap } from './heartbeat-gaps.js';
 import { leadershipsOf } from './leaderless.js';
 import type { Span } from '../watch/spans.js';

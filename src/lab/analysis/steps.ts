@@ -1,6 +1,6 @@
 /** Converts a timeline into readable lines, one per event. No side effects. */
 import type { NodeId } from '../../raft/brands.js';
-import type { Election, Timeline, TimelineRound } from '../result/election.js';
+import type { Election, Timeline, TimelineRound } from '../result/format/election.js';
 import { losses } from '../model/losses.js';
 import { inMs, named, refusalClause, describeSilence } from '../../base/text/format.js';
 import { isRefusedUntilTimeout } from './lost-campaigns.js';

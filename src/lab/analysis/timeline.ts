@@ -5,7 +5,7 @@
 import type { NodeId } from '../../raft/brands.js';
 import type { Round } from '../../raft/messages.js';
 import type { LeaderLoss } from './analyse.js';
-import { toMicrosecond, type Timeline, type TimelineRound } from '../result/election.js';
+import { toMicrosecond, type Timeline, type TimelineRound } from '../result/format/election.js';
 import type { EventOf, KeptEvent } from '../watch/recorder.js';
 
 type Decision = EventOf<'voteGranted' | 'voteRefused'>;

@@ -5,7 +5,7 @@
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { CoreEvent } from '../../raft/events.js';
 import type { ActorEvent, EventStamp } from '../../runtime/actor/node-events.js';
-import { toMicrosecond, type UnfitDelay } from '../result/election.js';
+import { toMicrosecond, type UnfitDelay } from '../result/format/election.js';
 
 interface Wait extends Pick<UnfitDelay, 'node' | 'cause' | 'waitsFor'> {
   readonly term: Term;

@@ -2,11 +2,11 @@
  * Checks whether recommended timeouts gave the predicted latency, and looks for reasons if they did not. No
  * side effects.
  */
-import { isFaultInduced, isWon } from '../result/election.js';
-import { isDisturbed } from '../result/machine-stalls.js';
-import { loadsThatLeftLeader, testsContention } from '../result/loads.js';
-import type { AdviceTrial, CellResult, Costs } from '../result/result.js';
-import { median, summarize } from '../result/statistics.js';
+import { isFaultInduced, isWon } from '../result/format/election.js';
+import { isDisturbed } from '../result/figures/machine-stalls.js';
+import { loadsThatLeftLeader, testsContention } from '../result/figures/loads.js';
+import type { AdviceTrial, CellResult, Costs } from '../result/format/result.js';
+import { median, summarize } from '../result/statistics/statistics.js';
 import { counted, inMs } from '../../base/text/format.js';
 
 /** Samples of message and write latency, in ms. */

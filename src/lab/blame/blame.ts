@@ -6,7 +6,7 @@ import { countedStallMsFor, tickMsFor } from '../../base/time/clock.js';
 import type { Resource } from '../contention/load-generator.js';
 import type { NodeId } from '../../raft/brands.js';
 import { brokenLinkSpans } from './broken-links.js';
-import { toMicrosecond, type Blame, type BlameCause } from '../result/election.js';
+import { toMicrosecond, type Blame, type BlameCause } from '../result/format/election.js';
 import {
   diskStallsOf,
   threadDelaysOf,
@@ -18,7 +18,7 @@ import type { EventOf, KeptEvent } from '../watch/recorder.js';
 import { commonOf, lengthOf, without, type Span } from '../watch/spans.js';
 import { during, lastUntil, timeoutAt, type WatchedRun } from '../watch/watched-run.js';
 import { inMs, listed } from '../../base/text/format.js';
-import { toleratedShare } from '../result/tolerance.js';
+import { toleratedShare } from '../result/cases/tolerance.js';
 
 /** A possible cause, and how much of the heartbeat gap it explains. */
 interface CandidateCause {

@@ -5,7 +5,7 @@
 import { isOfNode } from '../watch/recorder.js';
 import { commonOf, lengthOf, without, type Span } from '../watch/spans.js';
 import { eventsOf, type Slice, type WatchedRun } from '../watch/watched-run.js';
-import { toleratedShare } from '../result/tolerance.js';
+import { toleratedShare } from '../result/cases/tolerance.js';
 
 /** A reason why a thread did not do its work on time. */
 export type DelayCause =

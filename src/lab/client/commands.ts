@@ -3,7 +3,7 @@ import { ElectorateError } from '../../base/errors.js';
 import type { JsonValue } from '../../base/json-value.js';
 import { briefText } from '../../base/text/plain-text.js';
 import type { Committed } from '../../runtime/client/call-results.js';
-import { noRejectedWrites, type RejectedWrites } from '../result/trouble.js';
+import { noRejectedWrites, type RejectedWrites } from '../result/format/trouble.js';
 
 /** Takes the counts of one cluster. `unsent` is the number of commands at the end of the list that it never got. */
 export type RecordWrites = (writes: RejectedWrites, unsent: number) => void;

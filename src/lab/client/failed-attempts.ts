@@ -1,7 +1,7 @@
 /** Counts the attempts to write that ended in an error, by their message. */
 import { messageOf } from '../../base/errors.js';
 import { briefText } from '../../base/text/plain-text.js';
-import type { Run } from '../result/run.js';
+import type { Run } from '../result/format/run.js';
 
 /** Further kinds of error count only in the total, which bounds the memory. */
 const maxKinds = 100;

@@ -6,7 +6,7 @@ import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
 import { LongestSpans } from '../watch/longest-spans.js';
 import { Waits } from '../watch/outages.js';
 import type { Span } from '../watch/spans.js';
-import type { Run } from '../result/run.js';
+import type { Run } from '../result/format/run.js';
 import { FailedAttempts } from './failed-attempts.js';
 import { WriteSchedule } from './write-schedule.js';
 import { WriteLatencies } from './write-latencies.js';

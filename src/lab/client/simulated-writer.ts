@@ -7,7 +7,7 @@ import type { Outcome } from '../../raft/effects.js';
 import { Backoff } from '../../runtime/client/backoff.js';
 import type { World } from '../core-simulator/world.js';
 import type { ClientLoad } from '../model/cell.js';
-import type { Run } from '../result/run.js';
+import type { Run } from '../result/format/run.js';
 import { Waits } from '../watch/outages.js';
 import { writeDeadlineMs } from './scheduled-client.js';
 import { WriteLatencies } from './write-latencies.js';

@@ -1,7 +1,7 @@
 /** Counts writes and their latencies in an HDR histogram, whose size does not depend on their number. */
 import { createHistogram } from 'node:perf_hooks';
-import { toMicrosecond } from '../result/election.js';
-import type { Run } from '../result/run.js';
+import { toMicrosecond } from '../result/format/election.js';
+import type { Run } from '../result/format/run.js';
 
 /** A failed write counts as the slowest write of all, so that a failure cannot improve a percentile. */
 export class WriteLatencies {

@@ -1,6 +1,6 @@
 /** What a comparison returns for each case and figure. */
 import type { Cell } from '../model/cell.js';
-import type { Difference } from '../result/difference.js';
+import type { Difference } from '../result/statistics/difference.js';
 import type { Figure } from './figure-samples.js';
 
 /** The comparison of one statistic of one metric between the baseline A and the candidate B. */

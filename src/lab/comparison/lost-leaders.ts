@@ -1,8 +1,8 @@
 /** Judges the false elections of a benchmark, which is too short to give them a useful interval. No side effects. */
 import { counted } from '../../base/text/format.js';
-import { stressRunsOf } from '../result/completed-runs.js';
-import { asksForStability, falseElectionsOf } from '../result/false-elections.js';
-import type { CellResult } from '../result/result.js';
+import { stressRunsOf } from '../result/figures/completed-runs.js';
+import { asksForStability, falseElectionsOf } from '../result/figures/false-elections.js';
+import type { CellResult } from '../result/format/result.js';
 import { hasFinding } from '../verdict/findings.js';
 import { problemOf, type CaseProblem } from './case-problems.js';
 import type { ComparedCells } from './compared.js';

@@ -1,5 +1,5 @@
 /** Finds the defects that only the second result of a comparison has, because they can make it look better. No side effects. */
-import type { CellResult } from '../result/result.js';
+import type { CellResult } from '../result/format/result.js';
 import { caseRules } from '../verdict/finding-table.js';
 import type { CaseFindingType } from '../verdict/finding-types.js';
 import { nodeAndWriteFindings, hasFinding } from '../verdict/findings.js';

@@ -1,5 +1,5 @@
 /** Decides whether a comparison passes, and what its headline must say. No side effects. */
-import { asksForStability } from '../result/false-elections.js';
+import { asksForStability } from '../result/figures/false-elections.js';
 import type { Comparison } from './compare.js';
 import type { ComparedFigure } from './compared.js';
 import { isUndecided } from './judge.js';

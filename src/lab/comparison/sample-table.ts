@@ -1,6 +1,6 @@
 /** Collects the samples that both sides of a comparison have of one case. */
-import type { CellResult } from '../result/result.js';
-import { minSamplesForP99 } from '../result/statistics.js';
+import type { CellResult } from '../result/format/result.js';
+import { minSamplesForP99 } from '../result/statistics/statistics.js';
 import { specOf } from './figures.js';
 import { electionSamples, runSamples, type Samples } from './figure-samples.js';
 import type { ComparedCells, ComparedFigure } from './compared.js';

@@ -5,9 +5,9 @@
 import { situations } from '../core-simulator/situations.js';
 import { partOf, type ExperimentRun } from '../run/experiment-run.js';
 import { runWithPool } from '../run/experiment.js';
-import { SimulationPool } from '../run/simulation-pool.js';
+import { SimulationPool } from '../run/simulation/simulation-pool.js';
 import type { Cell } from '../model/cell.js';
-import type { JudgedSituation, Result } from '../result/result.js';
+import type { JudgedSituation, Result } from '../result/format/result.js';
 import { situationJob } from './situation-job.js';
 import { ablationCells, type AblateOptions } from './ablation-cases.js';
 

@@ -8,9 +8,9 @@ import { refuseIdleOptions } from '../../base/options/idle-options.js';
 import { refuseOption } from '../../base/options/option-table.js';
 import type { Rules } from '../../raft/options.js';
 import type { Cell } from '../model/cell.js';
-import { resolveCell } from '../run/cell.js';
-import type { CellOptions } from '../run/cell-options.js';
-import { resolveCells } from '../run/cells.js';
+import { resolveCell } from '../run/options/cell.js';
+import type { CellOptions } from '../run/options/cell-options.js';
+import { resolveCells } from '../run/options/cells.js';
 
 /** The options of `ablate`, which all its cases share. A default that another option rules out does not apply. */
 export interface AblateOptions extends CellOptions {

@@ -10,8 +10,8 @@ import {
 import { clusterTable } from '../../base/options/cluster-table.js';
 import { isModel } from '../../base/options/designs.js';
 import { readContention } from '../contention/contentions.js';
-import type { Advice } from '../result/advice.js';
-import type { AdviceTrial } from '../result/result.js';
+import type { Advice } from '../result/prediction/advice.js';
+import type { AdviceTrial } from '../result/format/result.js';
 import { checkOnThreads } from '../contention/engine-limits.js';
 import { PauseFileReader } from '../contention/pause-file/read.js';
 

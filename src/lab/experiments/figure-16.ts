@@ -11,10 +11,10 @@ import {
 } from '../../base/options/option-table.js';
 import { clusterTable } from '../../base/options/cluster-table.js';
 import { figure16, figure16RetryMs, figure16Write } from '../core-simulator/figure-16.js';
-import type { CellOptions } from '../run/cell-options.js';
+import type { CellOptions } from '../run/options/cell-options.js';
 import { runExperiment } from '../run/experiment.js';
 import type { ExperimentRun } from '../run/experiment-run.js';
-import type { Result } from '../result/result.js';
+import type { Result } from '../result/format/result.js';
 
 const table = {
   /**

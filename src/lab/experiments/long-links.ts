@@ -5,11 +5,11 @@
 import { fixedDelay } from '../../base/options/delay.js';
 import { resolveOptions, type OptionsOf, type OptionTable } from '../../base/options/option-table.js';
 import { clusterTable } from '../../base/options/cluster-table.js';
-import type { CellOptions } from '../run/cell-options.js';
+import type { CellOptions } from '../run/options/cell-options.js';
 import { runExperiment } from '../run/experiment.js';
 import type { ExperimentRun } from '../run/experiment-run.js';
-import { wideAreaSettings } from '../result/published.js';
-import type { Result } from '../result/result.js';
+import { wideAreaSettings } from '../result/prediction/published.js';
+import type { Result } from '../result/format/result.js';
 
 const table = {
   /**

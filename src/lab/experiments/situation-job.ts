@@ -3,8 +3,8 @@ import { invariant } from '../../raft/invariant.js';
 import type { Rules } from '../../raft/options.js';
 import { situations } from '../core-simulator/situations.js';
 import { judgeRuns, outcomeOf, type Verdict } from '../core-simulator/verdicts.js';
-import type { JudgedSituation } from '../result/result.js';
-import type { Job } from '../run/simulation-pool.js';
+import type { JudgedSituation } from '../result/format/result.js';
+import type { Job } from '../run/simulation/simulation-pool.js';
 
 /** A failure scenario by name, to be run `seeds` times with these rules. */
 interface SituationRuns {

@@ -9,7 +9,7 @@ import type { NodeStatus } from '../../runtime/actor/node-status.js';
 import type { Leader } from '../../runtime/supervision/leader-view.js';
 import type { World } from '../core-simulator/world.js';
 import type { LossName } from '../model/faults.js';
-import { keptTimeouts } from '../result/kept-leader.js';
+import { keptTimeouts } from '../result/figures/kept-leader.js';
 import { electionLimitMs, within } from '../watch/waiting.js';
 import { isLeading, statusOf } from './settle.js';
 

@@ -7,7 +7,7 @@ import type { NodeId } from '../../raft/brands.js';
 import { chosenNodes } from '../contention/level.js';
 import { loadsOf } from '../contention/loads.js';
 import type { Cell } from '../model/cell.js';
-import { keepsFollowerLoaded } from '../result/loaded-follower.js';
+import { keepsFollowerLoaded } from '../result/cases/loaded-follower.js';
 import { settleCase, tryTransfer, type Settled } from './settle.js';
 
 /** A further load can depose each new leader, so a trial goes ahead after this many transfers. */

@@ -1,9 +1,9 @@
 /** The callbacks that follow an experiment, or one stage of it. */
 import type { AbsolutePaths } from '../../base/options/paths.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import type { Election } from '../result/election.js';
+import type { Election } from '../result/format/election.js';
 import type { Cell } from '../model/cell.js';
-import type { Result } from '../result/result.js';
+import type { Result } from '../result/format/result.js';
 
 /** Progress callbacks and cancellation for an experiment. The callbacks must not throw. */
 export interface ExperimentRun {

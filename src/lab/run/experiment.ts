@@ -4,18 +4,18 @@ import { raisedTimeoutWarning } from '../../base/options/cluster-options.js';
 import { refuseIdleOptions } from '../../base/options/idle-options.js';
 import { checkValue, refuseOption } from '../../base/options/option-table.js';
 import { oldSpaceBytes } from '../../base/process/heap.js';
-import type { CellOptions } from './cell-options.js';
-import type { Task } from './cell-log.js';
-import { contend } from './contended.js';
+import type { CellOptions } from './options/cell-options.js';
+import type { Task } from './log/cell-log.js';
+import { contend } from './contended/contended.js';
 import type { Cell } from '../model/cell.js';
-import type { Result } from '../result/result.js';
-import { simulateElections } from './simulated.js';
-import { SimulationPool } from './simulation-pool.js';
-import { measureElections } from './threads.js';
-import { measureThroughput } from './throughput.js';
-import { LongRuns } from './long-runs.js';
+import type { Result } from '../result/format/result.js';
+import { simulateElections } from './simulation/simulated.js';
+import { SimulationPool } from './simulation/simulation-pool.js';
+import { measureElections } from './threads/threads.js';
+import { measureThroughput } from './threads/throughput.js';
+import { LongRuns } from './simulation/long-runs.js';
 import type { ExperimentRun } from './experiment-run.js';
-import { resolveCells } from './cells.js';
+import { resolveCells } from './options/cells.js';
 import { runCells } from './turns.js';
 
 /**

@@ -1,7 +1,7 @@
 /** Tells a script what its experiment could not measure. The command line says that in its report instead. */
 import { realImmediate } from '../../base/time/real-timers.js';
 import { warn } from '../../base/warn.js';
-import type { CellResult, Result } from '../result/result.js';
+import type { CellResult, Result } from '../result/format/result.js';
 import type { CaseFindingType } from '../verdict/finding-types.js';
 import { warnedFindings } from '../verdict/findings.js';
 

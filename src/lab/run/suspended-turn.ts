@@ -5,9 +5,9 @@
  */
 import { ElectorateError } from '../../base/errors.js';
 import { heldEventLoop } from '../../base/time/held-timers.js';
-import type { Run } from '../result/run.js';
-import { stuckType, type Trouble } from '../result/trouble.js';
-import type { Task } from './cell-log.js';
+import type { Run } from '../result/format/run.js';
+import { stuckType, type Trouble } from '../result/format/trouble.js';
+import type { Task } from './log/cell-log.js';
 import { SuspensionWatch } from './suspension-watch.js';
 
 /**

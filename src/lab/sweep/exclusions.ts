@@ -1,6 +1,6 @@
 /** Decides which cases a sweep compares. */
-import { latencySummary } from '../result/latency.js';
-import type { CellResult } from '../result/result.js';
+import { latencySummary } from '../result/figures/latency.js';
+import type { CellResult } from '../result/format/result.js';
 import { caseFindings, type MatchedRule } from '../verdict/findings.js';
 
 /** Whether a finding keeps a case out of the comparison. False elections do not, because any busy machine has some. */

@@ -1,7 +1,7 @@
 /** Finds the setting of a simulated sweep that elects fastest among those that `stress` would call stable. No side effects. */
-import { asksForStability, falseElectionsOf } from '../result/false-elections.js';
-import { latenciesOf, latencySummary } from '../result/latency.js';
-import type { CellResult } from '../result/result.js';
+import { asksForStability, falseElectionsOf } from '../result/figures/false-elections.js';
+import { latenciesOf, latencySummary } from '../result/figures/latency.js';
+import type { CellResult } from '../result/format/result.js';
 import { judgeCase, withoutTrials, type JudgedCase } from '../verdict/case-verdict.js';
 import { groupBy, settingsOf, stableAmong, type Setting } from '../verdict/settings.js';
 import { isComparable } from './exclusions.js';

@@ -1,5 +1,5 @@
 /** Describes how the cases of a sweep relate to each other. */
-import type { CellResult } from '../result/result.js';
+import type { CellResult } from '../result/format/result.js';
 
 /** An option that a sweep varies. */
 export interface SweptOption {

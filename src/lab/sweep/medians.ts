@@ -1,7 +1,7 @@
 /** Decides what the samples of two cases show about their medians. */
-import { differenceOf, type Difference } from '../result/difference.js';
-import type { CellResult } from '../result/result.js';
-import type { Interval } from '../result/statistics.js';
+import { differenceOf, type Difference } from '../result/statistics/difference.js';
+import type { CellResult } from '../result/format/result.js';
+import type { Interval } from '../result/statistics/statistics.js';
 
 /** The figure by which the cases of a sweep are compared. */
 export interface SweepFigure {

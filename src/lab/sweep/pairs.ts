@@ -1,8 +1,13 @@
 /** Pairs each case of a sweep with its reference, and decides what the samples of each pair show. */
-import { campaignsOf, latencySummary } from '../result/latency.js';
-import type { CellResult } from '../result/result.js';
-import { studentQuantile } from '../result/statistics.js';
-import { areTailsWithin, compareTails, outgrowsMedian, type TailDifference } from '../result/tails.js';
+import { campaignsOf, latencySummary } from '../result/figures/latency.js';
+import type { CellResult } from '../result/format/result.js';
+import { studentQuantile } from '../result/statistics/statistics.js';
+import {
+  areTailsWithin,
+  compareTails,
+  outgrowsMedian,
+  type TailDifference,
+} from '../result/figures/tails.js';
 import { isComparable } from './exclusions.js';
 import { subjectOptions, type SweepComparison, type SweepGrid } from './grid.js';
 import { compareMedians, tieShare, type MedianDifference, type SweepFigure } from './medians.js';

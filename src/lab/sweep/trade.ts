@@ -1,9 +1,9 @@
 /** Decides whether a faster case of a sweep pays for its speed with false elections. */
-import { allowForBursts } from '../result/bursts.js';
-import { burstsIn } from '../result/case-bursts.js';
-import { differenceOfRates } from '../result/difference.js';
-import { latenciesOf, latencySummary } from '../result/latency.js';
-import type { CellResult } from '../result/result.js';
+import { allowForBursts } from '../result/figures/bursts.js';
+import { burstsIn } from '../result/figures/case-bursts.js';
+import { differenceOfRates } from '../result/statistics/difference.js';
+import { latenciesOf, latencySummary } from '../result/figures/latency.js';
+import type { CellResult } from '../result/format/result.js';
 import { isComparable } from './exclusions.js';
 import { compareMedians } from './medians.js';
 import { pairsLevel, type ComparedSweep } from './pairs.js';

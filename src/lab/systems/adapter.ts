@@ -2,7 +2,7 @@
 import { ElectorateError } from '../../base/errors.js';
 import { maxDurationMs } from '../../base/limits.js';
 import type { Cell } from '../model/cell.js';
-import type { Task } from '../run/cell-log.js';
+import type { Task } from '../run/log/cell-log.js';
 import { describeThrown } from './failures.js';
 import { groupOf, writesOf, type Adapter, type AdapterGroup, type Group } from './group.js';
 import type { Loopback } from './loopback.js';

@@ -1,5 +1,5 @@
 /** Finds members that claim to lead at the same time for too long, from the replies to all polls. It does no I/O. */
-import type { SystemRun } from '../result/run.js';
+import type { SystemRun } from '../result/format/run.js';
 
 /** A deposed leader needs time to notice. Two claims are a defect only if they overlap for both of these times. */
 const minOverlapMs = 10_000;

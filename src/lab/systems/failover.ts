@@ -6,8 +6,8 @@ import { faultTimingOf, loadPeriodOf, type FaultMoments } from '../faults/fault-
 import { nextHeartbeatPhase } from '../faults/heartbeat-phase.js';
 import { pause } from '../watch/waiting.js';
 import type { Cell } from '../model/cell.js';
-import { toMicrosecond, type Election } from '../result/election.js';
-import type { Found } from '../run/cell-log.js';
+import { toMicrosecond, type Election } from '../result/format/election.js';
+import type { Found } from '../run/log/cell-log.js';
 import { asNodeId } from '../../raft/brands.js';
 import { leaderLimitMs, settingsOf } from './adapter.js';
 import { askEveryMs, type GroupObserver, type Successor } from './group-observer.js';

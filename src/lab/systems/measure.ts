@@ -1,7 +1,7 @@
 /** Implements `bench --system`, which benchmarks the systems in alternating runs. */
 import { absolutePath } from '../../base/options/paths.js';
 import type { Cell } from '../model/cell.js';
-import type { Result } from '../result/result.js';
+import type { Result } from '../result/format/result.js';
 import { runCells } from '../run/turns.js';
 import type { ExperimentRun } from '../run/experiment-run.js';
 import { resolveSystemCases, type SystemOptions } from './cases.js';

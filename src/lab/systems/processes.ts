@@ -12,7 +12,7 @@ import { Watchdog } from '../../cluster/watchdog.js';
 import type { Signal } from '../../cluster/hosts/node-process.js';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { firstFound, pause } from '../watch/waiting.js';
-import type { MemberExit } from '../result/result.js';
+import type { MemberExit } from '../result/format/result.js';
 import { plainText } from '../../base/text/plain-text.js';
 import type { Exit, ParentCommand, ParentEvent, Program } from './parent.js';
 import { inTime } from './scoped.js';

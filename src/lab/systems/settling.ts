@@ -1,7 +1,7 @@
 /** Waits for a group to have one leader, and says why if it does not get there. */
 import { ElectorateError } from '../../base/errors.js';
 import { sharedNowMs } from '../../base/time/clock.js';
-import { describeSeveralLeaders } from '../result/system-figures.js';
+import { describeSeveralLeaders } from '../result/figures/system-figures.js';
 import { pause } from '../watch/waiting.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { startLimitMs, type SystemTurn } from './adapter.js';

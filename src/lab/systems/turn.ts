@@ -8,7 +8,7 @@ import { sharedNowMs } from '../../base/time/clock.js';
 import { CycleWaits } from '../faults/cycle-waits.js';
 import { FaultMoments, waitBeforeTrialsMs } from '../faults/fault-moments.js';
 import { pause } from '../watch/waiting.js';
-import type { Found } from '../run/cell-log.js';
+import type { Found } from '../run/log/cell-log.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { leaderLimitMs, restartsOf, startGroup, stopGroup, type SystemTurn } from './adapter.js';
 import { measureFailover, restsOf, undoFault, waitForMoment, type FailoverContext } from './failover.js';

@@ -1,9 +1,9 @@
 /** Decides the outcome of one case of a stress test. No side effects. */
-import { isNearMiss, worstGapShare } from '../result/margin.js';
-import { falseElectionsOf } from '../result/false-elections.js';
-import type { CellResult } from '../result/result.js';
-import type { CaseVerdict, Outcome } from '../result/stress-verdict.js';
-import { summarizeCell } from '../result/summary.js';
+import { isNearMiss, worstGapShare } from '../result/figures/margin.js';
+import { falseElectionsOf } from '../result/figures/false-elections.js';
+import type { CellResult } from '../result/format/result.js';
+import type { CaseVerdict, Outcome } from '../result/format/stress-verdict.js';
+import { summarizeCell } from '../result/figures/summary.js';
 import type { CaseFindingType } from './finding-types.js';
 import { caseFindings } from './findings.js';
 

@@ -1,13 +1,13 @@
 /** Checks a result against the limits of `--fail-above`, and words the verdict. */
 import { inMs, latencyInMs, listed } from '../../base/text/format.js';
 import { isStressCase } from '../model/cell.js';
-import { isTimed, type Election } from '../result/election.js';
-import { asksForStability, falseElectionsOf } from '../result/false-elections.js';
-import { withLabels } from '../result/labels.js';
-import { measuredFaults } from '../result/latency.js';
-import { isSkipped } from '../result/loads.js';
-import { disturbedFaults, expectsIdleMachine } from '../result/machine-stalls.js';
-import type { CellResult, Result } from '../result/result.js';
+import { isTimed, type Election } from '../result/format/election.js';
+import { asksForStability, falseElectionsOf } from '../result/figures/false-elections.js';
+import { withLabels } from '../result/cases/labels.js';
+import { measuredFaults } from '../result/figures/latency.js';
+import { isSkipped } from '../result/figures/loads.js';
+import { disturbedFaults, expectsIdleMachine } from '../result/figures/machine-stalls.js';
+import type { CellResult, Result } from '../result/format/result.js';
 import type { CaseFindingType, Check } from './finding-types.js';
 import { caseFindings, hasFinding, resultFindings, type Finding } from './findings.js';
 import { limitedValue } from './limited-values.js';
@@ -15,7 +15,7 @@ import type { Limit } from './limits.js';
 import { reservationOf } from './reservations.js';
 import { sampleShortage } from './sample-sizes.js';
 import { caseNoun, describeLimitation, lossNoun } from './words.js';
-import { inObservedTime, rateUnitOf } from '../result/observed-time.js';
+import { inObservedTime, rateUnitOf } from '../result/figures/observed-time.js';
 
 /** One sentence of a verdict. */
 export interface Sentence {

@@ -1,9 +1,9 @@
 /** The verdict on a result, which sets the exit code of a command and which a script gets from `checkResult`. */
 import { refuseOption } from '../../base/options/option-table.js';
-import { layoutOf } from '../result/layout.js';
-import { expectResult, restoreResult } from '../result/restore.js';
-import type { Result } from '../result/result.js';
-import type { StressVerdict } from '../result/stress-verdict.js';
+import { layoutOf } from '../result/cases/layout.js';
+import { expectResult, restoreResult } from '../result/files/restore.js';
+import type { Result } from '../result/format/result.js';
+import type { StressVerdict } from '../result/format/stress-verdict.js';
 import { checkLimits, failureSentence, type Sentence } from './check-limits.js';
 import { describeCoverage } from './coverage.js';
 import { findingRules } from './finding-table.js';

@@ -1,14 +1,14 @@
 /** Detects what the figures of a case's clients hide. Each function returns a clause, or null. No side effects. */
 import { counted, inMs } from '../../base/text/format.js';
-import { failedWritesOf } from '../result/system-figures.js';
-import { measuredFaults } from '../result/latency.js';
-import type { CellResult } from '../result/result.js';
-import type { Run } from '../result/run.js';
+import { failedWritesOf } from '../result/figures/system-figures.js';
+import { measuredFaults } from '../result/figures/latency.js';
+import type { CellResult } from '../result/format/result.js';
+import type { Run } from '../result/format/run.js';
 import { longestTimeout } from '../../raft/options.js';
 import type { Cell } from '../model/cell.js';
-import type { Election } from '../result/election.js';
-import { unforcedElections } from '../result/false-elections.js';
-import { keptTimeouts } from '../result/kept-leader.js';
+import type { Election } from '../result/format/election.js';
+import { unforcedElections } from '../result/figures/false-elections.js';
+import { keptTimeouts } from '../result/figures/kept-leader.js';
 
 /** The client's lateness matters from these times on, if it is also half of the latency. A busy machine causes less. */
 const minLateMs = { p50Ms: 10, p99Ms: 100 } as const;

@@ -1,9 +1,9 @@
 /** Says what a result has exercised of the user's state machines. No side effects. */
 import { counted } from '../../base/text/format.js';
 import { plainText } from '../../base/text/plain-text.js';
-import { isFaultInduced } from '../result/election.js';
-import type { CellResult, Result } from '../result/result.js';
-import { describeCommands } from '../result/client-commands.js';
+import { isFaultInduced } from '../result/format/election.js';
+import type { CellResult, Result } from '../result/format/result.js';
+import { describeCommands } from '../result/cases/client-commands.js';
 import { hasFinding } from './findings.js';
 
 /** Returns one line for each state machine and list of `clientCommands`, with the totals of their cases. */

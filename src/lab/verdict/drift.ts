@@ -1,9 +1,9 @@
 /** Detects that campaigns got faster or slower during a benchmark, as when V8 is still optimizing their code. */
 import { inMs } from '../../base/text/format.js';
-import { isFaultInduced, isWon } from '../result/election.js';
-import { expectsIdleMachine } from '../result/machine-stalls.js';
-import type { CellResult } from '../result/result.js';
-import { kolmogorovSmirnov, kolmogorovSmirnovP, median } from '../result/statistics.js';
+import { isFaultInduced, isWon } from '../result/format/election.js';
+import { expectsIdleMachine } from '../result/figures/machine-stalls.js';
+import type { CellResult } from '../result/format/result.js';
+import { kolmogorovSmirnov, kolmogorovSmirnovP, median } from '../result/statistics/statistics.js';
 
 /** The p-value is accurate from this many samples on each side. */
 const minSamples = 10;

@@ -4,13 +4,13 @@
  * finding. No side effects.
  */
 import { counted } from '../../base/text/format.js';
-import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from '../result/system-figures.js';
+import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from '../result/figures/system-figures.js';
 import { minElectionsToValidate, whyLoadUnchecked } from '../analysis/validate-advice.js';
-import { isFaultInduced } from '../result/election.js';
-import { falseElectionsOf } from '../result/false-elections.js';
-import { latenciesOf } from '../result/latency.js';
-import { layoutOf } from '../result/layout.js';
-import { completedRuns, stressRunsOf } from '../result/completed-runs.js';
+import { isFaultInduced } from '../result/format/election.js';
+import { falseElectionsOf } from '../result/figures/false-elections.js';
+import { latenciesOf } from '../result/figures/latency.js';
+import { layoutOf } from '../result/cases/layout.js';
+import { completedRuns, stressRunsOf } from '../result/figures/completed-runs.js';
 import {
   filesThatMissedLeader,
   isOnFollowers,
@@ -20,9 +20,9 @@ import {
   loadsThatLeftLeader,
   testsContention,
   whyNotTested,
-} from '../result/loads.js';
-import { worstGapShare } from '../result/margin.js';
-import type { CellResult, Result } from '../result/result.js';
+} from '../result/figures/loads.js';
+import { worstGapShare } from '../result/figures/margin.js';
+import type { CellResult, Result } from '../result/format/result.js';
 import {
   describeLateClient,
   describePauses,
@@ -62,8 +62,8 @@ import {
   troubleReasons,
 } from './trouble-findings.js';
 import { unansweredFailovers } from './unanswered.js';
-import { discountsOwnPauses } from '../result/tolerance.js';
-import { countLeaderless, hasKeptLeader, keptTimeouts } from '../result/kept-leader.js';
+import { discountsOwnPauses } from '../result/cases/tolerance.js';
+import { countLeaderless, hasKeptLeader, keptTimeouts } from '../result/figures/kept-leader.js';
 
 /** The order matters: a failed check names the first finding that fails it, and the first `outcome` counts. */
 export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>>> = {

@@ -1,6 +1,6 @@
 /** Looks up the findings of a case or a result. They are never stored, so old results get them too. No side effects. */
-import { withLabels } from '../result/labels.js';
-import type { CellResult, Result } from '../result/result.js';
+import { withLabels } from '../result/cases/labels.js';
+import type { CellResult, Result } from '../result/format/result.js';
 import { caseRules, resultRules } from './finding-table.js';
 import type { CaseFindingType, Check, FindingRule, ResultFindingType } from './finding-types.js';
 import { caseNoun, withReason } from './words.js';

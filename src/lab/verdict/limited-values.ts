@@ -1,10 +1,10 @@
 /** Computes the figure of a case that a limit applies to. No side effects. */
-import { falseElectionsOf } from '../result/false-elections.js';
-import { campaignsOf, latenciesOf } from '../result/latency.js';
-import { stressRunsOf } from '../result/completed-runs.js';
-import type { CellResult } from '../result/result.js';
-import { samplesOf, valueInRun } from '../result/run-figures.js';
-import { inOrder, nearestRank, rankOf } from '../result/statistics.js';
+import { falseElectionsOf } from '../result/figures/false-elections.js';
+import { campaignsOf, latenciesOf } from '../result/figures/latency.js';
+import { stressRunsOf } from '../result/figures/completed-runs.js';
+import type { CellResult } from '../result/format/result.js';
+import { samplesOf, valueInRun } from '../result/figures/run-figures.js';
+import { inOrder, nearestRank, rankOf } from '../result/statistics/statistics.js';
 import type { Limit } from './limits.js';
 
 /** Returns the value to compare with `limit.max`: NaN if it was not measured, and Infinity if it never ended. */

@@ -2,7 +2,7 @@
 import { checkValue, refuseOption } from '../../base/options/option-table.js';
 import { parseMs } from '../../base/options/units.js';
 import { isStressCase, type Cell } from '../model/cell.js';
-import { runFigures, type RunFigure } from '../result/run-figures.js';
+import { runFigures, type RunFigure } from '../result/figures/run-figures.js';
 
 /** The highest value of a figure that each case may have. */
 export type Limit = { readonly max: number } & (

@@ -1,9 +1,9 @@
 /** Detects what the machine did to a measurement. Each function returns whole sentences, or null. No side effects. */
 import { counted, inCpus, percent } from '../../base/text/format.js';
-import { measuredFaults } from '../result/latency.js';
-import { disturbedFaults, expectsIdleMachine, maxDisturbedShare } from '../result/machine-stalls.js';
-import { raisedNiceness, writesLocalLogs } from '../result/machine.js';
-import type { Result } from '../result/result.js';
+import { measuredFaults } from '../result/figures/latency.js';
+import { disturbedFaults, expectsIdleMachine, maxDisturbedShare } from '../result/figures/machine-stalls.js';
+import { raisedNiceness, writesLocalLogs } from '../result/format/machine.js';
+import type { Result } from '../result/format/result.js';
 
 /** A machine counts as busy when other programs use more than this share of its CPU. */
 export const busyShare = 0.2;

@@ -1,11 +1,11 @@
 /** The sentence for each outcome of a stress test, which opens its report and which `checkResult` repeats. */
 import { basename } from 'node:path';
 import { counted, inMs } from '../../base/text/format.js';
-import { falseElectionsOf } from '../result/false-elections.js';
-import { inObservedTime } from '../result/observed-time.js';
-import type { CellResult, Result } from '../result/result.js';
-import type { Outcome, StressVerdict, SweptValues } from '../result/stress-verdict.js';
-import { toleratedShare } from '../result/tolerance.js';
+import { falseElectionsOf } from '../result/figures/false-elections.js';
+import { inObservedTime } from '../result/figures/observed-time.js';
+import type { CellResult, Result } from '../result/format/result.js';
+import type { Outcome, StressVerdict, SweptValues } from '../result/format/stress-verdict.js';
+import { toleratedShare } from '../result/cases/tolerance.js';
 import { holds, judgeCase, type JudgedCase } from './case-verdict.js';
 import { caseRules } from './finding-table.js';
 import { caseFindings, resultFindings } from './findings.js';

@@ -1,6 +1,6 @@
 /** Detects a sweep of loads in which a load has also changed where the nodes run. No side effects. */
 import { listed } from '../../base/text/format.js';
-import type { Result } from '../result/result.js';
+import type { Result } from '../result/format/result.js';
 
 const places = { threads: 'on threads', processes: 'in processes' } as const;
 

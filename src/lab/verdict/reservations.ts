@@ -2,12 +2,12 @@
 import { counted, formatDuration, formatRate, inMs } from '../../base/text/format.js';
 import { replaysFile } from '../contention/loads.js';
 import { isSimulatedControl } from '../model/cell.js';
-import { falseElectionsOf } from '../result/false-elections.js';
-import type { RateUnit } from '../result/observed-time.js';
-import { latenciesOf } from '../result/latency.js';
-import { stressRunsOf } from '../result/completed-runs.js';
-import type { CellResult } from '../result/result.js';
-import { countBound, shareBound, summarize } from '../result/statistics.js';
+import { falseElectionsOf } from '../result/figures/false-elections.js';
+import type { RateUnit } from '../result/figures/observed-time.js';
+import { latenciesOf } from '../result/figures/latency.js';
+import { stressRunsOf } from '../result/figures/completed-runs.js';
+import type { CellResult } from '../result/format/result.js';
+import { countBound, shareBound, summarize } from '../result/statistics/statistics.js';
 import { limitedTimes } from './limited-values.js';
 import type { Limit } from './limits.js';
 import { faultsHide, lossNoun } from './words.js';

@@ -4,9 +4,9 @@
  */
 import { counted, formatDuration } from '../../base/text/format.js';
 import { isSimulatedControl } from '../model/cell.js';
-import { falseElectionsOf } from '../result/false-elections.js';
-import { latenciesOf } from '../result/latency.js';
-import type { CellResult } from '../result/result.js';
+import { falseElectionsOf } from '../result/figures/false-elections.js';
+import { latenciesOf } from '../result/figures/latency.js';
+import type { CellResult } from '../result/format/result.js';
 import type { Limit } from './limits.js';
 
 /** The smallest sample of a case that can confirm a limit. */

@@ -1,6 +1,6 @@
 /** Groups the cases of a stress test by the settings that a user chooses between, and finds the stable ones. No side effects. */
 import type { Cell } from '../model/cell.js';
-import type { SweptValues } from '../result/stress-verdict.js';
+import type { SweptValues } from '../result/format/stress-verdict.js';
 import type { JudgedCase } from './case-verdict.js';
 
 /** The cases that differ only in their load and in the other conditions of the test. */

@@ -4,10 +4,10 @@ import { counted, inMs } from '../../base/text/format.js';
 import { whyNoLeader } from '../analysis/no-leader.js';
 import { caseDefaults } from '../model/case-defaults.js';
 import { isLoadedBench, isStressCase } from '../model/cell.js';
-import { falseElectionsOf } from '../result/false-elections.js';
-import { doesEveryPauseTimeOut, longestLeaderPauseMs, worstGapShare } from '../result/margin.js';
-import type { CellResult } from '../result/result.js';
-import { countLeaderless } from '../result/kept-leader.js';
+import { falseElectionsOf } from '../result/figures/false-elections.js';
+import { doesEveryPauseTimeOut, longestLeaderPauseMs, worstGapShare } from '../result/figures/margin.js';
+import type { CellResult } from '../result/format/result.js';
+import { countLeaderless } from '../result/figures/kept-leader.js';
 
 /** Counts the members of a system that exited without an injected fault, and says how the last one did. */
 export function describeMemberExits({ exits, elections }: CellResult): string | null {

@@ -1,8 +1,8 @@
 /** Computes the verdict of a stress test. Text, page, JSON and exit code only present it. No side effects. */
-import { falseElectionsOf } from '../result/false-elections.js';
-import { casesOutsideLayout, layoutOf } from '../result/layout.js';
-import type { Result } from '../result/result.js';
-import type { StressVerdict, TimeoutVerdict } from '../result/stress-verdict.js';
+import { falseElectionsOf } from '../result/figures/false-elections.js';
+import { casesOutsideLayout, layoutOf } from '../result/cases/layout.js';
+import type { Result } from '../result/format/result.js';
+import type { StressVerdict, TimeoutVerdict } from '../result/format/stress-verdict.js';
 import { holds, judgeCase, severityOf, type JudgedCase } from './case-verdict.js';
 import { caseFindings, resultFindings } from './findings.js';
 import { groupBy, settingsOf, stableAmong, type Setting } from './settings.js';

@@ -2,17 +2,17 @@
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import { writeDeadlineMs } from '../client/scheduled-client.js';
 import { lacksSafepoints, replaysFile } from '../contention/loads.js';
-import { designDefaults } from '../result/case-design.js';
-import { falseElectionsOf } from '../result/false-elections.js';
+import { designDefaults } from '../result/cases/case-design.js';
+import { falseElectionsOf } from '../result/figures/false-elections.js';
 import {
   dependsOnLongestPauseOnly,
   longestDiskStallMs,
   longestLeaderPauseMs,
   timeoutForGap,
   withTimeoutFor,
-} from '../result/margin.js';
-import type { TimeoutToUse } from '../result/stress-verdict.js';
-import { toleratedShare } from '../result/tolerance.js';
+} from '../result/figures/margin.js';
+import type { TimeoutToUse } from '../result/format/stress-verdict.js';
+import { toleratedShare } from '../result/cases/tolerance.js';
 import type { JudgedCase } from './case-verdict.js';
 import type { CaseFindingType } from './finding-types.js';
 import { caseFindings, hasFinding } from './findings.js';

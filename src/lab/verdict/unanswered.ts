@@ -1,7 +1,7 @@
 /** Finds the failovers after which the new leader acknowledged no write. No side effects. */
-import { isFaultInduced, type Election } from '../result/election.js';
-import { stressRunsOf } from '../result/completed-runs.js';
-import type { CellResult } from '../result/result.js';
+import { isFaultInduced, type Election } from '../result/format/election.js';
+import { stressRunsOf } from '../result/figures/completed-runs.js';
+import type { CellResult } from '../result/format/result.js';
 
 /** A system gets at least this long to acknowledge its first write after a failover. */
 const minWaitMs = 60_000;

@@ -1,5 +1,5 @@
 /** The phrases that the verdict of a script shares with the reports. */
-import type { CellResult } from '../result/result.js';
+import type { CellResult } from '../result/format/result.js';
 import { caseRules } from './finding-table.js';
 import type { CaseFindingType } from './finding-types.js';
 

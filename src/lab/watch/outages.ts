@@ -1,5 +1,5 @@
 /** Computes client-visible outages from when writes were due and when they were acknowledged. It does no I/O. */
-import { toMicrosecond } from '../result/election.js';
+import { toMicrosecond } from '../result/format/election.js';
 import { LongestSpans } from './longest-spans.js';
 import type { Span } from './spans.js';
 

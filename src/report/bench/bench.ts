@@ -9,15 +9,15 @@ import {
   type Phases,
   type TimedElection,
   type WonElection,
-} from '../../lab/result/election.js';
-import { summarizedFigures } from '../../lab/result/election-figures.js';
+} from '../../lab/result/format/election.js';
+import { summarizedFigures } from '../../lab/result/figures/election-figures.js';
 import { explain } from '../../lab/analysis/explain.js';
-import { idealCdf } from '../../lab/result/ideal.js';
-import { campaignOf, campaignsOf, latencySummary, measuredFaults } from '../../lab/result/latency.js';
-import { disturbedFaults, expectsIdleMachine } from '../../lab/result/machine-stalls.js';
-import type { CellResult, Result } from '../../lab/result/result.js';
-import { summarize, median } from '../../lab/result/statistics.js';
-import { idealInput } from '../../lab/result/summary.js';
+import { idealCdf } from '../../lab/result/prediction/ideal.js';
+import { campaignOf, campaignsOf, latencySummary, measuredFaults } from '../../lab/result/figures/latency.js';
+import { disturbedFaults, expectsIdleMachine } from '../../lab/result/figures/machine-stalls.js';
+import type { CellResult, Result } from '../../lab/result/format/result.js';
+import { summarize, median } from '../../lab/result/statistics/statistics.js';
+import { idealInput } from '../../lab/result/figures/summary.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
 import { inMs } from '../../base/text/format.js';
 import { onPage, say, type Block, type Line, type Report } from '../blocks.js';

@@ -1,7 +1,7 @@
 /** The throughput report: writes and reads per second and their latency, with one row per benchmark case. */
-import type { Calls, CellResult, CellSummary, Result, Throughput } from '../../lab/result/result.js';
-import { median, medianInterval, summarize, type Summary } from '../../lab/result/statistics.js';
-import { unplannedTerms } from '../../lab/result/false-elections.js';
+import type { Calls, CellResult, CellSummary, Result, Throughput } from '../../lab/result/format/result.js';
+import { median, medianInterval, summarize, type Summary } from '../../lab/result/statistics/statistics.js';
+import { unplannedTerms } from '../../lab/result/figures/false-elections.js';
 import { inMs, listed } from '../../base/text/format.js';
 import { caseAlert } from '../findings/alerts.js';
 import { onPage, say, type Block, type Report } from '../blocks.js';
@@ -17,8 +17,8 @@ import { differencesTable, sweepTable } from '../sweep/tables.js';
 import { trendCharts } from '../sweep/trends.js';
 import { counted, digits, formatRange } from '../words.js';
 import { faults } from '../../lab/model/faults.js';
-import { inObservedTime } from '../../lab/result/observed-time.js';
-import { hasKeptLeader } from '../../lab/result/kept-leader.js';
+import { inObservedTime } from '../../lab/result/figures/observed-time.js';
+import { hasKeptLeader } from '../../lab/result/figures/kept-leader.js';
 
 const kinds = ['writes', 'reads'] as const;
 type Kind = (typeof kinds)[number];

@@ -5,9 +5,9 @@
 import type { Figure } from '../../lab/comparison/figure-samples.js';
 import { specOf } from '../../lab/comparison/figures.js';
 import type { Table } from '../../lab/comparison/sample-table.js';
-import type { Election } from '../../lab/result/election.js';
-import { campaignOf, measuredFaults } from '../../lab/result/latency.js';
-import { summarize } from '../../lab/result/statistics.js';
+import type { Election } from '../../lab/result/format/election.js';
+import { campaignOf, measuredFaults } from '../../lab/result/figures/latency.js';
+import { summarize } from '../../lab/result/statistics/statistics.js';
 import type { Block } from '../blocks.js';
 import { curveOf, curvesChart, rangesChart } from '../shared.js';
 

@@ -5,9 +5,9 @@ import type { ComparedCells, ComparedFigure } from '../../lab/comparison/compare
 import { specOf } from '../../lab/comparison/figures.js';
 import { hasPassed } from '../../lab/comparison/outcome.js';
 import { isSimulatedControl } from '../../lab/model/cell.js';
-import { asksForStability } from '../../lab/result/false-elections.js';
-import type { RateUnit } from '../../lab/result/observed-time.js';
-import { isHigherBetter } from '../../lab/result/quality.js';
+import { asksForStability } from '../../lab/result/figures/false-elections.js';
+import type { RateUnit } from '../../lab/result/figures/observed-time.js';
+import { isHigherBetter } from '../../lab/result/figures/quality.js';
 import { isRate, unitOf } from './rates.js';
 
 /** The table has the intervals of any further figures. */

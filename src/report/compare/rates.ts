@@ -3,10 +3,10 @@ import type { Comparison } from '../../lab/comparison/compare.js';
 import type { ComparedFigure } from '../../lab/comparison/compared.js';
 import { specOf } from '../../lab/comparison/figures.js';
 import type { Table } from '../../lab/comparison/sample-table.js';
-import { falseElectionsOf } from '../../lab/result/false-elections.js';
-import { completedRuns } from '../../lab/result/completed-runs.js';
-import { rateUnitOf, type RateUnit } from '../../lab/result/observed-time.js';
-import type { CellResult } from '../../lab/result/result.js';
+import { falseElectionsOf } from '../../lab/result/figures/false-elections.js';
+import { completedRuns } from '../../lab/result/figures/completed-runs.js';
+import { rateUnitOf, type RateUnit } from '../../lab/result/figures/observed-time.js';
+import type { CellResult } from '../../lab/result/format/result.js';
 
 export function unitOf({ tables }: Pick<Comparison, 'tables'>): RateUnit {
   return rateUnitOf(tables.flatMap(({ a, b }) => [...a, ...b]));

@@ -4,7 +4,7 @@ import type { Comparison } from '../../lab/comparison/compare.js';
 import type { ComparedCells, ComparedFigure } from '../../lab/comparison/compared.js';
 import { specOf } from '../../lab/comparison/figures.js';
 import type { Table } from '../../lab/comparison/sample-table.js';
-import type { RateUnit } from '../../lab/result/observed-time.js';
+import type { RateUnit } from '../../lab/result/figures/observed-time.js';
 import { say, type Block } from '../blocks.js';
 import { counted, formatDifference, digits, phaseWords } from '../words.js';
 import { countsOf, inUnit, isRate, unitOf } from './rates.js';

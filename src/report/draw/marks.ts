@@ -3,8 +3,8 @@
  * the cause.
  */
 import * as Plot from '../../base/libraries/plot.cjs';
-import type { BlameCause, Election } from '../../lab/result/election.js';
-import { isDisturbed } from '../../lab/result/machine-stalls.js';
+import type { BlameCause, Election } from '../../lab/result/format/election.js';
+import { isDisturbed } from '../../lab/result/figures/machine-stalls.js';
 import type { Chart } from '../blocks.js';
 import { scaleOf } from './scale.js';
 import { causeWords, describeElection, outcomeWords } from '../words.js';

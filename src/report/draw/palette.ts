@@ -2,7 +2,7 @@
  * The colours, patterns and shapes of all charts. Lines also differ by letters and dashes, areas by patterns,
  * and marks by shapes and letters, so a chart stays readable in black and white.
  */
-import type { BlameCause, Phases } from '../../lab/result/election.js';
+import type { BlameCause, Phases } from '../../lab/result/format/election.js';
 import { causeWords, phaseWords } from '../words.js';
 
 /** Each colour in light and in dark mode. Drawings name a colour as a CSS variable, such as `var(--ink)`. */

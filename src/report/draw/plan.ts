@@ -1,6 +1,6 @@
 /** The description of a chart that `draw.ts` passes to Observable Plot. */
 import type * as Plot from '../../base/libraries/plot.cjs';
-import type { Election } from '../../lab/result/election.js';
+import type { Election } from '../../lab/result/format/election.js';
 
 export interface Plan {
   /** The Plot options, apart from the default size, grid and fonts that `draw.ts` adds. */

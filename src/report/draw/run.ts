@@ -3,8 +3,8 @@
  * from the top.
  */
 import * as Plot from '../../base/libraries/plot.cjs';
-import type { Election } from '../../lab/result/election.js';
-import type { RunSeries } from '../../lab/result/run.js';
+import type { Election } from '../../lab/result/format/election.js';
+import type { RunSeries } from '../../lab/result/format/run.js';
 import type { Chart } from '../blocks.js';
 import { describeElection, digits } from '../words.js';
 import type { Plan } from './plan.js';

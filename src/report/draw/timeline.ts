@@ -2,7 +2,7 @@
  * Draws the timeline of one election: its phases to scale, and one lane per node with its events, disk writes
  * and messages.
  */
-import type { Election, Phases, Timeline } from '../../lab/result/election.js';
+import type { Election, Phases, Timeline } from '../../lab/result/format/election.js';
 import { escapeMarkup } from '../browser/escape.js';
 import { phaseName, phaseWords } from '../words.js';
 import type { Drawn } from './draw.js';

@@ -3,10 +3,10 @@
  * toggled.
  */
 import { situations } from '../../lab/core-simulator/situations.js';
-import { isFaultInduced } from '../../lab/result/election.js';
-import { hasKeptLeader } from '../../lab/result/kept-leader.js';
-import type { CellResult, JudgedSituation, Result } from '../../lab/result/result.js';
-import { differenceOf, type Difference } from '../../lab/result/difference.js';
+import { isFaultInduced } from '../../lab/result/format/election.js';
+import { hasKeptLeader } from '../../lab/result/figures/kept-leader.js';
+import type { CellResult, JudgedSituation, Result } from '../../lab/result/format/result.js';
+import { differenceOf, type Difference } from '../../lab/result/statistics/difference.js';
 import { caseFindings } from '../../lab/verdict/findings.js';
 import { inMs, listed } from '../../base/text/format.js';
 import { resultAlerts } from '../findings/alerts.js';

@@ -1,8 +1,8 @@
 /** The `advise` report: the recommended timeouts, a snippet to paste, and the measurements behind them. */
-import { roundUp, type Advice } from '../../lab/result/advice.js';
+import { roundUp, type Advice } from '../../lab/result/prediction/advice.js';
 import { advisedLoad, minElectionsToValidate, whyLoadUnchecked } from '../../lab/analysis/validate-advice.js';
-import { librarySettings } from '../../lab/result/library-settings.js';
-import type { Result } from '../../lab/result/result.js';
+import { librarySettings } from '../../lab/result/prediction/library-settings.js';
+import type { Result } from '../../lab/result/format/result.js';
 import { inMs } from '../../base/text/format.js';
 import { caseAlert, resultAlerts } from '../findings/alerts.js';
 import { aboutCases, onPage, say, type Block, type Report } from '../blocks.js';
@@ -11,7 +11,7 @@ import { cellCurves } from '../shared.js';
 import { judge } from '../stress/cases.js';
 import { perNodeForms, slowLeaderNote } from '../stress/loads.js';
 import { counted, percent } from '../words.js';
-import { discountsOwnPauses } from '../../lab/result/tolerance.js';
+import { discountsOwnPauses } from '../../lab/result/cases/tolerance.js';
 
 type Facts = Extract<Block, { type: 'facts' }>['facts'];
 

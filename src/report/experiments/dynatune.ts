@@ -2,9 +2,9 @@
  * Compares the gain of the adaptive election timeout over etcd's fixed timeout with the gain reported in the
  * Dynatune paper.
  */
-import { dynatuneChange } from '../../lab/result/published.js';
-import type { CellResult, Result } from '../../lab/result/result.js';
-import { summarize } from '../../lab/result/statistics.js';
+import { dynatuneChange } from '../../lab/result/prediction/published.js';
+import type { CellResult, Result } from '../../lab/result/format/result.js';
+import { summarize } from '../../lab/result/statistics/statistics.js';
 import { onPage, say, type Report } from '../blocks.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, lostHeartbeats, unelectedAlert } from '../setup/conditions.js';

@@ -2,11 +2,11 @@
  * Reproduces Figure 16 of the Raft paper: compares ten election timeout ranges with the paper's own samples.
  */
 import { listed } from '../../base/text/format.js';
-import { raftFigure16 } from '../../lab/result/published.js';
+import { raftFigure16 } from '../../lab/result/prediction/published.js';
 import type { Cell } from '../../lab/model/cell.js';
-import type { CellResult, Result } from '../../lab/result/result.js';
-import { differenceOf } from '../../lab/result/difference.js';
-import { kolmogorovSmirnov, summarize } from '../../lab/result/statistics.js';
+import type { CellResult, Result } from '../../lab/result/format/result.js';
+import { differenceOf } from '../../lab/result/statistics/difference.js';
+import { kolmogorovSmirnov, summarize } from '../../lab/result/statistics/statistics.js';
 import { figure16 } from '../../lab/core-simulator/figure-16.js';
 import { aboutCases, onPage, say, type Block, type Line, type Report } from '../blocks.js';
 import { caseAlert } from '../findings/alerts.js';

@@ -1,9 +1,9 @@
 /**
  * Reproduces the wide-area elections in Ongaro's dissertation and compares them with points from its plots.
  */
-import { wideAreaPercentiles, wideAreaSettings } from '../../lab/result/published.js';
-import type { CellResult, Result } from '../../lab/result/result.js';
-import { minSamplesForP99, summarize } from '../../lab/result/statistics.js';
+import { wideAreaPercentiles, wideAreaSettings } from '../../lab/result/prediction/published.js';
+import type { CellResult, Result } from '../../lab/result/format/result.js';
+import { minSamplesForP99, summarize } from '../../lab/result/statistics/statistics.js';
 import { aboutCases, onPage, say, type Block, type Line, type Report } from '../blocks.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, lostHeartbeats, unelectedAlert } from '../setup/conditions.js';

@@ -2,7 +2,7 @@
  * Creates the warnings and errors in the report of a result. Each needs a finding, so that a report never knows more
  * than `checkResult`. `test/report/alerts.lint.test.ts` checks that no report goes around this module.
  */
-import type { CellResult, Result } from '../../lab/result/result.js';
+import type { CellResult, Result } from '../../lab/result/format/result.js';
 import { findingRules } from '../../lab/verdict/finding-table.js';
 import type { CaseFindingType, ResultFindingType } from '../../lab/verdict/finding-types.js';
 import { hasFinding, resultFindingsOfType, type Finding } from '../../lab/verdict/findings.js';

@@ -1,6 +1,6 @@
 /** Places the findings of a result in its report, including those for which it has no words of its own. */
 import { counted, listed } from '../../base/text/format.js';
-import type { Result } from '../../lab/result/result.js';
+import type { Result } from '../../lab/result/format/result.js';
 import { caseRules, findingRules } from '../../lab/verdict/finding-table.js';
 import type { CaseFindingType } from '../../lab/verdict/finding-types.js';
 import { findingsOf, type Finding } from '../../lab/verdict/findings.js';

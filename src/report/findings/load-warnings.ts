@@ -1,9 +1,9 @@
 /** Warns of what a run under contention cannot vouch for, in the reports of `stress` and `bench`. */
-import { isFaultInduced } from '../../lab/result/election.js';
-import { completedRuns, stressRunsOf } from '../../lab/result/completed-runs.js';
-import { whyNotTested } from '../../lab/result/loads.js';
-import type { CellResult, Result } from '../../lab/result/result.js';
-import type { Run } from '../../lab/result/run.js';
+import { isFaultInduced } from '../../lab/result/format/election.js';
+import { completedRuns, stressRunsOf } from '../../lab/result/figures/completed-runs.js';
+import { whyNotTested } from '../../lab/result/figures/loads.js';
+import type { CellResult, Result } from '../../lab/result/format/result.js';
+import type { Run } from '../../lab/result/format/run.js';
 import type { CaseFindingType } from '../../lab/verdict/finding-types.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
 import { caseAlert } from './alerts.js';

@@ -1,5 +1,5 @@
 /** Shows why the members of a system with `restartOnExit` exited. */
-import type { CellResult, MemberExit, Result } from '../../lab/result/result.js';
+import type { CellResult, MemberExit, Result } from '../../lab/result/format/result.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { counted } from '../words.js';

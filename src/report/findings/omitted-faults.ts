@@ -1,11 +1,11 @@
 /** Says below a table or chart how many faults it leaves out, because they have no time to show. */
-import { isFaultInduced } from '../../lab/result/election.js';
-import { recoveryTest } from '../../lab/result/false-elections.js';
-import type { CellResult } from '../../lab/result/result.js';
+import { isFaultInduced } from '../../lab/result/format/election.js';
+import { recoveryTest } from '../../lab/result/figures/false-elections.js';
+import type { CellResult } from '../../lab/result/format/result.js';
 import { awaitsWrites } from '../../lab/verdict/unanswered.js';
 import { counted } from '../../base/text/format.js';
 import { isChart, type Block } from '../blocks.js';
-import { hasKeptLeader } from '../../lab/result/kept-leader.js';
+import { hasKeptLeader } from '../../lab/result/figures/kept-leader.js';
 
 /** A time from a fault, by its name in the summary of a case. */
 type FaultTime = keyof typeof omissionWords;

@@ -1,5 +1,5 @@
 /** Validates the only markup in a recording's data: the explanation of an election, which the player inserts as it is. */
-import { multiline, ShapeError, type Shape } from '../../lab/result/shape.js';
+import { multiline, ShapeError, type Shape } from '../../lab/result/files/shape.js';
 
 /** Text, tables and drawings. None of these elements runs code, loads a file or changes how later markup is parsed. */
 const elements =

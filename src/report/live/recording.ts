@@ -17,7 +17,7 @@ import {
   string,
   unreadable,
   type Shape,
-} from '../../lab/result/shape.js';
+} from '../../lab/result/files/shape.js';
 import { isReplicationEvent, type TimelineEvent, type NodeView } from './browser/timeline.js';
 import { inertMarkup } from './inert-markup.js';
 import { serializeEvents } from './page.js';

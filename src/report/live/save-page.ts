@@ -1,6 +1,6 @@
 /** Writes the page of `record(cluster)`. It is loaded on demand, because it needs the code of the HTML reports. */
 import { writeFile } from 'node:fs/promises';
-import { unwritable } from '../../lab/result/shape.js';
+import { unwritable } from '../../lab/result/files/shape.js';
 import type { ClusterTimeline, TimelineEvent } from './browser/timeline.js';
 import type { LogLine } from './condensed-log.js';
 import { lineEvent } from './feed.js';

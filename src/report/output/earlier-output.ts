@@ -4,7 +4,7 @@ import { join, parse } from 'node:path';
 import { isSystemFile } from '../../base/files/system-files.js';
 import { decodeText } from '../../base/files/text-file.js';
 import { refuseOption } from '../../base/options/option-table.js';
-import { checkTextLength } from '../../lab/result/shape.js';
+import { checkTextLength } from '../../lab/result/files/shape.js';
 import { isResultCsv } from '../render/csv.js';
 import { signature } from '../render/signature.js';
 import { attempt, isFile, statOf } from './destination.js';

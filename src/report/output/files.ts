@@ -7,7 +7,7 @@ import { dirname, join, resolve, sep } from 'node:path';
 import { makeFolder, putFile } from '../../base/files/files.js';
 import { checkValue, refuseOption } from '../../base/options/option-table.js';
 import { signature } from '../render/signature.js';
-import { unwritable } from '../../lab/result/shape.js';
+import { unwritable } from '../../lab/result/files/shape.js';
 import { attempt, destinationOf, identityOf, statOf } from './destination.js';
 import { checkReplaceable, partialPathOf } from './earlier-output.js';
 import { isWritableDescriptor, writeStream } from './stream-output.js';

@@ -1,7 +1,7 @@
 /** Saves the JSON result of an experiment, and its partial results meanwhile, in case the process is killed. */
 import { removePath } from '../../base/files/files.js';
-import { textOf } from '../../lab/result/long-result.js';
-import type { Result } from '../../lab/result/result.js';
+import { textOf } from '../../lab/result/files/long-result.js';
+import type { Result } from '../../lab/result/format/result.js';
 import { isMeasured } from '../setup/conditions.js';
 import { isFile } from './destination.js';
 import { holdsCompleteResult, partialPathOf } from './earlier-output.js';

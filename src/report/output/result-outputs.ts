@@ -1,7 +1,7 @@
 /** Writes the files of one result, for the commands and for `writeReport`. */
 import { join } from 'node:path';
 import { ElectorateError } from '../../base/errors.js';
-import type { Result } from '../../lab/result/result.js';
+import type { Result } from '../../lab/result/format/result.js';
 import type { Block, Report } from '../blocks.js';
 import { csvOf } from '../render/csv.js';
 import { hasPictures, renderPictures, renderSheet } from '../render/pictures.js';

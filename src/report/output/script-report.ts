@@ -1,10 +1,10 @@
 /** The body of `writeReport`, which imports the renderers. */
 import { fileURLToPath } from 'node:url';
 import type { Cell } from '../../lab/model/cell.js';
-import { expectResult, restoreResult } from '../../lab/result/restore.js';
-import type { Result } from '../../lab/result/result.js';
+import { expectResult, restoreResult } from '../../lab/result/files/restore.js';
+import type { Result } from '../../lab/result/format/result.js';
 import { checkValue, refuseOption } from '../../base/options/option-table.js';
-import { partly } from '../../lab/result/shape.js';
+import { partly } from '../../lab/result/files/shape.js';
 import { renderText } from '../render/text.js';
 import { reportOf } from '../report.js';
 import { attempt } from './destination.js';

@@ -1,6 +1,6 @@
 /** `writeReport` of `electorate/lab`. It loads the renderers on its first call, because most scripts need none. */
 import { absolutePath } from '../../base/options/paths.js';
-import type { Result } from '../../lab/result/result.js';
+import type { Result } from '../../lab/result/format/result.js';
 import type { ReportOptions } from './report-options.js';
 
 /**

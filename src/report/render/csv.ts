@@ -3,14 +3,14 @@
  * because scripts also read columns by position.
  */
 import { stringify } from '../../base/libraries/csv-stringify.cjs';
-import { electionFigures } from '../../lab/result/election-figures.js';
-import { isFalseElection, isStalled } from '../../lab/result/election.js';
-import { asksForStability } from '../../lab/result/false-elections.js';
-import { withLabels } from '../../lab/result/labels.js';
-import { campaignOf } from '../../lab/result/latency.js';
-import { casesOutsideLayout, layoutOf } from '../../lab/result/layout.js';
-import type { Calls, CellResult, Result } from '../../lab/result/result.js';
-import { appliesTo, runFigures, samplesOf, valueInRun } from '../../lab/result/run-figures.js';
+import { electionFigures } from '../../lab/result/figures/election-figures.js';
+import { isFalseElection, isStalled } from '../../lab/result/format/election.js';
+import { asksForStability } from '../../lab/result/figures/false-elections.js';
+import { withLabels } from '../../lab/result/cases/labels.js';
+import { campaignOf } from '../../lab/result/figures/latency.js';
+import { casesOutsideLayout, layoutOf } from '../../lab/result/cases/layout.js';
+import type { Calls, CellResult, Result } from '../../lab/result/format/result.js';
+import { appliesTo, runFigures, samplesOf, valueInRun } from '../../lab/result/figures/run-figures.js';
 import { isWatched, rateOf } from '../false-election-rate.js';
 import { areExternal } from '../setup/external.js';
 import { modelCaveat } from '../setup/model-caveat.js';

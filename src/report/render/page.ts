@@ -1,8 +1,8 @@
 /** Renders a report as one self-contained HTML file, with inline styles, data and scripts. */
 import { readFile } from 'node:fs/promises';
 import { deflateSync } from 'node:zlib';
-import type { Election } from '../../lab/result/election.js';
-import type { CellResult } from '../../lab/result/result.js';
+import type { Election } from '../../lab/result/format/election.js';
+import type { CellResult } from '../../lab/result/format/result.js';
 import { isChart, unfolded, type Block, type Chart, type Report } from '../blocks.js';
 import { withLoadInCaption } from '../shared-load.js';
 import type { PageData } from '../browser/data.js';

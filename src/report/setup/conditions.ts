@@ -2,14 +2,14 @@
  * Describes how a result was measured: the options, the machine, and how far it got.
  */
 import { isSimulatedControl } from '../../lab/model/cell.js';
-import { isFaultInduced } from '../../lab/result/election.js';
+import { isFaultInduced } from '../../lab/result/format/election.js';
 import { faults, type FaultName } from '../../lab/model/faults.js';
 import { listed } from '../../base/text/format.js';
-import type { Machine } from '../../lab/result/machine.js';
-import { countLeaderless } from '../../lab/result/kept-leader.js';
-import { completedRuns, stressRunsOf } from '../../lab/result/completed-runs.js';
-import type { CellResult, Result } from '../../lab/result/result.js';
-import { describeCommands } from '../../lab/result/client-commands.js';
+import type { Machine } from '../../lab/result/format/machine.js';
+import { countLeaderless } from '../../lab/result/figures/kept-leader.js';
+import { completedRuns, stressRunsOf } from '../../lab/result/figures/completed-runs.js';
+import type { CellResult, Result } from '../../lab/result/format/result.js';
+import { describeCommands } from '../../lab/result/cases/client-commands.js';
 import { caseAlert, resultAlerts } from '../findings/alerts.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { areExternal, describeExternalMethod } from './external.js';

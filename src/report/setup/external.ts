@@ -2,8 +2,8 @@
  * Describes how `--system` measured external systems: the method, its precision and each system's
  * configuration.
  */
-import type { CellResult } from '../../lab/result/result.js';
-import { summarize } from '../../lab/result/statistics.js';
+import type { CellResult } from '../../lab/result/format/result.js';
+import { summarize } from '../../lab/result/statistics/statistics.js';
 import { inMs, listed } from '../../base/text/format.js';
 import { say, type Block } from '../blocks.js';
 

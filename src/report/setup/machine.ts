@@ -1,6 +1,6 @@
 /** Describes the machine of a measurement, and the limits that the measuring process ran under. */
 import { inCpus } from '../../base/text/format.js';
-import type { Machine } from '../../lab/result/machine.js';
+import type { Machine } from '../../lab/result/format/machine.js';
 
 /** Returns a sentence such as `Node.js v20.19.0, 2 × AMD EPYC, CPU quota 0.4 CPUs, load average 0.3.` */
 export function describeMachine({

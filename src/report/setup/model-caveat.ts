@@ -1,8 +1,8 @@
 /** Says which figures of a model may not hold for its library. Every view of a result calls this. */
 import { counted, listed } from '../../base/text/format.js';
 import { designOf } from '../../base/options/designs.js';
-import { whyOutsideModel } from '../../lab/result/model-scope.js';
-import type { CellResult } from '../../lab/result/result.js';
+import { whyOutsideModel } from '../../lab/result/cases/model-scope.js';
+import type { CellResult } from '../../lab/result/format/result.js';
 
 type Measured = Pick<CellResult, 'cell' | 'hasOlderHosts'>;
 

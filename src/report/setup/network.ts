@@ -1,8 +1,8 @@
 /** Describes the network of a benchmark case, and where in it the leader failed. */
 import { isOneDelay, preferredLeader, regionOf } from '../../lab/model/network.js';
 import type { Cell } from '../../lab/model/cell.js';
-import { measuredFaults } from '../../lab/result/latency.js';
-import type { CellResult } from '../../lab/result/result.js';
+import { measuredFaults } from '../../lab/result/figures/latency.js';
+import type { CellResult } from '../../lab/result/format/result.js';
 import { listed } from '../../base/text/format.js';
 import { describeDelay } from './delay.js';
 

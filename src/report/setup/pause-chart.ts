@@ -1,6 +1,6 @@
 /** Charts each file of pauses over time, so that a wrong unit or a slow start stands out. */
 import type { PauseFile } from '../../lab/model/cell.js';
-import type { CellResult } from '../../lab/result/result.js';
+import type { CellResult } from '../../lab/result/format/result.js';
 import { aboutCases, onPage, type Block, type Chart } from '../blocks.js';
 import { durationUnitOf, longestStartOf } from '../../lab/contention/pause-file/pause-file.js';
 import { inMs } from '../../base/text/format.js';

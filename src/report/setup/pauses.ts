@@ -2,8 +2,8 @@
 import { counted, listed } from '../../base/text/format.js';
 import type { DutyCycle } from '../../cluster/pause-schedule.js';
 import { lacksSafepoints, pausesOf, type Load } from '../../lab/contention/loads.js';
-import { loadsByRun } from '../../lab/result/loads.js';
-import type { CellResult } from '../../lab/result/result.js';
+import { loadsByRun } from '../../lab/result/figures/loads.js';
+import type { CellResult } from '../../lab/result/format/result.js';
 import { say, type Block } from '../blocks.js';
 import { dayMs, hourMs } from '../../base/options/units.js';
 import { describePauseFile, recordingFlags } from '../../lab/contention/pause-file/pause-file.js';

@@ -6,8 +6,8 @@ import { optionLines } from '../../base/options/option-table.js';
 import type { Rules } from '../../raft/options.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { listed } from '../../base/text/format.js';
-import { designDefaults, modelledBy } from '../../lab/result/case-design.js';
-import type { CellResult } from '../../lab/result/result.js';
+import { designDefaults, modelledBy } from '../../lab/result/cases/case-design.js';
+import type { CellResult } from '../../lab/result/format/result.js';
 
 const plain = resolveClusterOptions({ electionTimeoutMs: 'adaptive' });
 

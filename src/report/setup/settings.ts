@@ -3,11 +3,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { resolveClusterOptions } from '../../base/options/cluster-options.js';
 import { fixedDelay } from '../../base/options/delay.js';
 import { designOf } from '../../base/options/designs.js';
-import { designDefaults } from '../../lab/result/case-design.js';
+import { designDefaults } from '../../lab/result/cases/case-design.js';
 import { isLoadedBench, isStressCase, type Cell } from '../../lab/model/cell.js';
-import type { Machine } from '../../lab/result/machine.js';
-import type { CellResult } from '../../lab/result/result.js';
-import { describeCommands } from '../../lab/result/client-commands.js';
+import type { Machine } from '../../lab/result/format/machine.js';
+import type { CellResult } from '../../lab/result/format/result.js';
+import { describeCommands } from '../../lab/result/cases/client-commands.js';
 import { wrap } from '../render/wrap.js';
 import { counted } from '../words.js';
 import { describeDelay } from './delay.js';
@@ -16,7 +16,7 @@ import { describeDesign, describeModels, describeRules, describeTuning } from '.
 import { describeLogs } from './storage.js';
 import { describeRanges, sharedRange } from './timeout-range.js';
 import { caseDefaults } from '../../lab/model/case-defaults.js';
-import { exceedsHour } from '../../lab/run/run-length.js';
+import { exceedsHour } from '../../lab/run/options/run-length.js';
 
 /** Settings leave a setup line that is too long in this order. The first three are defaults, and the last stays. */
 const importances = ['detail', 'minor', 'major', 'chosen', 'defining', 'essential'] as const;

@@ -2,10 +2,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { fixedDelay } from '../../base/options/delay.js';
 import { pausesOf } from '../../lab/contention/loads.js';
-import { mayDelayPauses, pauseLoadsOf } from '../../lab/result/load-timing.js';
+import { mayDelayPauses, pauseLoadsOf } from '../../lab/result/cases/load-timing.js';
 import { caseDefaults } from '../../lab/model/case-defaults.js';
-import { layoutOf } from '../../lab/result/layout.js';
-import type { CellResult, Result } from '../../lab/result/result.js';
+import { layoutOf } from '../../lab/result/cases/layout.js';
+import type { CellResult, Result } from '../../lab/result/format/result.js';
 
 export function simulationLimits(result: Result): string[] {
   // The other experiments show no such count.

@@ -1,8 +1,8 @@
 /** Describes a measurement below the title of an exported chart, which is read without its report. */
 import { intensityScales } from '../../lab/contention/intensity.js';
-import { measuredFaults } from '../../lab/result/latency.js';
-import { completedRuns } from '../../lab/result/completed-runs.js';
-import type { CellResult, Result } from '../../lab/result/result.js';
+import { measuredFaults } from '../../lab/result/figures/latency.js';
+import { completedRuns } from '../../lab/result/figures/completed-runs.js';
+import type { CellResult, Result } from '../../lab/result/format/result.js';
 import { caseFindings, resultFindings } from '../../lab/verdict/findings.js';
 import { caseNoun } from '../../lab/verdict/words.js';
 import { counted, listed } from '../../base/text/format.js';

@@ -2,7 +2,7 @@
 import { designOf } from '../../base/options/designs.js';
 import { listed } from '../../base/text/format.js';
 import type { Cell } from '../../lab/model/cell.js';
-import type { CellResult } from '../../lab/result/result.js';
+import type { CellResult } from '../../lab/result/format/result.js';
 import { jitterShareOf } from '../words.js';
 
 type Cluster = Cell['cluster'];

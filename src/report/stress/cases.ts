@@ -1,11 +1,15 @@
 /** Collects the figures of each case of a stress test, beside its verdict. */
-import { whySeveralLeaders, whyStoppedServing } from '../../lab/result/system-figures.js';
-import type { Election } from '../../lab/result/election.js';
-import { falseElectionsOf, recoveryTest, type FalseElections } from '../../lab/result/false-elections.js';
-import { completedRuns } from '../../lab/result/completed-runs.js';
-import { loadsByRun } from '../../lab/result/loads.js';
-import type { CellResult } from '../../lab/result/result.js';
-import type { Run, RunLoad } from '../../lab/result/run.js';
+import { whySeveralLeaders, whyStoppedServing } from '../../lab/result/figures/system-figures.js';
+import type { Election } from '../../lab/result/format/election.js';
+import {
+  falseElectionsOf,
+  recoveryTest,
+  type FalseElections,
+} from '../../lab/result/figures/false-elections.js';
+import { completedRuns } from '../../lab/result/figures/completed-runs.js';
+import { loadsByRun } from '../../lab/result/figures/loads.js';
+import type { CellResult } from '../../lab/result/format/result.js';
+import type { Run, RunLoad } from '../../lab/result/format/run.js';
 import { whyClusterStoppedServing } from '../../lab/verdict/client-findings.js';
 import { judgeCase, type JudgedCase } from '../../lab/verdict/case-verdict.js';
 import { lossNoun } from '../../lab/verdict/words.js';

@@ -1,7 +1,7 @@
 /** The part of the `stress` report that gives the causes of the false elections. */
 import { listed } from '../../base/text/format.js';
 import { explain } from '../../lab/analysis/explain.js';
-import type { BlameCause, Election } from '../../lab/result/election.js';
+import type { BlameCause, Election } from '../../lab/result/format/election.js';
 import { say, type Block } from '../blocks.js';
 import { causeWords, outcomeWords, percent } from '../words.js';
 import { areSystems, worstFirst, type Contended } from './cases.js';

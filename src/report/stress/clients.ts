@@ -1,5 +1,5 @@
 /** What the clients of one case of a stress test got. */
-import type { Run } from '../../lab/result/run.js';
+import type { Run } from '../../lab/result/format/run.js';
 
 /** Returns the write p99 of the worst run, or null if no client sent a write. */
 export function writeP99Ms(runs: readonly Run[]): number | null {

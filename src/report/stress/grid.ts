@@ -1,5 +1,5 @@
 /** Arranges the cases of a `stress` sweep by load and option value, and charts their false elections. */
-import { rateUnitOf, type RateUnit } from '../../lab/result/observed-time.js';
+import { rateUnitOf, type RateUnit } from '../../lab/result/figures/observed-time.js';
 import { holds } from '../../lab/verdict/case-verdict.js';
 import { describeCase, outcomeTerms } from '../../lab/verdict/outcome-words.js';
 import { formatRate } from '../../base/text/format.js';

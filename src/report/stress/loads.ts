@@ -8,15 +8,15 @@ import {
   filesThatMissedLeader,
   hasMissedLeaderByChance,
   loadsThatLeftLeader,
-} from '../../lab/result/loads.js';
-import type { Run } from '../../lab/result/run.js';
+} from '../../lab/result/figures/loads.js';
+import type { Run } from '../../lab/result/format/run.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
 import { caseAlert } from '../findings/alerts.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { areSystems, brieflyListed, contentionsOf, withoutControls, type Contended } from './cases.js';
 import { percent } from '../words.js';
 import { designOf } from '../../base/options/designs.js';
-import { discountsOwnPauses } from '../../lab/result/tolerance.js';
+import { discountsOwnPauses } from '../../lab/result/cases/tolerance.js';
 
 /** A leader is slow if clients wait this long on average, and this many times as long as without contention. */
 const slow = { ms: 15, factor: 2 };

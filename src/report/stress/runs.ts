@@ -1,6 +1,6 @@
 /** The part of the `stress` report that shows the course of each run over time. */
-import type { CellResult } from '../../lab/result/result.js';
-import type { Run } from '../../lab/result/run.js';
+import type { CellResult } from '../../lab/result/format/result.js';
+import type { Run } from '../../lab/result/format/run.js';
 import { describeCase } from '../../lab/verdict/outcome-words.js';
 import { inMs } from '../../base/text/format.js';
 import { onPage, say, type Block } from '../blocks.js';

@@ -11,7 +11,7 @@ import { optionLines } from '../../base/options/option-table.js';
 import { shellWord } from '../../base/text/shell-word.js';
 import { caseDefaults } from '../../lab/model/case-defaults.js';
 import type { Cell } from '../../lab/model/cell.js';
-import { designDefaults } from '../../lab/result/case-design.js';
+import { designDefaults } from '../../lab/result/cases/case-design.js';
 
 /** One option of a case. */
 interface Flag {

@@ -2,8 +2,8 @@
  * The `stress` report: false elections under contention, their causes, and election latency after injected
  * faults.
  */
-import { inObservedTime } from '../../lab/result/observed-time.js';
-import type { CellResult, Result } from '../../lab/result/result.js';
+import { inObservedTime } from '../../lab/result/figures/observed-time.js';
+import type { CellResult, Result } from '../../lab/result/format/result.js';
 import { describeRetries } from '../../lab/verdict/client-findings.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
 import { describeCount } from '../../lab/verdict/outcome-words.js';

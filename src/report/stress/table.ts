@@ -1,6 +1,6 @@
 /** The table of the `stress` report, with one row for each case. */
 import { isSimulatedControl } from '../../lab/model/cell.js';
-import { appliesTo, runFigures, valueInCase } from '../../lab/result/run-figures.js';
+import { appliesTo, runFigures, valueInCase } from '../../lab/result/figures/run-figures.js';
 import { holds } from '../../lab/verdict/case-verdict.js';
 import { outcomeTerms } from '../../lab/verdict/outcome-words.js';
 import { faultsHide } from '../../lab/verdict/words.js';

@@ -4,9 +4,9 @@ import type { ResolvedClusterOptions } from '../../base/options/cluster-options.
 import { writeDeadlineMs } from '../../lab/client/scheduled-client.js';
 import { loadsOf } from '../../lab/contention/loads.js';
 import type { Cell } from '../../lab/model/cell.js';
-import { withDerived, withTimeout } from '../../lab/result/case-design.js';
-import type { Result } from '../../lab/result/result.js';
-import type { StressVerdict, TimeoutToUse, TimeoutVerdict } from '../../lab/result/stress-verdict.js';
+import { withDerived, withTimeout } from '../../lab/result/cases/case-design.js';
+import type { Result } from '../../lab/result/format/result.js';
+import type { StressVerdict, TimeoutToUse, TimeoutVerdict } from '../../lab/result/format/stress-verdict.js';
 import { withOptions } from '../../lab/verdict/outcome-words.js';
 import { chosenOptions } from '../../lab/verdict/timeout-to-use.js';
 

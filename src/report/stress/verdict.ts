@@ -1,10 +1,10 @@
 /** Presents the verdict of a stress test: its outcome, the timeout to use, the threshold and the evidence. */
 import { formatDuration, formatRate } from '../../base/text/format.js';
 import { replaysFile } from '../../lab/contention/loads.js';
-import { falseElectionsOf } from '../../lab/result/false-elections.js';
-import { rateUnitOf } from '../../lab/result/observed-time.js';
-import type { Result } from '../../lab/result/result.js';
-import type { StressVerdict, Threshold } from '../../lab/result/stress-verdict.js';
+import { falseElectionsOf } from '../../lab/result/figures/false-elections.js';
+import { rateUnitOf } from '../../lab/result/figures/observed-time.js';
+import type { Result } from '../../lab/result/format/result.js';
+import type { StressVerdict, Threshold } from '../../lab/result/format/stress-verdict.js';
 import { describeOutcome, withOptions } from '../../lab/verdict/outcome-words.js';
 import { lossNoun } from '../../lab/verdict/words.js';
 import { say, type Block } from '../blocks.js';

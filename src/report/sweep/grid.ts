@@ -1,5 +1,5 @@
 /** Decides which cases of a sweep are compared with each other: those that differ in one option. */
-import type { CellResult } from '../../lab/result/result.js';
+import type { CellResult } from '../../lab/result/format/result.js';
 import {
   subjectOptions,
   type SweepComparison,

@@ -1,10 +1,10 @@
 /** Words what a sweep shows, whatever its options and its figure. */
 import { counted, listed, percent } from '../../base/text/format.js';
-import type { Difference } from '../../lab/result/difference.js';
-import { falseElectionsOf } from '../../lab/result/false-elections.js';
-import { inObservedTime } from '../../lab/result/observed-time.js';
-import type { CellResult } from '../../lab/result/result.js';
-import { median } from '../../lab/result/statistics.js';
+import type { Difference } from '../../lab/result/statistics/difference.js';
+import { falseElectionsOf } from '../../lab/result/figures/false-elections.js';
+import { inObservedTime } from '../../lab/result/figures/observed-time.js';
+import type { CellResult } from '../../lab/result/format/result.js';
+import { median } from '../../lab/result/statistics/statistics.js';
 import { lossNoun } from '../../lab/verdict/words.js';
 import { say, type Block } from '../blocks.js';
 import { isComparable, isExcluded } from '../../lab/sweep/exclusions.js';
@@ -22,8 +22,8 @@ import {
 } from '../../lab/sweep/pairs.js';
 import { phraseOf, valuesOf } from './swept-options.js';
 import { formatTails } from './tail-figures.js';
-import { isTailExceededBy, type TailDifference } from '../../lab/result/tails.js';
-import { hasKeptLeader } from '../../lab/result/kept-leader.js';
+import { isTailExceededBy, type TailDifference } from '../../lab/result/figures/tails.js';
+import { hasKeptLeader } from '../../lab/result/figures/kept-leader.js';
 import { formatRunLengths, hasRate, isUntestedZero } from '../false-election-rate.js';
 import { formatRange, formatRatio } from '../words.js';
 

@@ -1,13 +1,13 @@
 /** Builds the charts that compare the election latency of several cases. */
-import { campaignPhases, latenciesOf, latencySummary } from '../../lab/result/latency.js';
-import type { CellResult } from '../../lab/result/result.js';
-import { medianInterval, minSamplesForP99 } from '../../lab/result/statistics.js';
+import { campaignPhases, latenciesOf, latencySummary } from '../../lab/result/figures/latency.js';
+import type { CellResult } from '../../lab/result/format/result.js';
+import { medianInterval, minSamplesForP99 } from '../../lab/result/statistics/statistics.js';
 import type { Block } from '../blocks.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { cellCurves, formatLatency, rangesChart } from '../shared.js';
 import { counted, digits } from '../words.js';
 import { caseColours, trendCharts } from './trends.js';
-import { hasKeptLeader } from '../../lab/result/kept-leader.js';
+import { hasKeptLeader } from '../../lab/result/figures/kept-leader.js';
 
 /** The phases that add up to the election latency. */
 const latencyPhases = ['detect', ...campaignPhases] as const;

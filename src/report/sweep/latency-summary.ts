@@ -1,9 +1,9 @@
 /** Builds the headline and the table that compare the election latency of several cases. */
 import { latencyInMs } from '../../base/text/format.js';
 import { firstPhaseName } from '../../lab/model/losses.js';
-import { campaignsOf, latenciesOf, latencySummary } from '../../lab/result/latency.js';
-import type { CellResult } from '../../lab/result/result.js';
-import { median } from '../../lab/result/statistics.js';
+import { campaignsOf, latenciesOf, latencySummary } from '../../lab/result/figures/latency.js';
+import type { CellResult } from '../../lab/result/format/result.js';
+import { median } from '../../lab/result/statistics/statistics.js';
 import { say, type Block } from '../blocks.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { formatLatency, formatMedianInterval, percentilesOf, withoutLatency } from '../shared.js';
@@ -15,7 +15,7 @@ import type { Column } from './option-columns.js';
 import { isOfCampaign, leadingEffectOf, type ComparedSweep } from '../../lab/sweep/pairs.js';
 import { sweepTable } from './tables.js';
 import { fewestFaults, tailStatisticOf } from './tail-figures.js';
-import { countLeaderless } from '../../lab/result/kept-leader.js';
+import { countLeaderless } from '../../lab/result/figures/kept-leader.js';
 import { describeRateRuns } from '../false-election-rate.js';
 
 /** The figure of a sweep that injects faults. */

@@ -1,5 +1,5 @@
 /** Identifies the rows of a table by the swept options. */
-import type { CellResult } from '../../lab/result/result.js';
+import type { CellResult } from '../../lab/result/format/result.js';
 import type { Block } from '../blocks.js';
 import type { SweepGrid } from '../../lab/sweep/grid.js';
 

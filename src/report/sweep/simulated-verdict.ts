@@ -4,8 +4,8 @@
  */
 import { inMs } from '../../base/text/format.js';
 import { replaysFile } from '../../lab/contention/loads.js';
-import { inObservedTime } from '../../lab/result/observed-time.js';
-import type { Result } from '../../lab/result/result.js';
+import { inObservedTime } from '../../lab/result/figures/observed-time.js';
+import type { Result } from '../../lab/result/format/result.js';
 import { fastestStable } from '../../lab/sweep/fastest-stable.js';
 import type { ComparedSweep } from '../../lab/sweep/pairs.js';
 import { withoutTrials } from '../../lab/verdict/case-verdict.js';

@@ -1,6 +1,6 @@
 /** The report for a parameter sweep: compares election latency across several benchmark cases. */
-import { latencySummary } from '../../lab/result/latency.js';
-import type { CellResult, Result } from '../../lab/result/result.js';
+import { latencySummary } from '../../lab/result/figures/latency.js';
+import type { CellResult, Result } from '../../lab/result/format/result.js';
 import { listed } from '../../base/text/format.js';
 import { caseAlert } from '../findings/alerts.js';
 import { caseDetails, pausesOfBenchmark } from '../bench/bench.js';
@@ -19,7 +19,7 @@ import { compareSweep } from '../../lab/sweep/pairs.js';
 import { differencesTable } from './tables.js';
 import { caseColours } from './trends.js';
 import { hasFinding } from '../../lab/verdict/findings.js';
-import { hasKeptLeader } from '../../lab/result/kept-leader.js';
+import { hasKeptLeader } from '../../lab/result/figures/kept-leader.js';
 import { tradeCharts } from './trade-chart.js';
 import { simulatedVerdict } from './simulated-verdict.js';
 import { tradeHint } from './trade.js';

@@ -1,6 +1,6 @@
 /** Finds the options that the cases of a sweep differ in, and words their values. */
 import type { Cell } from '../../lab/model/cell.js';
-import type { CellResult } from '../../lab/result/result.js';
+import type { CellResult } from '../../lab/result/format/result.js';
 import { subjectOptions, type SweptOption } from '../../lab/sweep/grid.js';
 import { formatValue, jitterShareOf, optionWords, percent } from '../words.js';
 

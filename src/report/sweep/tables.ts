@@ -1,8 +1,8 @@
 /** Builds the tables of a sweep: one row for each case, and for the page every difference in full. */
 import { formatRate } from '../../base/text/format.js';
-import { falseElectionsOf } from '../../lab/result/false-elections.js';
-import { inObservedTime } from '../../lab/result/observed-time.js';
-import type { CellResult } from '../../lab/result/result.js';
+import { falseElectionsOf } from '../../lab/result/figures/false-elections.js';
+import { inObservedTime } from '../../lab/result/figures/observed-time.js';
+import type { CellResult } from '../../lab/result/format/result.js';
 import { lossNoun } from '../../lab/verdict/words.js';
 import { onPage, type Block } from '../blocks.js';
 import { digits, formatDifference, percent } from '../words.js';

@@ -1,11 +1,11 @@
 /** Chooses and formats the figures that show the tail of a case. */
 import { formatRate, inMs } from '../../base/text/format.js';
-import { latencySummary } from '../../lab/result/latency.js';
-import type { CellResult } from '../../lab/result/result.js';
-import type { TailDifference } from '../../lab/result/tails.js';
+import { latencySummary } from '../../lab/result/figures/latency.js';
+import type { CellResult } from '../../lab/result/format/result.js';
+import type { TailDifference } from '../../lab/result/figures/tails.js';
 import { percentilesOf } from '../shared.js';
 import { digits } from '../words.js';
-import { hasKeptLeader } from '../../lab/result/kept-leader.js';
+import { hasKeptLeader } from '../../lab/result/figures/kept-leader.js';
 
 /** Returns the smallest sample size. The single fault of a case that kept its leader costs the others no percentile. */
 export function fewestFaults(cells: readonly CellResult[]): number {

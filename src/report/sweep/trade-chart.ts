@@ -1,6 +1,6 @@
 /** Builds the chart of false elections against election latency. */
 import { counted } from '../../base/text/format.js';
-import { latencySummary } from '../../lab/result/latency.js';
+import { latencySummary } from '../../lab/result/figures/latency.js';
 import type { Block } from '../blocks.js';
 import {
   describeRate,

@@ -2,9 +2,9 @@
 import { maxBurdenMs } from '../../base/limits.js';
 import { inMs } from '../../base/text/format.js';
 import { faults } from '../../lab/model/faults.js';
-import { falseElectionsOf } from '../../lab/result/false-elections.js';
-import { inObservedTime } from '../../lab/result/observed-time.js';
-import type { CellResult } from '../../lab/result/result.js';
+import { falseElectionsOf } from '../../lab/result/figures/false-elections.js';
+import { inObservedTime } from '../../lab/result/figures/observed-time.js';
+import type { CellResult } from '../../lab/result/format/result.js';
 import type { SweptOption } from '../../lab/sweep/grid.js';
 import type { ComparedSweep } from '../../lab/sweep/pairs.js';
 import { findTrade } from '../../lab/sweep/trade.js';

@@ -1,6 +1,6 @@
 /** Builds the line charts of a sweep over a number. */
 import { intensityScales } from '../../lab/contention/intensity.js';
-import type { CellResult } from '../../lab/result/result.js';
+import type { CellResult } from '../../lab/result/format/result.js';
 import type { SweptOption } from '../../lab/sweep/grid.js';
 import type { Block, TrendPoint } from '../blocks.js';
 import { describeOthers, independentOptions, sampleOptions, sweptOptions } from './swept-options.js';

@@ -4,15 +4,15 @@ import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import test, { type ExecutionContext } from 'ava';
 import { decodeText, readSmallText } from '../../../src/base/files/text-file.js';
-import { readLines } from '../../../src/lab/result/long-result.js';
-import { readResult } from '../../../src/lab/result/read.js';
+import { readLines } from '../../../src/lab/result/files/long-result.js';
+import { readResult } from '../../../src/lab/result/files/read.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { pageEnd, readRecording } from '../../../src/report/live/recording.js';
 import { makeAuthority, makeCredentials } from '../../../src/runtime/network/tls/certificates.js';
 import { readCertificate } from '../../../src/runtime/network/tls/credentials.js';
 import { readCredentials } from '../../../src/replica/options.js';
 import { claim, findIdentity } from '../../../src/runtime/data-dir/identity.js';
-import type { Result } from '../../../src/lab/result/result.js';
+import type { Result } from '../../../src/lab/result/format/result.js';
 import { temporaryFolder } from '../../cluster/support.js';
 import { savedVariants } from '../../support/saved-variants.js';
 

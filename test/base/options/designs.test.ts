@@ -3,7 +3,7 @@ import test from 'ava';
 import { resolveClusterOptions, type ClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { designNames } from '../../../src/base/options/designs.js';
 import { nodeOptions, resolveNodeOptions } from '../../../src/base/options/node-options.js';
-import { optionsToStart } from '../../../src/lab/run/threads.js';
+import { optionsToStart } from '../../../src/lab/run/threads/threads.js';
 import { withoutModelRules } from '../../../src/raft/options.js';
 import { resolveReplicaOptions } from '../../../src/replica/options.js';
 

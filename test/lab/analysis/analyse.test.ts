@@ -1,6 +1,6 @@
 import test from 'ava';
 import { analyse, type LeaderLoss, type Measured } from '../../../src/lab/analysis/analyse.js';
-import type { Election } from '../../../src/lab/result/election.js';
+import type { Election } from '../../../src/lab/result/format/election.js';
 import type { KeptEvent } from '../../../src/lab/watch/recorder.js';
 import { asTerm } from '../../../src/raft/brands.js';
 import { at, elected, loss, n1, n2, n3, opened, straight, suspected } from '../events.js';

@@ -1,7 +1,7 @@
 import test from 'ava';
-import type { Election, Timeline, TimelineRound } from '../../../src/lab/result/election.js';
+import type { Election, Timeline, TimelineRound } from '../../../src/lab/result/format/election.js';
 import { explain } from '../../../src/lab/analysis/explain.js';
-import type { Costs } from '../../../src/lab/result/result.js';
+import type { Costs } from '../../../src/lab/result/format/result.js';
 import { explanationBlocks } from '../../../src/report/explain.js';
 import { asNodeId, asTerm, type NodeId } from '../../../src/raft/brands.js';
 import type { RefusalReason } from '../../../src/raft/messages.js';

@@ -1,6 +1,6 @@
 /** Tests finding every election in a long run, and the time without a leader. */
 import test from 'ava';
-import type { Election } from '../../../src/lab/result/election.js';
+import type { Election } from '../../../src/lab/result/format/election.js';
 import { findElections, type InjectedLeaderFault } from '../../../src/lab/analysis/find-elections.js';
 import { withoutLeaderMs } from '../../../src/lab/analysis/leaderless.js';
 import type { KeptEvent } from '../../../src/lab/watch/recorder.js';

@@ -3,8 +3,8 @@ import test from 'ava';
 import { Cluster } from '../../../src/index.js';
 import { explain, record, runExperiment } from '../../../src/lab.js';
 import { noCosts } from '../../../src/lab/analysis/analyse.js';
-import { parseResult } from '../../../src/lab/result/read.js';
-import type { Election } from '../../../src/lab/result/election.js';
+import { parseResult } from '../../../src/lab/result/files/read.js';
+import type { Election } from '../../../src/lab/result/format/election.js';
 
 async function explanationsUnder(contention: string, nodes: number, linkDelay = 0.1) {
   const cluster = { nodes, seed: 1, rules: { backdateHeartbeats: false } };

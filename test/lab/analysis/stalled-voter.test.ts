@@ -4,7 +4,7 @@ import { explain, record } from '../../../src/lab.js';
 import { noCosts } from '../../../src/lab/analysis/analyse.js';
 import type { KeptEvent } from '../../../src/lab/watch/recorder.js';
 import { timelineOf } from '../../../src/lab/analysis/timeline.js';
-import type { Election } from '../../../src/lab/result/election.js';
+import type { Election } from '../../../src/lab/result/format/election.js';
 import { asNodeId, asTerm } from '../../../src/raft/brands.js';
 
 test('regression: a voter that refuses after a stall is called stalled, and its lease is not blamed', async (t) => {

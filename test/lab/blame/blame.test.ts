@@ -4,7 +4,7 @@ import type { Resource } from '../../../src/lab/contention/load-generator.js';
 import { fixedDelay } from '../../../src/base/options/delay.js';
 import { blameFor, blameForLostQuorum, type Suspicion } from '../../../src/lab/blame/blame.js';
 import { brokenLinkSpans } from '../../../src/lab/blame/broken-links.js';
-import type { Blame } from '../../../src/lab/result/election.js';
+import type { Blame } from '../../../src/lab/result/format/election.js';
 import type { KeptEvent } from '../../../src/lab/watch/recorder.js';
 import type { WatchedRun } from '../../../src/lab/watch/watched-run.js';
 import { asNodeId, type NodeId } from '../../../src/raft/brands.js';

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { compareCases } from '../../../src/lab/comparison/compare.js';
 import type { ComparedFigure } from '../../../src/lab/comparison/compared.js';
-import type { Result } from '../../../src/lab/result/result.js';
+import type { Result } from '../../../src/lab/result/format/result.js';
 import { cellOf, electionOf, resultOf, throughputOf } from '../../report/fixture.js';
 
 const run = throughputOf(1000);

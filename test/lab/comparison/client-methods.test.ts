@@ -1,9 +1,9 @@
 /** Compares stress results of the scheduled client with each other, and with one that 0.5.0 wrote. */
 import test from 'ava';
 import { compareCases } from '../../../src/lab/comparison/compare.js';
-import { parseResult } from '../../../src/lab/result/read.js';
-import type { Result } from '../../../src/lab/result/result.js';
-import type { Run } from '../../../src/lab/result/run.js';
+import { parseResult } from '../../../src/lab/result/files/read.js';
+import type { Result } from '../../../src/lab/result/format/result.js';
+import type { Run } from '../../../src/lab/result/format/run.js';
 import { csvOf } from '../../../src/report/render/csv.js';
 import { readReleased } from '../../released/files.js';
 

@@ -1,7 +1,7 @@
 /** Tests that `compare` finds a regression that is planted in any figure that decides. */
 import test from 'ava';
 import { compare } from '../../../src/lab/comparison/compare.js';
-import type { Result } from '../../../src/lab/result/result.js';
+import type { Result } from '../../../src/lab/result/format/result.js';
 import { createRandom } from '../../../src/raft/random.js';
 import {
   benchCase,

@@ -1,7 +1,7 @@
 /** Measures `compare` as an instrument: how often it raises a false alarm, and how often it finds a small regression. */
 import test from 'ava';
 import { compareCases } from '../../../src/lab/comparison/compare.js';
-import type { CellResult, Result } from '../../../src/lab/result/result.js';
+import type { CellResult, Result } from '../../../src/lab/result/format/result.js';
 import { createRandom, drawBetween, type RandomState } from '../../../src/raft/random.js';
 import {
   benchCase,

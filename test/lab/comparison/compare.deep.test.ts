@@ -2,8 +2,8 @@ import test from 'ava';
 import { compare, compareCases, compareTurns } from '../../../src/lab/comparison/compare.js';
 import type { ComparedCells } from '../../../src/lab/comparison/compared.js';
 import { runSamples } from '../../../src/lab/comparison/figure-samples.js';
-import type { Election } from '../../../src/lab/result/election.js';
-import type { Result } from '../../../src/lab/result/result.js';
+import type { Election } from '../../../src/lab/result/format/election.js';
+import type { Result } from '../../../src/lab/result/format/result.js';
 import {
   cellOf,
   electionOf,

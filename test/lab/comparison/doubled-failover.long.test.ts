@@ -1,7 +1,7 @@
 /** Counts how often equal set-ups of ten elections fail a comparison, where their latencies vary most. */
 import test from 'ava';
 import { compareCases } from '../../../src/lab/comparison/compare.js';
-import type { CellOptions } from '../../../src/lab/run/cell-options.js';
+import type { CellOptions } from '../../../src/lab/run/options/cell-options.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 
 const trials = 500;

@@ -1,7 +1,7 @@
 /** Tests that a failover that has doubled fails a comparison, however wide its confidence interval is. */
 import test from 'ava';
 import { compareCases } from '../../../src/lab/comparison/compare.js';
-import type { Election } from '../../../src/lab/result/election.js';
+import type { Election } from '../../../src/lab/result/format/election.js';
 import { comparisonReport } from '../../../src/report/compare/compare.js';
 import { renderText } from '../../../src/report/render/text.js';
 import { cellOf, electionOf, resultOf } from '../../report/fixture.js';

@@ -1,9 +1,9 @@
 /** Tests the rules by which a comparison passes, fails or is refused, each on a small result. */
 import test from 'ava';
 import { compareCases } from '../../../src/lab/comparison/compare.js';
-import type { Election } from '../../../src/lab/result/election.js';
-import type { CellResult, Result } from '../../../src/lab/result/result.js';
-import { summarize } from '../../../src/lab/result/statistics.js';
+import type { Election } from '../../../src/lab/result/format/election.js';
+import type { CellResult, Result } from '../../../src/lab/result/format/result.js';
+import { summarize } from '../../../src/lab/result/statistics/statistics.js';
 import {
   cellOf,
   electionOf,

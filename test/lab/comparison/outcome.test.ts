@@ -2,8 +2,8 @@
 import test from 'ava';
 import { compare, compareCases } from '../../../src/lab/comparison/compare.js';
 import { hasPassed, outcomeOf } from '../../../src/lab/comparison/outcome.js';
-import type { CellResult, Result } from '../../../src/lab/result/result.js';
-import type { Trouble } from '../../../src/lab/result/trouble.js';
+import type { CellResult, Result } from '../../../src/lab/result/format/result.js';
+import type { Trouble } from '../../../src/lab/result/format/trouble.js';
 import { cellOf, electionOf, needlessOf, resultOf } from '../../report/fixture.js';
 import { watchWarnings } from '../warnings.js';
 

@@ -1,8 +1,8 @@
 /** Seeded synthetic results, with or without a planted regression, for the tests of `compare` as an instrument. */
 import { compare } from '../../../src/lab/comparison/compare.js';
-import type { Election } from '../../../src/lab/result/election.js';
-import type { Calls, CellResult, Result } from '../../../src/lab/result/result.js';
-import { summarize } from '../../../src/lab/result/statistics.js';
+import type { Election } from '../../../src/lab/result/format/election.js';
+import type { Calls, CellResult, Result } from '../../../src/lab/result/format/result.js';
+import { summarize } from '../../../src/lab/result/statistics/statistics.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { drawBetween, type RandomState } from '../../../src/raft/random.js';
 import { cellOf, needlessOf, resultOf, runOf, unwon } from '../../report/fixture.js';

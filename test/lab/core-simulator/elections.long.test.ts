@@ -2,7 +2,7 @@ import test from 'ava';
 import { mean } from 'simple-statistics';
 import { fixedDelay } from '../../../src/base/options/delay.js';
 import { coreOptions } from '../../../src/base/options/core-options.js';
-import { wideAreaPercentiles } from '../../../src/lab/result/published.js';
+import { wideAreaPercentiles } from '../../../src/lab/result/prediction/published.js';
 import { standardRules, vanillaRules } from '../../../src/raft/options.js';
 import { LostLeader } from '../../../src/lab/core-simulator/lost-leader.js';
 import { SafetyChecker } from '../../../src/checks/oracles/safety.js';

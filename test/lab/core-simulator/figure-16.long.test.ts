@@ -4,10 +4,10 @@
  */
 import test from 'ava';
 import { mean } from 'simple-statistics';
-import { isWon } from '../../../src/lab/result/election.js';
+import { isWon } from '../../../src/lab/result/format/election.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
-import { raftFigure16 } from '../../../src/lab/result/published.js';
-import { kolmogorovSmirnov } from '../../../src/lab/result/statistics.js';
+import { raftFigure16 } from '../../../src/lab/result/prediction/published.js';
+import { kolmogorovSmirnov } from '../../../src/lab/result/statistics/statistics.js';
 import { fixedDelay } from '../../../src/base/options/delay.js';
 import type { ClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { figure16, figure16RetryMs, figure16Write } from '../../../src/lab/core-simulator/figure-16.js';

@@ -1,8 +1,8 @@
 /** Elections over long and lossy links, and in large groups. The first node leads before each fault. */
 import test from 'ava';
-import { resolveCell } from '../../../src/lab/run/cell.js';
-import type { CellOptions } from '../../../src/lab/run/cell-options.js';
-import { createWorld } from '../../../src/lab/run/simulated-world.js';
+import { resolveCell } from '../../../src/lab/run/options/cell.js';
+import type { CellOptions } from '../../../src/lab/run/options/cell-options.js';
+import { createWorld } from '../../../src/lab/run/simulation/simulated-world.js';
 import { fixedDelay } from '../../../src/base/options/delay.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import type { Message } from '../../../src/raft/messages.js';

@@ -3,7 +3,7 @@ import { validateAdvice } from '../../../src/lab/analysis/validate-advice.js';
 import { adviseTimeouts } from '../../../src/lab/experiments/advise.js';
 import { costsOf, toleratedStallOf } from '../../../src/lab/experiments/advise-basis.js';
 import { resolveAdviseOptions, type AdviseOptions } from '../../../src/lab/experiments/advise-options.js';
-import type { CellResult } from '../../../src/lab/result/result.js';
+import type { CellResult } from '../../../src/lab/result/format/result.js';
 import { cellOf, electionOf, needlessOf, runOf } from '../../report/fixture.js';
 
 test('advise refuses a contention that is invalid or could not influence the advice', async (t) => {

@@ -1,6 +1,6 @@
 /** Tests the longest stall of a leader's disk that the manual calls harmless: two timeouts minus a heartbeat interval. */
 import test from 'ava';
-import { falseElectionsOf } from '../../../src/lab/result/false-elections.js';
+import { falseElectionsOf } from '../../../src/lab/result/figures/false-elections.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 
 for (const heartbeatMs of [15, 30, 70])

@@ -5,7 +5,7 @@ import test from 'ava';
 import { explain } from '../../../src/lab/analysis/explain.js';
 import { stress } from '../../../src/lab/experiments/stress.js';
 import type { Cell } from '../../../src/lab/model/cell.js';
-import { readResult } from '../../../src/lab/result/read.js';
+import { readResult } from '../../../src/lab/result/files/read.js';
 import { temporaryFolder } from '../../cluster/support.js';
 
 /** The signal is aborted from the start, so nothing runs. */

@@ -2,8 +2,8 @@
 import test from 'ava';
 import { seedOf, streamOf } from '../../../src/base/random-streams.js';
 import { CycleWaits, needsCycleWaits } from '../../../src/lab/faults/cycle-waits.js';
-import { medianInterval } from '../../../src/lab/result/statistics.js';
-import { CellLog } from '../../../src/lab/run/cell-log.js';
+import { medianInterval } from '../../../src/lab/result/statistics/statistics.js';
+import { CellLog } from '../../../src/lab/run/log/cell-log.js';
 import { noCosts } from '../../../src/lab/analysis/analyse.js';
 import { restsOf } from '../../../src/lab/systems/failover.js';
 import { drawBetween } from '../../../src/raft/random.js';

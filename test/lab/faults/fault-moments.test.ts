@@ -1,7 +1,7 @@
 import test from 'ava';
 import { readContention } from '../../../src/lab/contention/contentions.js';
 import { FaultMoments, faultTimingOf, waitBeforeTrialsMs } from '../../../src/lab/faults/fault-moments.js';
-import { resolveCell } from '../../../src/lab/run/cell.js';
+import { resolveCell } from '../../../src/lab/run/options/cell.js';
 
 const seeds = Array.from({ length: 20 }, (_, seed) => seed);
 

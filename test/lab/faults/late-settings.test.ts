@@ -1,6 +1,6 @@
 import test from 'ava';
 import { InjectedSettings } from '../../../src/lab/faults/injected-settings.js';
-import { resolveCell } from '../../../src/lab/run/cell.js';
+import { resolveCell } from '../../../src/lab/run/options/cell.js';
 
 test('regression: a case waits for a script whose next call is just behind each status call', async (t) => {
   const script = [

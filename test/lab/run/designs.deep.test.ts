@@ -2,9 +2,9 @@
 import test from 'ava';
 import type { Design } from '../../../src/index.js';
 import { faultNames } from '../../../src/lab/model/faults.js';
-import { inOrder, nearestRank } from '../../../src/lab/result/statistics.js';
-import type { CellOptions } from '../../../src/lab/run/cell-options.js';
-import { measure } from './measure.js';
+import { inOrder, nearestRank } from '../../../src/lab/result/statistics/statistics.js';
+import type { CellOptions } from '../../../src/lab/run/options/cell-options.js';
+import { measure } from './threads/measure.js';
 import { ablate } from '../../../src/lab/experiments/ablate.js';
 
 const models = ['lease-only', 'sofajraft', 'etcd', 'hashicorp'] as const;

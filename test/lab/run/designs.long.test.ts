@@ -1,7 +1,7 @@
 /** Runs each design that models another implementation through every fault, on real threads. */
 import test from 'ava';
 import { faultNames } from '../../../src/lab/model/faults.js';
-import { measure } from './measure.js';
+import { measure } from './threads/measure.js';
 
 for (const [row, design] of (['lease-only', 'sofajraft', 'etcd', 'hashicorp'] as const).entries()) {
   for (const [column, fault] of faultNames.entries()) {

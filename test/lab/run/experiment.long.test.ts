@@ -1,6 +1,6 @@
 /** Tests experiments on real threads: interleaved cases, and an abort. */
 import test from 'ava';
-import { isFaultInduced } from '../../../src/lab/result/election.js';
+import { isFaultInduced } from '../../../src/lab/result/format/election.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 
 const memory = {

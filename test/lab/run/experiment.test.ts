@@ -1,5 +1,5 @@
 import test from 'ava';
-import { resolveCell } from '../../../src/lab/run/cell.js';
+import { resolveCell } from '../../../src/lab/run/options/cell.js';
 import { stress } from '../../../src/lab/experiments/stress.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 

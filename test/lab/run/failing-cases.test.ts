@@ -2,8 +2,8 @@
 import test from 'ava';
 import { ElectorateError, type ErrorCode } from '../../../src/base/errors.js';
 import { noCosts } from '../../../src/lab/analysis/analyse.js';
-import type { Result } from '../../../src/lab/result/result.js';
-import { resolveCells } from '../../../src/lab/run/cells.js';
+import type { Result } from '../../../src/lab/result/format/result.js';
+import { resolveCells } from '../../../src/lab/run/options/cells.js';
 import { runCells } from '../../../src/lab/run/turns.js';
 import type { ExperimentRun } from '../../../src/lab/run/experiment-run.js';
 import { renderText } from '../../../src/report/render/text.js';

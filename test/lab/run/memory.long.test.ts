@@ -3,8 +3,8 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import type { Pressure } from '../../../src/lab/contention/pressure.js';
-import type { Blame } from '../../../src/lab/result/election.js';
-import type { RunSeries } from '../../../src/lab/result/run.js';
+import type { Blame } from '../../../src/lab/result/format/election.js';
+import type { RunSeries } from '../../../src/lab/result/format/run.js';
 
 const program = fileURLToPath(new URL('../../child-programs/hours-of-samples.js', import.meta.url));
 

@@ -1,7 +1,7 @@
 /** Checks that real threads and the simulation measure the same election latency across three regions. */
 import test from 'ava';
-import { isFaultInduced, isWon } from '../../../src/lab/result/election.js';
-import { summarize } from '../../../src/lab/result/statistics.js';
+import { isFaultInduced, isWon } from '../../../src/lab/result/format/election.js';
+import { summarize } from '../../../src/lab/result/statistics/statistics.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 
 const network = {

@@ -2,10 +2,10 @@
 import test from 'ava';
 import { ElectorateError } from '../../../src/base/errors.js';
 import { noCosts } from '../../../src/lab/analysis/analyse.js';
-import type { CellResult } from '../../../src/lab/result/result.js';
-import { CellLog, type Task } from '../../../src/lab/run/cell-log.js';
-import type { CellOptions } from '../../../src/lab/run/cell-options.js';
-import { resolveCell } from '../../../src/lab/run/cell.js';
+import type { CellResult } from '../../../src/lab/result/format/result.js';
+import { CellLog, type Task } from '../../../src/lab/run/log/cell-log.js';
+import type { CellOptions } from '../../../src/lab/run/options/cell-options.js';
+import { resolveCell } from '../../../src/lab/run/options/cell.js';
 import { runCells } from '../../../src/lab/run/turns.js';
 import { electionOf, runOf, throughputOf } from '../../report/fixture.js';
 import { led } from '../../report/stress-cases.js';

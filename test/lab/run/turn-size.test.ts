@@ -1,8 +1,8 @@
 /** Tests how a case is divided into turns. */
 import test from 'ava';
 import { noCosts } from '../../../src/lab/analysis/analyse.js';
-import { CellLog } from '../../../src/lab/run/cell-log.js';
-import { resolveCell } from '../../../src/lab/run/cell.js';
+import { CellLog } from '../../../src/lab/run/log/cell-log.js';
+import { resolveCell } from '../../../src/lab/run/options/cell.js';
 import { nextTurnSize } from '../../../src/lab/run/turn-size.js';
 import { electionOf } from '../../report/fixture.js';
 

@@ -1,6 +1,6 @@
 /** Tests that the commands wait for a service's cycle, and that the waits use up no time limit. */
 import { readResult } from '../../../src/lab.js';
-import type { CellResult } from '../../../src/lab/result/result.js';
+import type { CellResult } from '../../../src/lab/result/format/result.js';
 import { testRequiring } from '../../support/requirements.js';
 import { exitCodeOf, runnerOf } from './run-command.js';
 

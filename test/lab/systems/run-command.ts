@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'no
 import { tmpdir } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
-import type { Result } from '../../../src/lab/result/result.js';
+import type { Result } from '../../../src/lab/result/format/result.js';
 import { ownCgroup } from '../../../src/base/cpu/cgroup.js';
 import { main } from '../../cli/electorate.js';
 import { testRequiring } from '../../support/requirements.js';

@@ -2,8 +2,8 @@ import test from 'ava';
 import { parseSchedstat } from '../../../src/base/cpu/readings.js';
 import { readContention } from '../../../src/lab/contention/contentions.js';
 import { overrunOf } from '../../../src/lab/contention/evidence.js';
-import { resolveCell } from '../../../src/lab/run/cell.js';
-import type { Run } from '../../../src/lab/result/run.js';
+import { resolveCell } from '../../../src/lab/run/options/cell.js';
+import type { Run } from '../../../src/lab/result/format/run.js';
 import { runOf } from '../../../src/lab/systems/stress/run-figures.js';
 
 function runWith(load: string, waitedMs: number | null, pausesMs: readonly number[] = []): Run {

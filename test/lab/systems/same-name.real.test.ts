@@ -1,7 +1,7 @@
 /** Tests that `stress` tells two adapters of one name apart. No system is started. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { withLabels } from '../../../src/lab/result/labels.js';
+import { withLabels } from '../../../src/lab/result/cases/labels.js';
 import { stressSystems } from '../../../src/lab/systems/stress/stress.js';
 import { temporaryFolder } from '../../cluster/support.js';
 import { needing } from './run-command.js';

@@ -1,7 +1,7 @@
 /** Tests `stress()` with a system, as a script calls it. */
 import { fileURLToPath } from 'node:url';
 import { stress } from '../../../src/lab.js';
-import { parseResult } from '../../../src/lab/result/read.js';
+import { parseResult } from '../../../src/lab/result/files/read.js';
 import { testRequiring } from '../../support/requirements.js';
 
 const test = testRequiring('/proc');

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { checkResult, readResult, runExperiment } from '../../../src/lab.js';
 import { compareCases } from '../../../src/lab/comparison/compare.js';
-import type { CellResult } from '../../../src/lab/result/result.js';
+import type { CellResult } from '../../../src/lab/result/format/result.js';
 import { judgeResult } from '../../../src/lab/verdict/check-result.js';
 import { comparisonReport } from '../../../src/report/compare/compare.js';
 import { renderText } from '../../../src/report/render/text.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { CellResult } from '../../../src/lab/result/result.js';
+import type { CellResult } from '../../../src/lab/result/format/result.js';
 import { checkResult } from '../../../src/lab/verdict/check-result.js';
 import { clientsOf } from '../../report/fixture.js';
 import { kinds, leaderless, resultWith, withElections, withRuns } from './kinds.js';

@@ -1,6 +1,6 @@
 import test from 'ava';
-import type { CellResult } from '../../../src/lab/result/result.js';
-import { withTrouble, type Trouble } from '../../../src/lab/result/trouble.js';
+import type { CellResult } from '../../../src/lab/result/format/result.js';
+import { withTrouble, type Trouble } from '../../../src/lab/result/format/trouble.js';
 import { checkResult } from '../../../src/lab/verdict/check-result.js';
 import { renderText } from '../../../src/report/render/text.js';
 import { reportOf } from '../../../src/report/report.js';

@@ -2,8 +2,8 @@
 import test from 'ava';
 import { defaultContentions } from '../../../src/lab/contention/default-loads.js';
 import { stressCells, withOrigin } from '../../../src/lab/experiments/stress.js';
-import { resolveCells } from '../../../src/lab/run/cells.js';
-import type { CellResult } from '../../../src/lab/result/result.js';
+import { resolveCells } from '../../../src/lab/run/options/cells.js';
+import type { CellResult } from '../../../src/lab/result/format/result.js';
 import { checkResult } from '../../../src/lab/verdict/check-result.js';
 import { kinds, resultWith, withRuns } from './kinds.js';
 

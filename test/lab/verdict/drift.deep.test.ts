@@ -1,6 +1,6 @@
 import test from 'ava';
 import { streamOf } from '../../../src/base/random-streams.js';
-import type { CellResult } from '../../../src/lab/result/result.js';
+import type { CellResult } from '../../../src/lab/result/format/result.js';
 import { hasFinding } from '../../../src/lab/verdict/findings.js';
 import { drawBetween } from '../../../src/raft/random.js';
 import { renderMarkdown } from '../../../src/report/render/markdown.js';

@@ -1,9 +1,9 @@
 /** A sound case of each kind of run, and the means to plant a defect in it. */
 import { declaredLoads } from '../../../src/lab/contention/loads.js';
-import type { Election } from '../../../src/lab/result/election.js';
-import type { CellResult, Result } from '../../../src/lab/result/result.js';
-import type { Run, RunLoad, SystemRun } from '../../../src/lab/result/run.js';
-import type { CellOptions } from '../../../src/lab/run/cell-options.js';
+import type { Election } from '../../../src/lab/result/format/election.js';
+import type { CellResult, Result } from '../../../src/lab/result/format/result.js';
+import type { Run, RunLoad, SystemRun } from '../../../src/lab/result/format/run.js';
+import type { CellOptions } from '../../../src/lab/run/options/cell-options.js';
 import {
   cellOf,
   clientsOf,

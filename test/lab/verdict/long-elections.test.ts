@@ -2,7 +2,7 @@
 import test from 'ava';
 import { resolveClusterOptions, type ClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { settleLimitMs } from '../../../src/lab/faults/settle.js';
-import type { CellResult } from '../../../src/lab/result/result.js';
+import type { CellResult } from '../../../src/lab/result/format/result.js';
 import { findingsOf } from '../../../src/lab/verdict/findings.js';
 import { electionLimitMs } from '../../../src/lab/watch/waiting.js';
 import { clientsOf, needlessOf } from '../../report/fixture.js';

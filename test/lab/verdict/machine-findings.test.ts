@@ -1,8 +1,8 @@
 import test from 'ava';
 import { checkResult } from '../../../src/lab.js';
-import type { Lateness } from '../../../src/lab/result/election.js';
-import type { CellResult, Result } from '../../../src/lab/result/result.js';
-import type { CellOptions } from '../../../src/lab/run/cell-options.js';
+import type { Lateness } from '../../../src/lab/result/format/election.js';
+import type { CellResult, Result } from '../../../src/lab/result/format/result.js';
+import type { CellOptions } from '../../../src/lab/run/options/cell-options.js';
 import { renderText } from '../../../src/report/render/text.js';
 import { reportOf } from '../../../src/report/report.js';
 import { cellOf, electionOf, resultOf } from '../../report/fixture.js';

@@ -2,8 +2,8 @@
 import test from 'ava';
 import { compareCases, type Comparison } from '../../../src/lab/comparison/compare.js';
 import { hasPassed } from '../../../src/lab/comparison/outcome.js';
-import { casesOutsideLayout } from '../../../src/lab/result/layout.js';
-import type { CellResult } from '../../../src/lab/result/result.js';
+import { casesOutsideLayout } from '../../../src/lab/result/cases/layout.js';
+import type { CellResult } from '../../../src/lab/result/format/result.js';
 import { checkResult } from '../../../src/lab/verdict/check-result.js';
 import { describePossibleRegression } from '../../../src/report/compare/possible-regression.js';
 import { csvOf } from '../../../src/report/render/csv.js';

@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import test from 'ava';
 import { checkResult, readResult } from '../../../src/lab.js';
 import { caseDefaults } from '../../../src/lab/model/case-defaults.js';
-import type { CellResult, Result } from '../../../src/lab/result/result.js';
-import type { StressVerdict } from '../../../src/lab/result/stress-verdict.js';
+import type { CellResult, Result } from '../../../src/lab/result/format/result.js';
+import type { StressVerdict } from '../../../src/lab/result/format/stress-verdict.js';
 import { stressVerdictOf, withVerdict } from '../../../src/lab/verdict/stress-verdict.js';
 import { electionOf, resultOf } from '../../report/fixture.js';
 import {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { readResult, runExperiment, writeReport } from '../../../src/lab.js';
 import { haveSameOptions } from '../../../src/lab/comparison/same-options.js';
-import { withSortedKeys } from '../../../src/lab/result/sorted-keys.js';
+import { withSortedKeys } from '../../../src/lab/result/cases/sorted-keys.js';
 import { setupDifferences } from '../../../src/report/compare/setup-differences.js';
 import { folderOf } from '../../cli/support.js';
 

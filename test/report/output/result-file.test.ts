@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { ResultFile } from '../../../src/report/output/result-file.js';
-import type { Result } from '../../../src/lab/result/result.js';
+import type { Result } from '../../../src/lab/result/format/result.js';
 import { temporaryFolder } from '../../cluster/support.js';
 import { cellOf, electionOf, resultOf } from '../fixture.js';
 

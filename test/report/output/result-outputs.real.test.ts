@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { writeReport } from '../../../src/lab.js';
-import type { CellResult } from '../../../src/lab/result/result.js';
+import type { CellResult } from '../../../src/lab/result/format/result.js';
 import { ResultOutputs } from '../../../src/report/output/result-outputs.js';
 import { csvOf, isResultCsv } from '../../../src/report/render/csv.js';
 import { reportOf } from '../../../src/report/report.js';

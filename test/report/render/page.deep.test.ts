@@ -1,6 +1,6 @@
 import { inflateSync } from 'node:zlib';
 import test from 'ava';
-import type { Result } from '../../../src/lab/result/result.js';
+import type { Result } from '../../../src/lab/result/format/result.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { isChart } from '../../../src/report/blocks.js';
 import type { PageData } from '../../../src/report/browser/data.js';

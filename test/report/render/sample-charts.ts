@@ -1,8 +1,8 @@
 /** Gives one report for each kind of chart that can be exported. */
 import { fileURLToPath } from 'node:url';
 import { stress } from '../../../src/lab/experiments/stress.js';
-import { readResult } from '../../../src/lab/result/read.js';
-import type { Result } from '../../../src/lab/result/result.js';
+import { readResult } from '../../../src/lab/result/files/read.js';
+import type { Result } from '../../../src/lab/result/format/result.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { unfolded, type Chart, type Report } from '../../../src/report/blocks.js';
 import { explanationReport } from '../../../src/report/explain.js';

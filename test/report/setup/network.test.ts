@@ -1,6 +1,6 @@
 import test from 'ava';
-import type { CellResult } from '../../../src/lab/result/result.js';
-import type { CellOptions } from '../../../src/lab/run/cell-options.js';
+import type { CellResult } from '../../../src/lab/result/format/result.js';
+import type { CellOptions } from '../../../src/lab/run/options/cell-options.js';
 import type { NodeId } from '../../../src/raft/brands.js';
 import { renderText } from '../../../src/report/render/text.js';
 import { reportOf } from '../../../src/report/report.js';

@@ -6,9 +6,9 @@ import type { Evidence, NodePause, Pressure } from '../../contention/pressure.js
 import { outsideSeriesOf } from '../../analysis/run-series.js';
 import type { Span } from '../../watch/spans.js';
 import type { Cell } from '../../model/cell.js';
-import { toMicrosecond } from '../../result/election.js';
-import { loadFigures, whyNotTested } from '../../result/loads.js';
-import type { Run, SystemRun } from '../../result/run.js';
+import { toMicrosecond } from '../../result/format/election.js';
+import { loadFigures, whyNotTested } from '../../result/figures/loads.js';
+import type { Run, SystemRun } from '../../result/format/run.js';
 import type { NodeId } from '../../../raft/brands.js';
 import { inMs } from '../../../base/text/format.js';
 import type { Observation } from './observe.js';

@@ -1,8 +1,8 @@
 /** Implements `stress --system`, which runs the systems in turns under each contention. */
 import { stressCells, withOrigin } from '../../experiments/stress.js';
 import type { Cell } from '../../model/cell.js';
-import { distinctLabels } from '../../result/labels.js';
-import type { Result } from '../../result/result.js';
+import { distinctLabels } from '../../result/cases/labels.js';
+import type { Result } from '../../result/format/result.js';
 import { runCells } from '../../run/turns.js';
 import type { ExperimentRun } from '../../run/experiment-run.js';
 import { checkValue, refuseOption } from '../../../base/options/option-table.js';

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { ownQuota, watchThrottling } from '../../../../src/base/cpu/own-quota.js';
-import type { Result } from '../../../../src/lab/result/result.js';
+import type { Result } from '../../../../src/lab/result/format/result.js';
 import { reportOf } from '../../../../src/report/report.js';
 import { setupDifferences } from '../../../../src/report/compare/setup-differences.js';
 import { renderText } from '../../../../src/report/render/text.js';

@@ -11,7 +11,7 @@ import { followProcesses } from '../../../../src/lab/contention/containers/follo
 import { needsProcesses, readContention } from '../../../../src/lab/contention/contentions.js';
 import { contentions } from '../../../../src/lab/contention/kinds.js';
 import { startContention } from '../../../../src/lab/contention/start-contention.js';
-import { median } from '../../../../src/lab/result/statistics.js';
+import { median } from '../../../../src/lab/result/statistics/statistics.js';
 import { testRequiring } from '../../../support/requirements.js';
 import * as meters from './meters.js';
 import { lengthOf, overlapMs, reportedPauses, situations, type Pause } from './pauses.js';

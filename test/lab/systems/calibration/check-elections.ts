@@ -4,7 +4,7 @@
  * and the figures are right if one start fits them all. No bound depends on the speed of the machine.
  */
 import type { ExecutionContext } from 'ava';
-import type { Election } from '../../../../src/lab/result/election.js';
+import type { Election } from '../../../../src/lab/result/format/election.js';
 import type { Entry, Truth } from './truth.js';
 
 type Span = readonly [fromMs: number, untilMs: number];

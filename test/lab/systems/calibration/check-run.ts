@@ -1,6 +1,6 @@
 /** Checks the figures of one run under load against the log of its group. */
 import type { ExecutionContext } from 'ava';
-import type { Run } from '../../../../src/lab/result/run.js';
+import type { Run } from '../../../../src/lab/result/format/run.js';
 import type { Truth } from './truth.js';
 
 type Clients = NonNullable<Run['clients']>;

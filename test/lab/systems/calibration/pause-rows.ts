@@ -1,7 +1,7 @@
 /** The rows that check in all four runners that faults fall into pauses as often as the members are paused. */
 import type { ExecutionContext } from 'ava';
 import { readResult } from '../../../../src/lab.js';
-import { isFaultInduced } from '../../../../src/lab/result/election.js';
+import { isFaultInduced } from '../../../../src/lab/result/format/election.js';
 import { exitCodeOf, folderFor, runnerOf } from '../run-command.js';
 import { KernelLog } from './kernel-log.js';
 import { adapter, type Row } from './row.js';

@@ -1,0 +1,160 @@
+/** Describes the machine on which a measurement ran, so that its numbers can be interpreted. */
+import { readFileSync } from 'node:fs';
+import { availableParallelism, cpus, getPriority, loadavg, tmpdir, totalmem } from 'node:os';
+import { heldEventLoop, heldSleep } from '../../../base/time/held-timers.js';
+import { learnTimerResolution } from '../../../base/time/timer-resolution.js';
+import { priorityRefusal } from '../../../runtime/supervision/priority.js';
+import { watchThrottling } from '../../../base/cpu/own-quota.js';
+import { fileSystemOf, type FileSystem } from './file-system.js';
+import type { Cell } from '../../model/cell.js';
+
+/** The machine on which an experiment ran. */
+export interface Machine {
+  /** The Node.js version, such as `v20.19.0`. */
+  readonly node: string;
+  /** The operating system and architecture, such as `linux x64`. */
+  readonly platform: string;
+  /** The CPU model, as the operating system reports it. */
+  readonly cpu: string;
+  /** The number of CPU cores that the process may use. */
+  readonly cores: number;
+  /** The total memory of the machine, in bytes. */
+  readonly memoryBytes: number;
+  /** The one-minute load average when the measurement began, or 0 if the system has none. */
+  readonly load: number;
+  /**
+   * The fraction of all CPU time that other processes used just before the measurement, from 0 to 1. It is 0 for
+   * simulations. Without `stolen`, it includes the time that the hypervisor withheld.
+   */
+  readonly busy: number;
+  /**
+   * The interval at which timers can fire, in ms: 1 on most systems and 15.6 on Windows. Absent for simulations, and on
+   * a machine that was too busy to tell.
+   */
+  readonly timerResolutionMs?: number | undefined;
+  /** Whether the user was permitted to set `niceness` to -5. Absent for simulations. */
+  readonly mayRaisePriority?: boolean | undefined;
+  /**
+   * The file system that held the logs. Absent if no log was written to this machine's files, and if the system does
+   * not name it.
+   */
+  readonly fileSystem?: FileSystem | undefined;
+  /**
+   * The CPU quota of the process's container or cgroup as a number of CPUs, and the fraction of the quota's periods in
+   * which it was throttled during the measurement. Of nested quotas, it is the most throttled one, or the tightest in a
+   * tie. Null without a quota. Absent for simulations.
+   */
+  readonly cpuQuota?: { readonly cpus: number; readonly throttled: number } | null | undefined;
+  /** The memory limit of the container in bytes, or null for none. Absent for simulations. */
+  readonly memoryLimitBytes?: number | null | undefined;
+  /** The niceness with which the process was started. Absent for simulations. */
+  readonly niceness?: number | undefined;
+  /**
+   * The fraction of all CPU time that the hypervisor withheld during the measurement, from 0 to 1. Absent for
+   * simulations.
+   */
+  readonly stolen?: number | undefined;
+}
+
+/** The niceness that reports recommend on a busy machine. */
+export const raisedNiceness = -5;
+
+/** Whether the nodes of a case write their logs to files on this machine. */
+export function writesLocalLogs({ engine, cluster }: Cell): boolean {
+  // The cluster of an external system has neither `store` nor `hosts`, and an edited result may lack the cluster.
+  return engine === 'threads' && cluster?.store !== 'memory' && !Array.isArray(cluster?.hosts);
+}
+
+/** Describes the machine without measuring {@link Machine.busy}, which takes time. */
+export function describeMachine(): Machine {
+  return {
+    node: process.version,
+    platform: `${process.platform} ${process.arch}`,
+    cpu: cpus()[0]?.model.trim() ?? 'unknown CPU',
+    cores: availableParallelism(),
+    memoryBytes: totalmem(),
+    load: loadavg()[0] ?? 0,
+    busy: 0,
+  };
+}
+
+/** How long CPU usage is sampled. The system counts CPU time in steps of 10 ms. */
+const watchMs = 250;
+
+/**
+ * Describes the machine and samples its CPU usage. Call it before a measurement starts, so that the
+ * measurement's own load is not counted.
+ *
+ * @param cells The cases that will be measured. They determine which file system matters.
+ */
+export async function observeMachine(cells: readonly Cell[] = []): Promise<Machine> {
+  const machine = describeMachine();
+  const before = processorTimes();
+  const own = process.cpuUsage();
+  const [measuredMs] = await Promise.all([learnTimerResolution(heldEventLoop), heldSleep(watchMs)]);
+  const after = processorTimes();
+  const { user, system } = process.cpuUsage(own);
+  const allMs = after.allMs - before.allMs;
+  const othersMs = after.busyMs - before.busyMs - (user + system) / 1000;
+  const busy = allMs > 0 ? Math.min(1, Math.max(0, othersMs / allMs)) : 0;
+  const timerResolutionMs = measuredMs ?? (await learnTimerResolution(heldEventLoop));
+  const memoryLimit = process.constrainedMemory() ?? 0;
+  const writing = cells.find(writesLocalLogs);
+  const fileSystem = writing && fileSystemOf(writing.cluster.dataDir ?? tmpdir());
+  return {
+    ...machine,
+    busy: Number(busy.toFixed(3)),
+    ...(timerResolutionMs === undefined ? {} : { timerResolutionMs }),
+    mayRaisePriority: getPriority() > raisedNiceness && priorityRefusal(raisedNiceness) === null,
+    ...(fileSystem === undefined ? {} : { fileSystem }),
+    // Without a limit, the value is 0 or a huge number, depending on the version of Node.js.
+    memoryLimitBytes: memoryLimit > 0 && memoryLimit < machine.memoryBytes ? memoryLimit : null,
+    niceness: getPriority(),
+  };
+}
+
+/** Returns a function that says how much CPU time a quota and the hypervisor have withheld since this call. */
+export function watchWithheldCpu(): () => Pick<Machine, 'cpuQuota' | 'stolen'> {
+  const timesBefore = processorTimes();
+  const readQuota = watchThrottling();
+  return () => {
+    const times = processorTimes();
+    const quota = readQuota();
+    return {
+      cpuQuota: quota && { ...quota, throttled: share(quota.throttled, 1) },
+      stolen: share(times.stolenMs - timesBefore.stolenMs, times.allMs - timesBefore.allMs),
+    };
+  };
+}
+
+/** The busy, stolen and total time of all CPUs since boot. */
+function processorTimes(): Readonly<Record<'busyMs' | 'stolenMs' | 'allMs', number>> {
+  const [, columns] = /^cpu +(.+)$/mu.exec(readStat()) ?? [];
+  if (columns === undefined) {
+    const times = cpus().map((cpu) => cpu.times);
+    const busyMs = times.reduce((sum, { user, nice, sys, irq }) => sum + user + nice + sys + irq, 0);
+    return { busyMs, stolenMs: 0, allMs: times.reduce((sum, { idle }) => sum + idle, busyMs) };
+  }
+  // The columns in proc(5) are user, nice, system, idle, iowait, irq, softirq and steal. Guest time is
+  // included in user.
+  const ms = columns
+    .split(' ')
+    .slice(0, 8)
+    .map((ticks) => 10 * Number(ticks));
+  const allMs = ms.reduce((sum, each) => sum + each, 0);
+  const stolenMs = ms[7] ?? 0;
+  return { busyMs: allMs - (ms[3] ?? 0) - (ms[4] ?? 0) - stolenMs, stolenMs, allMs };
+}
+
+/** Returns `/proc/stat`, or an empty string on systems other than Linux. */
+function readStat(): string {
+  try {
+    return readFileSync('/proc/stat', 'latin1');
+  } catch {
+    return '';
+  }
+}
+
+function share(part: number, whole: number): number {
+  return whole > 0 ? Number((part / whole).toPrecision(3)) : 0;
+}

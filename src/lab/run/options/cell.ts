@@ -1,0 +1,258 @@
+/** Resolves the options of a cell (one benchmark case), and refuses those that conflict. */
+import { checkNiceness } from '../../../runtime/supervision/priority.js';
+import { checkNodes, needsProcesses, readContention, type Contention } from '../../contention/contentions.js';
+import { fixedDelay, resolveDelay, type Delay } from '../../../base/options/delay.js';
+import { refuseOption } from '../../../base/options/option-table.js';
+import {
+  checkPlace,
+  resolveClusterOptions,
+  type ClusterOptions,
+  type ResolvedClusterOptions,
+} from '../../../base/options/cluster-options.js';
+import { faultNames, faults, defaultFault } from '../../model/faults.js';
+import type { Cell } from '../../model/cell.js';
+import { resolveCommands } from '../../result/cases/client-commands.js';
+import { checkDataDir } from './data-folders.js';
+import { resolveNetwork, withNodesOfRegions } from './network-options.js';
+import { readCellOptions, type CellOptions, type GivenOptions } from './cell-options.js';
+import { caseDefaults } from '../../model/case-defaults.js';
+import { contentionFlags, forThreads } from '../../contention/contention-flags.js';
+import { checkOnThreads, checkSimulated } from '../../contention/engine-limits.js';
+import { PauseFileReader } from '../../contention/pause-file/read.js';
+import { checkSimulatedClients } from './run-length.js';
+
+/** The number of elections of a benchmark on threads. */
+export const defaultElections = 60;
+
+/**
+ * Validates the options of a cell and fills in the defaults. Its `pauseFiles` have their pauses, which a result leaves out.
+ * @param kind With `stress`, a simulation has no trials. On threads, the options alone decide the kind of a case.
+ * @throws {ElectorateError} `invalidOption`
+ */
+export function resolveCell(
+  options: CellOptions,
+  kind?: 'stress',
+  reader: PauseFileReader = new PauseFileReader(),
+): Cell {
+  const given = readCellOptions(options);
+  const { name, engine, logs, recovery } = given;
+  const isSimulated = engine === 'simulation';
+  const contention = given.contention === null ? null : readContention(given.contention);
+  const pauseFiles = contention === null ? [] : reader.filesOf(contention);
+  const placed = placedFor(contention === null || isSimulated ? [] : [contention], given.cluster);
+  const cluster = resolveClusterOptions(withNodesOfRegions(placed, given.regions));
+  if (cluster.trace)
+    refuseOption('trace', true, 'to be omitted in a benchmark, because only `Cluster.start` takes it');
+  const writes = given.writes
+    ? {
+        clients: given.clients ?? caseDefaults.writes.clients,
+        valueBytes: given.valueBytes ?? caseDefaults.writes.valueBytes,
+        ...(given.rate === undefined ? {} : { perSecond: given.rate }),
+      }
+    : null;
+  const hasRuns =
+    writes !== null ||
+    (contention !== null && (isSimulated ? kind === 'stress' : given.elections === undefined));
+  const fault = given.fault ?? (hasRuns ? null : defaultFault);
+  if ((fault !== null || recovery) && cluster.voters.length < 3) {
+    refuseOption(
+      'nodes',
+      cluster.voters.length,
+      'to be at least 3, so that a quorum survives the loss of the leader',
+    );
+  }
+  const definition = fault === null ? null : faults[fault];
+  const refusal =
+    definition?.refusal?.(cluster) ||
+    (contention !== null &&
+      definition?.bringsNodes &&
+      'to be a fault that starts no new nodes when `contention` is set');
+  if (refusal) refuseOption('fault', fault, refusal);
+  if (contention !== null && cluster.hosts !== null)
+    refuseOption('hosts', cluster.hosts, 'to be omitted with `contention`, which only acts on this machine');
+  // The refusals of the commands precede those of the state machine that they need.
+  if (isSimulated && given.clientCommands !== null)
+    refuseOption(
+      'clientCommands',
+      given.clientCommands,
+      'to be omitted in a simulation, which runs no state machine',
+    );
+  if (isSimulated) checkPlace('simulatedCase', cluster, resolveClusterOptions());
+  else checkNiceness(cluster.niceness);
+  if (writes !== null && given.clientCommands !== null)
+    refuseOption(
+      'clientCommands',
+      given.clientCommands,
+      'to be omitted with `writes`, which uses the built-in map',
+    );
+  if (writes !== null) checkWrites(writes, given.durationMs, cluster);
+  checkApplicable(given, fault, contention);
+  if (contention !== null) {
+    if (isSimulated) checkSimulated(contention, pauseFiles);
+    else checkOnThreads(contention, pauseFiles);
+    checkNodes(contention, isSimulated ? cluster.voters : [...cluster.voters, ...cluster.learners]);
+  }
+  const network = resolveNetwork(given, cluster);
+  const hasNoLocalLinks = Object.values(network.regions ?? {}).every(({ length }) => length === 1);
+  // Simulated clients reach the nodes with the link delay.
+  if (
+    network.regions !== undefined &&
+    hasNoLocalLinks &&
+    given.linkDelay !== null &&
+    !(isSimulated && given.clients)
+  )
+    refuseOption(
+      'linkDelay',
+      given.linkDelay,
+      'to be omitted if each region has one node, so that only `regionDelay` applies',
+    );
+  if (cluster.dataDir !== null) checkDataDir(cluster.dataDir);
+  const delayOf = (option: 'linkDelay' | 'storeDelay', simulatedMs: number): Delay | null => {
+    const delay = given[option];
+    if (delay !== null) return resolveDelay(option, delay);
+    return isSimulated ? fixedDelay(simulatedMs) : null;
+  };
+  const cell: Cell = {
+    name,
+    engine,
+    fault,
+    logs,
+    contention: contention?.text ?? null,
+    ...(pauseFiles.length > 0 && { pauseFiles }),
+    writes,
+    clients:
+      writes !== null || (given.clients ?? 0) === 0
+        ? null
+        : { count: given.clients ?? 0, intervalMs: given.clientIntervalMs ?? 10 },
+    ...(given.clientCommands !== null && { clientCommands: resolveCommands(given.clientCommands, cluster) }),
+    linkDelay: delayOf('linkDelay', caseDefaults.simulatedMs.linkDelay),
+    ...network,
+    storeDelay: delayOf('storeDelay', caseDefaults.simulatedMs.storeDelay),
+    elections:
+      hasRuns || (given.durationMs !== undefined && !isSimulated)
+        ? null
+        : (given.elections ?? (isSimulated ? 1000 : defaultElections)),
+    runs: hasRuns ? (given.runs ?? (writes === null ? 1 : 5)) : null,
+    durationMs:
+      given.durationMs ?? (hasRuns && !isSimulated ? (writes === null ? 10_000 : defaultWritingMs) : null),
+    recovery,
+    cluster,
+  };
+  if (isSimulated) checkSimulatedClients(cell);
+  return cell;
+}
+
+/**
+ * Gives each node its own process if one of the contentions needs that.
+ * @throws {ElectorateError} `invalidOption` if another option rules that out.
+ */
+export function placedFor(contentions: readonly Contention[], cluster: ClusterOptions): ClusterOptions {
+  const needing = contentions.find(needsProcesses);
+  if (needing === undefined) return cluster;
+  const { placement = 'processes', store } = cluster;
+  const why = `with ${needing.text}, which runs each node in its own process`;
+  if (placement === 'threads') refuseOption('placement', placement, `to be omitted or 'processes' ${why}`);
+  if (store === 'memory') refuseOption('store', store, `to be 'disk' ${why}`);
+  return { ...cluster, placement };
+}
+
+/** The bytes that a command needs in addition to its value. */
+const commandOverheadBytes = 100;
+
+/** The maximum number of requests in an open-loop run. The latency of each is kept in memory. */
+const maxCalls = 5_000_000;
+
+/** The default duration of a throughput run. */
+const defaultWritingMs = 2000;
+
+function checkWrites(
+  { clients, valueBytes, perSecond = 0 }: NonNullable<Cell['writes']>,
+  durationMs: number | undefined,
+  { maxValueBytes, stateMachine }: ResolvedClusterOptions,
+): void {
+  if (clients === 0) refuseOption('clients', clients, 'to be at least 1 with `writes`');
+  const most = maxValueBytes - commandOverheadBytes;
+  if (valueBytes > most)
+    refuseOption(
+      'valueBytes',
+      valueBytes,
+      `to be at most ${most}, so that each command fits in \`maxValueBytes\``,
+    );
+  const maxPerSecond = (1000 * maxCalls) / (durationMs ?? defaultWritingMs);
+  if (perSecond > maxPerSecond)
+    refuseOption(
+      'rate',
+      perSecond,
+      `to be at most ${maxPerSecond} for this duration (a run makes at most ${maxCalls} requests)`,
+    );
+  if (stateMachine !== null)
+    refuseOption('stateMachine', stateMachine, 'to be omitted with `writes`, which uses the built-in map');
+}
+
+/** Refuses the first option that is set but would have no effect in this cell. */
+function checkApplicable(given: GivenOptions, fault: Cell['fault'], contention: Contention | null): void {
+  if (given.writes && contention !== null) refuseLoadedThroughput(given, contention);
+  const isSimulated = given.engine === 'simulation';
+  const isContended = contention !== null;
+  const isCounted = given.elections !== undefined || isSimulated;
+  const isStart = fault !== null && faults[fault].leader === 'none';
+  const preparing = faultNames.filter((name) => faults[name].takesPreparedLogs);
+  const injected = ['linkDelay', 'linkLoss', 'regions', 'storeDelay'] as const;
+  const rules: [applies: boolean, where: string, options: readonly (keyof GivenOptions)[]][] = [
+    [given.writes, 'with `writes`', ['elections', 'clientIntervalMs', 'recovery']],
+    [given.writes && given.logs === 'different', 'with `writes`', ['logs']],
+    [given.writes && isStart, 'with `writes`', ['fault']],
+    [!given.writes, 'without `writes`', ['valueBytes', 'rate']],
+    [!isGiven(given.clients), 'without `clients`', ['clientIntervalMs', 'clientCommands']],
+    [!isContended && !given.writes, 'without `contention` or `writes`', ['runs']],
+    [given.durationMs !== undefined && !isSimulated, 'with `durationMs`', ['elections']],
+    [!isContended, 'without `contention`', ['recovery']],
+    [isContended && !isCounted, 'under contention without `elections`', injected],
+    [isSimulated, 'in a simulation', ['writes', 'runs', 'recovery']],
+    [isSimulated && isContended && given.logs === 'different', 'in a simulation with `contention`', ['logs']],
+    [isCounted, 'with `elections`', ['runs', 'recovery']],
+    [
+      contention?.generators.some(({ kind }) => kind === 'disk') === true,
+      'with the load disk',
+      ['storeDelay'],
+    ],
+    [isStart, "with the fault 'start'", ['clients']],
+    [
+      isStart && !isSimulated,
+      "with the fault 'start' on threads, where the election begins before links and disks can be changed",
+      injected,
+    ],
+    [
+      !preparing.some((name) => name === fault) && given.logs === 'different',
+      `with a fault other than '${preparing.join("' or '")}'`,
+      ['logs'],
+    ],
+  ];
+  for (const [applies, where, options] of rules) {
+    const option = applies ? options.find((name) => isGiven(given[name])) : undefined;
+    if (option !== undefined) refuseOption(option, given[option], `to be omitted ${where}`);
+  }
+}
+
+function refuseLoadedThroughput(
+  { contention: given, clients, cluster }: GivenOptions,
+  { text, generators }: Contention,
+): never {
+  const count = clients || caseDefaults.writes.clients;
+  const real = text === 'none' ? [] : [forThreads(text)];
+  const isOnlySimulated =
+    forThreads(text) !== text && generators.every(({ simulated }) => simulated !== undefined);
+  // Above an hour, which a file or a long period may ask for, a simulation limits or omits its writes.
+  const command = isOnlySimulated
+    ? `electorate stress --engine simulation ${contentionFlags([text], cluster)} --duration 1h`
+    : `electorate stress ${contentionFlags(real, cluster)} --clients ${count}`;
+  return refuseOption(
+    'contention',
+    given,
+    `to be omitted with \`writes\` (to measure writes under a load, use \`${command}\`)`,
+  );
+}
+
+function isGiven(value: unknown): boolean {
+  return value !== undefined && value !== null && value !== false && value !== 0;
+}
