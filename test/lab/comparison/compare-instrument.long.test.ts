@@ -1,4 +1,15 @@
-/** Measures `compare` as an instrument: how often it raises a false alarm, and how often it finds a small regression. */
+/**
+ * Measures `compare` as an instrument: how often it raises a false alarm, and how often it finds a small regression.
+ * With seeded synthetic results of 30 elections or 5 runs each, this many trials report a regression:
+ *
+ * | Results                                           | Trials | 1 round | 2   | 3   | 6   |
+ * | ------------------------------------------------- | ------ | ------- | --- | --- | --- |
+ * | Election latency is 20 % higher, with a long tail | 20     | 6       | 15  | 16  | 20  |
+ * | The write p50 is 15 % higher                      | 20     | 14      | 19  | 20  | 20  |
+ * | Equal throughput, steady machine                  | 100    | 1       | 0   | 0   | 0   |
+ * | Equal throughput, each round up to 50 % slower    | 100    | 0       | 0   | 1   | 1   |
+ * | Equal throughput, each file up to 50 % slower     | 100    | 47      | 10  | 2   | 1   |
+ */
 import test from 'ava';
 import { compareCases } from '../../../src/lab/comparison/compare.js';
 import type { CellResult, Result } from '../../../src/lab/result/format/result.js';

@@ -1,4 +1,9 @@
-/** Simulates benchmarks of services whose failover depends on where in their cycle the fault falls. */
+/**
+ * Simulates benchmarks of services whose failover depends on where in their cycle the fault falls: leases that are
+ * renewed at a half, a third and a tenth of their length, and followers that poll for a lock in step. With twelve
+ * elections, the 95 % confidence interval covers the true p50 in 95 to 100 % of the benchmarks, and in 5 to 19 % without
+ * the waits. `--verbose` prints these figures.
+ */
 import test from 'ava';
 import { seedOf, streamOf } from '../../../src/base/random-streams.js';
 import { CycleWaits, needsCycleWaits } from '../../../src/lab/faults/cycle-waits.js';

@@ -101,7 +101,7 @@ export interface Round extends Difference {
 /**
  * Combines the rounds of an alternating measurement. The samples within the rounds give a precise interval, but cannot
  * see drift between rounds. The spread of the rounds covers any drift, but two or three rounds estimate it so poorly
- * that it alone would hide what each of them shows. docs/reference/verdicts.md has the power and the false alarms of the result.
+ * that it alone would hide what each of them shows. `compare-instrument.long.test.ts` has the power and the false alarms.
  * @param rounds At least one, each with its own interval at `level`.
  * @param isCount Whether the figure counts events. Equal counts in all rounds are then no sign of precision.
  */

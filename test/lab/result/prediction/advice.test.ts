@@ -1,17 +1,17 @@
-/** Evaluates the formulas in docs/reference/loads.md and checks that they match the program. */
+/** Evaluates the formulas in docs/reference/verdicts.md and checks that they match the program. */
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { docs } from '../../../../tools/docs.js';
 import { advise } from '../../../../src/lab/result/prediction/advice.js';
 
-const page = readFileSync(new URL('reference/loads.md', docs), 'utf8');
+const page = readFileSync(new URL('reference/verdicts.md', docs), 'utf8');
 
 for (const [d, W] of [
   [5, 20],
   [0.8, 1.3],
   [30, 0],
 ] as const) {
-  test(`docs/reference/loads.md: its formulas give the advice for messages of ${d} ms and writes of ${W} ms`, (t) => {
+  test(`docs/reference/verdicts.md: its formulas give the advice for messages of ${d} ms and writes of ${W} ms`, (t) => {
     const advice = advise(
       { delayMs: d, writeMs: W, stalls: null },
       { nodes: 5, profile: 'standard', falseElectionsPerHour: 1, toleratedStallMs: 0, lostHeartbeats: 3 },
