@@ -3,6 +3,9 @@
  * core. Each turn of leader crashes alternates with bare threads that only send the same messages and make the same
  * writes, under the same load. A second set of bare threads also stays busy for a moment with each message, as a node does.
  * That moment is wall time, so a thread that is preempted in it does less work.
+ *
+ * Without load, a real campaign takes a few times as long as the floor. Under load, the waits for a CPU decide, and
+ * either side can be faster, depending on the machine.
  */
 import { availableParallelism } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';

@@ -4,6 +4,14 @@
  * time. `latency` runs all three in real time and draws the chart, and `pauses` stops whole processes, so both need a
  * quiet machine. A library whose tools are missing is skipped. A full run exits with 1 if a design differs from its
  * library in a case that `model-scope.ts` claims.
+ *
+ * A design differs if its p50 is off by more than 10 %, or its share of lost leaders by more than 10 points. The shares
+ * that differ because of etcd/raft's ticks cannot fail the run. A case has at least 100 trials, and more near a bound.
+ *
+ * The Go libraries run unchanged, in virtual time under `testing/synctest`. etcd/raft has `PreVote`, `CheckQuorum` and
+ * ten ticks per election timeout. In real time, logs are in memory, and SOFAJRaft uses TCP on loopback.
+ *
+ * A full run takes ten minutes. It needs Go 1.26 or later, and Maven and JDK 17 or later for SOFAJRaft.
  */
 import { parseArgs } from 'node:util';
 import { agrees, electedShare, percentile } from './support/design-agreement.js';

@@ -4,6 +4,8 @@
  * as many empty workers as the cluster has threads, or Node.js with an empty ES module.
  *
  * `node dist/bench/startup.js [FOLDER]` also measures FOLDER, a built checkout.
+ *
+ * The children run without `NODE_EXTRA_CA_CERTS`, which slows any start of Node.js.
  */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -6,6 +6,12 @@
  *
  * Linux shares the CPU between sessions first if autogroups are on, and then between their threads. Every
  * member and every loop therefore gets a session of its own, from `setsid`. Loops in one session would count as one.
+ *
+ * `running` loads groups that have just started, and groups that first served writes for 30 s without load, so that V8
+ * has compiled the replicas' code. A client sends each group 200 writes in 10 s, and abandons a write after 5 s. Each
+ * new term up to the last commit is an attempt to elect another leader. Then the leader is killed. The last line says
+ * `reached` if the replicas commit even one write before the kill and one after it. `starting` starts the groups under
+ * the load.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

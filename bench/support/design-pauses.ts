@@ -1,4 +1,10 @@
-/** Compares which pauses of the whole process cost the leader, in each Go library and in its design on threads. */
+/**
+ * Compares which pauses of the whole process cost the leader, in each Go library and in its design on threads.
+ *
+ * SIGSTOP pauses a process of five nodes, and a leader counts as lost if any election follows. The same pauses endanger
+ * both sides, but hashicorp/raft survives them more often than its design. After a pause, its lease check races its
+ * overdue heartbeats, whose replies take only microseconds in memory. Slower replies would lose that race more often.
+ */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';

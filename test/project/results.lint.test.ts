@@ -48,18 +48,21 @@ test("each row of the README's comparison is a row of the results", (t) => {
   for (const row of rowsOf(headlines)) t.true(rowsOf(results).includes(row), row);
 });
 
-test('the output of each command in the README is that of the results', (t) => {
-  const samples = all(readme, /(```sh\nnpx [^`]+```\n\n```\n[^`]+```)/gu);
-  t.is(samples.length, 2);
-  for (const sample of samples) t.true(results.includes(sample), sample);
+test('the output of each command in the README is that of its guide', (t) => {
+  const guides = samplesOf(read('docs/benchmark.md') + read('docs/stress.md'));
+  const samples = samplesOf(readme);
+  t.is(samples.size, 2);
+  for (const [command, output] of samples) {
+    const lines = guides.get(command)?.split('\n') ?? [];
+    for (const line of output.split('\n')) t.true(lines.includes(line), `${command}: ${line}`);
+  }
 });
 
-test('a guide shows the same output as the results for the same command', (t) => {
-  const guides = read('docs/benchmark.md') + read('docs/stress.md');
-  const lines = all(results, /^\n```\n([^`]+)```/gmu).flatMap((output) => output.split('\n'));
-  t.true(lines.length > 4);
-  for (const line of lines) t.true(guides.includes(line), line);
-});
+/** Returns the output that a page shows for each command. A sentence that ends with a colon may stand between them. */
+function samplesOf(page: string): Map<string, string> {
+  const samples = page.matchAll(/```sh\n(npx [^`]+)\n```\n\n(?:.*:\n\n)?```\n([^`]+)\n```/gu);
+  return new Map([...samples].map(([, command = '', output = '']) => [command, output]));
+}
 
 function measure(...words: string[]) {
   const program = fileURLToPath(new URL('../../bench/results.js', import.meta.url));
