@@ -1,6 +1,9 @@
 /**
  * Checks that the `bench` command, a plain user script, the simulation and the formula give the same latency
  * at several link delays.
+ *
+ * The delays are 0.1 to 50 ms, and the timeout is 500 ms. On an idle machine, the four agree within 3 %, apart from one
+ * link delay on threads, where a crash also drops the leader's delayed heartbeats.
  */
 import { measureByEachMethod, sharesOf } from './support/latency-methods.js';
 import { checkTarget, printHeader, figure, size } from './support/harness.js';

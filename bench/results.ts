@@ -20,6 +20,8 @@ import { manifest } from '../src/base/version.js';
 import { ownBuild, printHeader } from './support/harness.js';
 
 const guides = ['benchmark.md', 'stress.md', 'systems.md'];
+/** The commands from this heading on measure an edit of the source, which a reader makes between them. */
+const ownRuleHeading = '\n## Try your own election rule\n';
 const commandTimeoutMs = 30 * 60_000;
 const outcomeNotice = /^Failed: /mu;
 /** A command that lacks a tool or a privilege prints such a line, and exits with 0. */
@@ -49,7 +51,8 @@ function readParts(): Map<string, string[]> {
     .filter(([, commands]) => commands.length > 0);
   const measured = new Set(sections.flatMap(([, commands]) => commands));
   const samples = guides
-    .flatMap((guide) => linesOf(readPage(guide), /```sh\n([^`]+)\n```\n\n(?:.*:\n\n)?```\n/gu))
+    .map((guide) => readPage(guide).split(ownRuleHeading)[0] ?? '')
+    .flatMap((text) => linesOf(text, /```sh\n([^`]+)\n```\n\n(?:.*:\n\n)?```\n/gu))
     .filter((command) => !measured.has(command));
   return new Map([...sections, ['guides', samples]]);
 }

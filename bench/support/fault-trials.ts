@@ -1,4 +1,11 @@
-/** What the checks of `--fault` share: their cases, a series of trials on one cluster, and the verdict. */
+/**
+ * What the checks of `--fault` share: their cases, a series of trials on one cluster, and the verdict.
+ *
+ * Each fault is injected 30 times into one cluster of three nodes, with and without priorities. Two medians of the
+ * election latency disagree if they differ by more than 15 % and more than 5 ms, but this build may be faster than
+ * another by any amount. `kill` runs on processes. `start` has a new cluster in each trial, and no case with
+ * priorities.
+ */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { faultNames, type FaultName } from '../../src/lab/model/faults.js';

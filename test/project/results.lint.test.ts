@@ -72,7 +72,8 @@ function measure(...words: string[]) {
 test('bench/results.js repeats each section of the results, and no command needs a shell', (t) => {
   const { stdout } = measure('--list');
   t.is(all(stdout, /^(\S+)/gmu).length, all(results, /^## (.*)/gmu).length + 1);
-  t.regex(stdout, /^guides\n.* bench .* stress .*adapter\.js .*--fail-above /msu);
+  t.regex(stdout, /^guides\n.* bench .*--fail-above .* stress .*adapter\.js /msu);
+  t.notRegex(stdout, /npm run build/u, 'no part needs an edit of the source');
   const commands = all(stdout, /^ +(.*)/gmu);
   for (const command of all(results, /^((?:npx|node) .*)/gmu))
     t.is(commands.filter((each) => each === command).length, 1, command);
@@ -83,5 +84,5 @@ test('bench/results.js lists one part alone, and refuses an unknown part before 
   t.regex(measure('--list', 'write-throughput').stdout, /^write-throughput\n {2}npx .* --writes .*\n$/u);
   const { status, stdout, stderr } = measure('write-throughput', 'typo');
   t.deepEqual([status, stdout], [2, '']);
-  t.regex(stderr, /election-latency, .*got typo/u);
+  t.regex(stderr, /write-throughput, .*got typo/u);
 });

@@ -1,4 +1,9 @@
-/** Picks the one cause that the first sentence of an explanation names. No side effects. */
+/**
+ * Picks the one cause that the first sentence of an explanation names. No side effects.
+ *
+ * That is the phase which exceeded its median in the election's case by the largest amount. If no phase took unusually
+ * long, it is the longest phase.
+ */
 import type { RefusalReason } from '../../raft/messages.js';
 import { inMs, refusalClause } from '../../base/text/format.js';
 import { firstPhaseName, losses } from '../model/losses.js';
