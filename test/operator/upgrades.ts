@@ -1,6 +1,6 @@
 /**
- * The procedures that restart one replica after the other: docs/state-machines.md, deploying.md and
- * deploying.md.
+ * The procedures that restart one replica after the other: docs/state-machines.md,
+ * docs/upgrading.md and docs/replicas/deploying.md.
  */
 import { rm } from 'node:fs/promises';
 import { storePathOf } from '../../src/runtime/data-dir/data-dir.js';

@@ -14,7 +14,7 @@ import { asProcessOne, ProcessOne } from '../shutdown/process-one.js';
 import { testRequiring } from '../../support/requirements.js';
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
-const pages = ['jobs', 'deploying']
+const pages = ['replicas', 'deploying']
   .map((page) => readFileSync(`${root}docs/replicas/${page}.md`, 'utf8'))
   .join('');
 

@@ -16,7 +16,7 @@ import { testRequiring } from '../../support/requirements.js';
 
 const test = testRequiring('posix').serial;
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
-const pages = ['jobs', 'deploying']
+const pages = ['replicas', 'deploying']
   .map((page) => readFileSync(`${root}docs/replicas/${page}.md`, 'utf8'))
   .join('');
 
