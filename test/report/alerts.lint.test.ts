@@ -17,5 +17,5 @@ test('the report of a result gets a warning or an error only from a finding', (t
     'findings/alerts.ts',
     'findings/judgement.ts',
   ]);
-  t.deepEqual(filesWith(/judgement\.js/u), ['compare/compare.ts', 'histories.ts']);
+  t.deepEqual(filesWith(/judgement\.js/u), ['compare/compare.ts']);
 });
