@@ -1,11 +1,14 @@
-/** The tests under CPU load that docs/scripts.md shows, in a project that has installed the tarball. They need an idle machine. */
+/**
+ * The tests under CPU load that docs/scripts.md and docs/state-machines.md show, in a project that has installed the
+ * tarball. They need an idle machine.
+ */
 import { readdir, readFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import ava from 'ava';
 import { packagePath } from '../support/packages.js';
 import { testRequiring } from '../support/requirements.js';
 import { packageRoot } from './program.js';
-import { Installation, type Project } from './project.js';
+import { documentedFile, Installation, type Project } from './project.js';
 import { codeBlock } from './readme.js';
 
 const test = testRequiring('posix').serial;
@@ -79,6 +82,17 @@ test('AVA passes the test of a cluster beside `burn`', async (t) => {
   t.timeout(300_000);
   const project = await projectWith('AVA', codeBlock('burn test'));
   t.regex(await project.run(`${runners.AVA.command} load.test.mjs`), runners.AVA.passed);
+});
+
+test('node:test passes the stress test of a state machine', async (t) => {
+  t.timeout(300_000);
+  const files = {
+    'package.json': '{ "type": "module" }',
+    'counter.js': await readFile(join(packageRoot, 'examples/counter.js'), 'utf8'),
+    'stress.test.js': documentedFile('stress.test.js'),
+  };
+  const project = await (await installation()).project(process.execPath, null, files);
+  t.regex(await project.run('node --test stress.test.js'), runners['node:test'].passed);
 });
 
 test('a CommonJS project gets both functions with their types', async (t) => {

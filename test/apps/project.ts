@@ -10,7 +10,7 @@ import { packagePath } from '../support/packages.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const pages = await Promise.all(
-  ['state-machines', 'integration', 'replicas/jobs', 'replicas/deploying'].map((page) =>
+  ['state-machines', 'integration', 'replicas/replicas', 'replicas/deploying'].map((page) =>
     readFile(`${root}docs/${page}.md`, 'utf8'),
   ),
 );

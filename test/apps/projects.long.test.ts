@@ -83,6 +83,13 @@ for (const [version, findNode] of [
     t.regex(await project.run(documentedCommand('npx vitest')), /Tests +2 passed \(2\)/u);
   });
 
+  test(`tsx runs the first script of docs/state-machines.md on ${version}`, async (t) => {
+    t.timeout(300_000);
+    const files = { ...documentedFiles('counter.ts', 'count.ts'), 'package.json': '{ "type": "module" }' };
+    const project = await (await installation()).project(await findNode(), 'tsx', files);
+    t.regex(await project.run('npx tsx count.ts'), /^2 2\n/u);
+  });
+
   test(`Jest runs tests in CommonJS and as ES modules on ${version}`, async (t) => {
     t.timeout(300_000);
     const [first, second] = await freePorts(2);

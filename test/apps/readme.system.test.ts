@@ -1,8 +1,16 @@
 /** The scripts in the README and the guides, and one example, run unchanged and print the documented output. */
 import { readFileSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import test from 'ava';
 import { runExample } from './program.js';
 import { codeBlock, runScript } from './readme.js';
+
+/** Makes a script run in virtual time, so that a stall of the machine cannot change its output. */
+function simulated(script: string): string {
+  return script.replace('start({', "$& engine: 'simulation', seed: 1,");
+}
 
 test.serial('the script of the README prints what the README says it does', async (t) => {
   const stdout = await runScript(codeBlock('ten lines'));
@@ -10,13 +18,11 @@ test.serial('the script of the README prints what the README says it does', asyn
   t.regex(stdout, expected);
   t.regex(codeBlock('ten lines output'), expected);
   // On threads, a second election before the proposal would raise its index.
-  const exact = await runScript(
-    codeBlock('ten lines').replace('start({', "$& engine: 'simulation', seed: 1,"),
-  );
+  const exact = await runScript(simulated(codeBlock('ten lines')));
   t.is(exact.split('\n')[1], codeBlock('ten lines output').split('\n')[1]);
 });
 
-test.serial('the map example of the reference prints what its comments say', async (t) => {
+test.serial('the map example of docs/scripts.md prints what its comments say', async (t) => {
   const script = codeBlock('state');
   const answers = [...script.matchAll(/(?<=; \/\/ ).*/gu)].map(([answer]) => `${answer}\n`);
   t.is(answers.length, 2);
@@ -27,6 +33,45 @@ for (const name of ['wait', 'faults', 'campaign'])
   test.serial(`the script "${name}" of docs/scripts.md prints what the page shows`, async (t) => {
     t.is(await runScript(codeBlock(name)), codeBlock(`${name} output`));
   });
+
+test.serial(
+  'the membership changes of docs/scripts.md end with the members that the page names',
+  async (t) => {
+    const script = codeBlock('members');
+    const members = (await runScript(simulated(script))).trimEnd().split('\n').at(-1);
+    t.is(members, /nodeIds.*\/\/ (.*)/u.exec(script)?.[1]);
+  },
+);
+
+test.serial('the recording of docs/scripts.md logs its election and saves a page', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'electorate-manual-'));
+  t.teardown(() => rm(folder, { recursive: true }));
+  const page = join(folder, 'run.html');
+  const script = simulated(codeBlock('recording')).replace("'run.html'", () => JSON.stringify(page));
+  t.regex(await runScript(script), /the network is partitioned[^]*Election latency [\d.]+ ms/u);
+  t.regex(readFileSync(page, 'utf8'), /the network is partitioned/u);
+});
+
+test.serial(
+  'the class of docs/state-machines.md halts only at what a later version has written',
+  async (t) => {
+    const script = `${codeBlock('stock')}
+    const stock = new Stock();
+    for (const [method, value] of [
+      ['apply', { add: 2 }],
+      ['apply', { mistyped: 1 }],
+      ['apply', { needs: 2, remove: 1 }],
+      ['restore', { needs: 2, count: 0 }],
+    ]) {
+      try {
+        console.log(stock[method](value));
+      } catch (error) {
+        console.log(error.code ?? error.message);
+      }
+    }`;
+    t.is(await runScript(script), '2\nNo such command\nunknownCommand\nunknownCommand\n');
+  },
+);
 
 test.serial('the first test of docs/scripts.md passes', async (t) => {
   t.regex(await runScript(codeBlock('first test')), /pass 1\n.*fail 0\n/u);

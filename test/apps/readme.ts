@@ -9,6 +9,7 @@ const readme = [
   'README.md',
   'docs/benchmark.md',
   'docs/scripts.md',
+  'docs/state-machines.md',
   'docs/stress.md',
   'docs/internals/architecture.md',
 ]

@@ -1,4 +1,13 @@
-/** Finds out whether the dependencies of the clone are installed, and who may install them. */
+/**
+ * Finds out whether the dependencies of the clone are installed, and who may install them. It finds packages as Node.js
+ * does, and also works with `ignore-scripts=true`.
+ *
+ * - A clone that stands alone, or merely lies below another project, is ready once npm has finished installing every
+ *   version of `package-lock.json`. Otherwise the script runs `npm ci` in the clone.
+ * - The same holds if `node_modules` is a symbolic link, but the script only says what to run, and exits with 1.
+ * - A workspace, or a clone that pnpm or Yarn has installed, is ready if each dependency of `package.json` is found, in
+ *   any version. Otherwise the script says what to run, and exits with 1.
+ */
 import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

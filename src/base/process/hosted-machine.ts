@@ -25,7 +25,8 @@ export function hostedMachine(): HostedMachine | undefined {
 
 /**
  * Whether the caller runs because a node that this module has started imports the module again. A state machine may
- * nest one cluster of its own class, and its methods may start any.
+ * nest one cluster of its own class, and its methods may start any. An unguarded script of five nodes therefore starts
+ * 30 before it fails. A URL that changes with each import, such as one with a timestamp, escapes the check.
  */
 export function isRunByNestedImportOf(module: string): boolean {
   const machine = hostedMachine();

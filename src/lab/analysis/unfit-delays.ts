@@ -125,6 +125,11 @@ function endingAt(untilMs: number, wait: Wait): Wait {
   return { ...wait, fromMs: untilMs - (wait.untilMs - wait.fromMs), untilMs };
 }
 
+/**
+ * A wait for rivals is a delay if the unfit node won the next election anyway, or if the winner needed its vote and was
+ * refused during the wait. A leader's wait is a delay if a voter of the successor still received its heartbeats
+ * meanwhile, or if the successor needed the vote of that leader, which still refused candidates.
+ */
 function hasDelayed(wait: Wait, next: Victory): boolean {
   if (next.atMs < wait.untilMs) return false;
   if (wait.waitsFor !== 'rivals') return next.boundUntilMs > wait.fromMs;

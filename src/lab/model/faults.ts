@@ -22,7 +22,21 @@ export const faultNames = [
  */
 export type FaultName = (typeof faultNames)[number];
 
-/** The fault that cost a leader its leadership. The names beyond {@link FaultName} occur only in recordings. */
+/**
+ * The fault that cost a leader its leadership. The names beyond {@link FaultName} occur only in recordings. In a
+ * recording, the names have these meanings:
+ *
+ * - `crash`, `restart`, `hang`: that call on the leader. An unplanned exit of the leader also counts as `crash`.
+ * - `isolate`, `cut-in`, `cut-out`: `isolate()` on the leader, for all, incoming or outgoing messages.
+ * - `partition`: `partition()`.
+ * - `links`: `cut()`, or `setLink()` with a cut, heavy loss or a long delay.
+ * - `disk-stall`, `slow-disk`, `burden`: `stallDisk()`, `slowDisk()` or `burden()` on the leader.
+ * - `followers`: a fault of a follower left the leader without a quorum.
+ * - `transfer`, `remove`: a leadership transfer, from whose start the latency counts. With `remove`, the leader
+ *   transferred leadership because it was removed from the cluster.
+ * - `shutdown`: `shutDown()` of a leader that could not transfer leadership.
+ * - `start`: the start of the cluster.
+ */
 export type LossName = FaultName | 'restart' | 'partition' | 'links' | 'slow-disk' | 'burden' | 'followers';
 
 /** The fault that is injected if none is specified. */

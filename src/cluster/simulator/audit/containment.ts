@@ -1,6 +1,10 @@
 /**
  * Keeps the failures that an early timer causes from ending the process. A timeout or a watchdog fails only because it
  * runs early, so only its effect on the state counts. The failures of all other code take their usual course.
+ *
+ * The audit installs no `unhandledRejection` or `uncaughtException` handler, so that real failures of the nodes and of
+ * the test still show. It neither catches nor explains a failure after I/O that was still running at `stop()`, or a
+ * call through a saved reference to `process.kill` or `process.abort`.
  */
 import { createHook } from 'node:async_hooks';
 import { writeSync } from 'node:fs';

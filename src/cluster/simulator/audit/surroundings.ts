@@ -1,6 +1,7 @@
 /**
  * Gives one call of a state machine its own clock and `Math.random`. Two instances that run within one millisecond
  * would otherwise agree on the time. The globals are replaced only while that call or its continuations run.
+ * A module-level copy such as `const { now } = Date` escapes that, so its finding may name the wrong cause.
  */
 import { promiseHooks } from 'node:v8';
 import { streamOf } from '../../../base/random-streams.js';

@@ -2,6 +2,10 @@
  * Tracks the timers of the audit's instances, so that it can run them early. An async hook sees every timer, however
  * the class has imported its function, and leaves the timer real, so a method can still await it. The timers that
  * Node.js sets for itself, such as the timeouts of requests and sockets, are left alone.
+ *
+ * So is an `AbortSignal.timeout` to which the class itself adds no listener. The audit misses a state change by such a
+ * timer, unless it fires during the test. Examples are a socket's `timeout` listener, a listener on `AbortSignal.any`,
+ * and a command that reads `signal.aborted`.
  */
 import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 import { realImmediate } from '../../../base/time/real-timers.js';
