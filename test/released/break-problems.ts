@@ -35,7 +35,7 @@ function breakingChangesSince(changelog: string, version: string): string[] {
   let heading = '';
   for (const line of changelog.split(/\r?\n/u)) {
     if (line === `## ${version}`) break;
-    if (line.startsWith('#')) heading = line;
+    if (/^#{1,3} /u.test(line)) heading = line;
     if (heading === '### Breaking changes' && line.startsWith('- ')) lines.push(line);
   }
   return lines;
