@@ -1,6 +1,14 @@
 /**
- * Checks that a healed cluster fails over as fast as a new one. `docs/internals/checks.md` describes the
- * method.
+ * Checks that a healed cluster fails over as fast as a new one. "Healed faults" in docs/internals/checks.md has the
+ * target. The outage lasts until another node commits a write. In about one history of thirteen, all links stay slow
+ * for 3,000 T, so that leaders fail repeatedly and the nodes must forget those failures once they are healthy.
+ *
+ * The search never edits a node's state, and keeps the comparison fair as follows:
+ *
+ * - Without priorities, the new cluster transfers leadership to the node that leads the healed one.
+ * - Both faults begin at the same point of the heartbeat interval, and the clients call each new leader at once.
+ * - A history that misses the target is replayed with four other moments for the last fault, and the medians decide.
+ *   A delay that occurs only at a minority of moments therefore goes unreported.
  */
 import type { World } from '../../src/lab/core-simulator/world.js';
 import { checkTarget, figure, printHeader } from './harness.js';

@@ -89,6 +89,18 @@ test.serial('the example of the mailbox prints exactly the table of the page on 
   t.true(table.split('\n').every((line) => line.length <= 80));
 });
 
+test.serial('the worked election has an event at each time that its table shows', async (t) => {
+  const page = readFileSync(new URL('../../../docs/internals/protocol.md', import.meta.url), 'utf8');
+  const shown = [...page.matchAll(/^\| +(\d+\.\d) \|/gmu)].map(([, atMs = '']) => atMs);
+  const events = await runScript(codeBlock('worked-election'));
+  const printed = new Set(events.split('\n').map((line) => line.split(' ')[0]));
+  t.true(shown.length > 5);
+  t.deepEqual(
+    shown.filter((atMs) => !printed.has(atMs)),
+    [],
+  );
+});
+
 test.serial('the counter counts every acknowledged increment exactly once', async (t) => {
   const pattern =
     /leader n\d crashes[^]*\n(\d+) increments acknowledged, (\d+) with unknown outcome\n.* (\d+)\n$/u;

@@ -12,6 +12,7 @@ const readme = [
   'docs/state-machines.md',
   'docs/stress.md',
   'docs/internals/architecture.md',
+  'docs/internals/protocol.md',
 ]
   .map((page) => readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8'))
   .join('');

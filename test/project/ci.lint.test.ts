@@ -136,16 +136,17 @@ test('an unknown part is refused before anything starts', (t) => {
   }
 });
 
-test('the workflow takes its parts from the script, and docs/internals/testing.md describes each', (t) => {
+test('the workflow takes its parts from the script, and .ci/README.md describes each', (t) => {
   t.regex(
     textOf('.github/workflows/ci.yml'),
     /'--list' \|\| '--list-default'[^]*\.ci\/run "\$LIST"[^]*part: \$\{\{ fromJSON\(needs\.list\.outputs\.parts\)/u,
   );
-  const page = textOf('docs/internals/testing.md');
+  const rows = [...textOf('.ci/README.md').matchAll(/^\| `(\S+)` +\| (yes)?/gmu)];
+  const described = rows.map(([, part = '']) => part);
+  const parts = run(['--list']).lines.map((part) => part.replace(/^(long|mutants)-.*/u, '$1-*'));
+  t.deepEqual(described.toSorted(), [...new Set(parts)].toSorted());
   t.deepEqual(
-    run(['--list']).lines.filter(
-      (part) => !page.includes(`\n| \`${part.replace(/^mutants-\d+$/u, 'mutants-1')}\``),
-    ),
-    [],
+    rows.filter(([, , isDefault]) => isDefault !== undefined).map(([, part]) => part),
+    run(['--list-default']).lines,
   );
 });

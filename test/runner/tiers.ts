@@ -1,6 +1,6 @@
 /** The name of a test file decides its tier: `log.real.test.ts` is in `real`, and `log.test.ts` in `quick`. */
 
-/** docs/internals/testing.md says what belongs in each tier. */
+/** "Tiers" in test/README.md says what belongs in each. */
 export const tiers = ['quick', 'smoke', 'real', 'deep', 'system', 'long', 'lint'] as const;
 
 export type Tier = (typeof tiers)[number];

@@ -1,6 +1,14 @@
 /**
- * `npm run judge:porcupine`: records histories in rounds and runs both checkers on each. See
- * docs/internals/checks.md.
+ * `npm run judge:porcupine`: records histories in rounds and runs both checkers on each. "Porcupine" in
+ * docs/internals/checks.md says what they cover.
+ *
+ * A history fails if it is not linearizable, a node or call fails unexpectedly, an invariant breaks, or a step takes
+ * 120 s. It is undecided if the machine is overloaded or a checker needs more than 20 s; many failed compare-and-sets
+ * can make the search exponential. Each source must produce a passing history with at least five completed reads,
+ * writes and compare-and-sets each.
+ *
+ * Failed and undecided histories are saved in `porcupine-findings/`, in the format that `main.go` describes. To check
+ * one again, run `go run . < history.json` in this folder.
  */
 import { randomInt } from 'node:crypto';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,14 @@
 /**
- * Random public calls on a simulated cluster, in any order and concurrently. `docs/internals/checks.md`
- * lists the checks. `SCENARIO='…' npx ava FILE` replays the scenario that a failure prints.
+ * Random public calls on a simulated cluster, in any order and concurrently. The test checks that:
+ *
+ * - Every call settles within its limits, with a result or an error that the API reference allows.
+ * - There is no unhandled rejection, and no warning other than those of the state machine's defects.
+ * - An acknowledged write is applied once, a refused one never, and reads are linearizable.
+ * - No call keeps waiting while a leader commits writes.
+ * - After all faults are removed, `nodeIds` matches the configuration, a node can be added, and every node serves reads.
+ *
+ * `ALL_SEEDS=true PROPERTY_SEED=7 PROPERTY_TIMES=10 npx ava FILE` tries ten times as many scenarios, with another seed.
+ * `SCENARIO='…' npx ava FILE` replays the scenario that a failure prints.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -2,6 +2,8 @@
 # Checks `quota` and `freeze` on a real cgroup v2 kernel, in an emulated machine without network or disk.
 # Usage, after a build: test/lab/contention/vm/run.sh VMLINUZ [DIST]
 # Needs x86-64 Linux and the Debian packages qemu-system-x86, busybox-static and cpio. It does not need root.
+# `apt-get download` and `dpkg-deb -x` get a kernel without installing it; the checks pass on Debian 12's Linux 6.1.
+# They take about two minutes, and are in no test suite.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 kernel=${1:?Expected the path of a kernel image, such as /boot/vmlinuz-VERSION}
