@@ -15,7 +15,7 @@ const root = new URL('../../', import.meta.url);
 export const docs: URL = new URL('docs/', root);
 
 /** The pages that `npm run docs:reference` writes from the source. */
-const generated = /^reference\/(?:api|cli|lab|options)\.md$/u;
+const generated = /^reference\/(?:api|options|result-format)\.md$/u;
 
 /** The README, followed by the other pages of the manual. */
 export const pages: readonly URL[] = [

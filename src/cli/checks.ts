@@ -72,7 +72,10 @@ const simulateTable = {
     flag: '--shard <part/parts>',
     about: 'run only this shard of the seeds, which then start at 0; combine the results with `merge`',
   },
-  threads: count('threads', [1, 256], availableParallelism(), 'number of worker threads'),
+  threads: {
+    ...count('threads', [1, 256], availableParallelism(), 'number of worker threads'),
+    defaultText: 'one per core',
+  },
   replay: { type: 'count', min: 0, flag: '--replay <seed>', about: 'replay one seed and print its trace' },
   json: outputTable.json,
   force: outputTable.force,

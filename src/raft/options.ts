@@ -10,6 +10,8 @@
  * `vanilla` design enables only `fineTimers`, `drainBeforeSuspect` and `controlLane`.
  */
 export interface Rules {
+  // A stored result may lack an optional rule. Without `resendVoteRequests` or `backdateHeartbeats`, it ran without it.
+
   /**
    * Pre-vote: a node checks that it could win an election before it increments its term, so a partitioned node
    * cannot disrupt a healthy leader (dissertation §9.6).
@@ -47,12 +49,12 @@ export interface Rules {
   readonly askWhileWriting: boolean;
   /**
    * A node repeats a pre-vote, vote or transfer request whose reply is overdue. If false, a lost message costs a
-   * timeout. A stored result without this rule ran without it.
+   * timeout.
    */
   readonly resendVoteRequests?: boolean;
   /**
    * A voter that keeps refusing a candidate for its stale log sends it the missing entries. If false, a group elects
-   * no leader while only such a node reaches a quorum. It acts only with `preVote`. A stored result may lack this rule.
+   * no leader while only such a node reaches a quorum. It acts only with `preVote`.
    */
   readonly voterSendsEntries?: boolean;
   /**
@@ -74,7 +76,7 @@ export interface Rules {
   /**
    * After a stall of its own, a follower counts its election timeout and its lease from when the waiting heartbeats would
    * have arrived, so that its stall does not delay a failover. It is on only in the design `standard`. A `Replica`
-   * runs without it whatever its value. A stored result without this rule ran without it.
+   * runs without it whatever its value.
    */
   readonly backdateHeartbeats?: boolean;
   /**
@@ -173,7 +175,7 @@ export interface AdaptiveTimeout {
 export interface CoreOptions {
   /**
    * T: the minimum time without a heartbeat before a follower times out, and the length of a follower lease. With an
-   * adaptive timeout this is the minimum, and the current value is `RaftState.timeoutMs`.
+   * adaptive timeout this is the minimum, and a node's status has the current value.
    */
   readonly electionTimeoutMs: number;
   /** Null if the election timeout is fixed. Otherwise its `minMs` equals `electionTimeoutMs`. */

@@ -1,6 +1,7 @@
 import test from 'ava';
 import { checks } from '../../src/cli/checks.js';
 import { measuring } from '../../src/cli/experiments.js';
+import { loadProgram } from '../../src/cli/program.js';
 import { up } from '../../src/cli/up.js';
 import { programWith } from './program-with.js';
 
@@ -52,4 +53,11 @@ for (const name of ['bench', 'stress'])
 
 test('regression: the help of bench offers --runs only with writes', (t) => {
   t.regex(printed('bench', '--help-all'), /--runs <count> +with writes:/u);
+});
+
+test('--help leads with the three jobs, and ends with the checks of the protocol', async (t) => {
+  const help = (await loadProgram(() => false)).helpInformation();
+  const commands = help.match(/(?<=^ {2})[a-z][\w-]*/gmu) ?? [];
+  t.deepEqual(commands.slice(0, 3), ['bench', 'up', 'stress']);
+  t.deepEqual(commands.slice(-4), ['simulate', 'merge', 'explore', 'scenarios']);
 });

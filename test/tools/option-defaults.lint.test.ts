@@ -1,4 +1,4 @@
-/** Compares the option tables of the reference, and the help, with what each entry point resolves. */
+/** Compares the options in the reference, and the help, with what each entry point resolves. */
 import { inspect } from 'node:util';
 import test from 'ava';
 import {
@@ -7,6 +7,7 @@ import {
 } from '../../src/base/options/cluster-options.js';
 import { designOf } from '../../src/base/options/designs.js';
 import { optionLines } from '../../src/base/options/option-table.js';
+import { loadProgram } from '../../src/cli/program.js';
 import { measuring } from '../../src/cli/experiments.js';
 import { up } from '../../src/cli/up.js';
 import { ablationCells } from '../../src/lab/experiments/ablation-cases.js';
@@ -18,7 +19,7 @@ import type { Cell } from '../../src/lab/model/cell.js';
 import { resolveCells } from '../../src/lab/run/options/cells.js';
 import { resolveReplicaOptions } from '../../src/replica/options.js';
 import { resolveLinkPolicy } from '../../src/runtime/supervision/routing/link.js';
-import { documentedFields, helpLines, ownRows } from './reference-tables.js';
+import { documentedFields } from './reference-tables.js';
 
 interface EntryPoint {
   readonly type: string;
@@ -29,6 +30,7 @@ interface EntryPoint {
   readonly needs?: Readonly<Record<string, object>>;
 }
 
+const program = await loadProgram(() => true);
 const required = { id: 'a', group: 'g', members: { a: '127.0.0.1:1' }, dataDir: 'unused' };
 
 const entryPoints: Readonly<Record<string, EntryPoint>> = {
@@ -104,15 +106,17 @@ for (const [name, entry] of Object.entries(entryPoints)) {
       if (text !== undefined) wrong.push(...(await mismatch(entry, path, text)));
     }
     t.deepEqual(wrong, []);
-    const flags = flagsOf(command);
-    for (const [path, row] of ownRows(type))
-      t.is(/\*\*Flag:\*\* `(.*)`/u.exec(row)?.[1]?.replaceAll('\\', ''), flags.get(path), path);
+    const fields = documentedFields(type);
+    for (const [path, flag] of flagsOf(command))
+      if (flag !== undefined && fields.has(path))
+        t.is(/\*\*Flag:\*\* `(.*?)`/u.exec(fields.get(path) ?? '')?.[1], flag, path);
   });
 
   if (command !== undefined)
     test(`the help of ${command} shows the defaults of ${name}`, async (t) => {
       const fields = documentedFields(type);
-      const help = helpLines(command);
+      const { options = [] } = program.commands.find((each) => each.name() === command) ?? {};
+      const help = new Map(options.map(({ flags, description }) => [flags, description]));
       const wrong: string[] = [];
       for (const [path, flag] of flagsOf(command)) {
         if (!fields.has(path) || !flag?.includes('<')) continue;

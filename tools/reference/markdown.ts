@@ -1,43 +1,61 @@
-/** Renders items of the public API as Markdown. */
+/** Renders parts of the public API as Markdown. */
+import { pathToFileURL } from 'node:url';
 import type { Doc } from './doc-comment.js';
-import type { FieldTable, Row } from './field-tables.js';
-import type { Item, Member } from './public-api.js';
+import type { Field, Item, Member } from './public-api.js';
 
-/** Renders one item as a level-3 section. `linkTo` returns the Markdown link to another item. */
-export function renderItem(
-  item: Item,
-  { command, rows, shared }: FieldTable,
-  linkTo: (other: Pick<Item, 'symbol'>) => string,
-): string {
-  const links = [...item.references]
-    .filter((symbol) => symbol !== item.symbol)
-    .map((symbol) => linkTo({ symbol }));
+/** Returns the address of a type's description, or undefined if the type needs none. */
+export type Locate = (symbol: Item['symbol']) => string | undefined;
+
+/** Renders a function, class or type as a section, with a subsection for each method. */
+export function renderItem(item: Item, locate: Locate, level = '###'): string {
   return paragraphs([
-    `### ${item.name}`,
-    renderMember({ ...item, fields: rows }),
-    command === undefined
-      ? ''
-      : `The flags are those of [\`electorate ${command}\`](cli.md#electorate-${command}).`,
-    ...[...shared].map(
-      ([home, names]) => `Fields described under ${linkTo(home)}: ${names.map(code).join(', ')}.`,
-    ),
-    item.variants.some(({ fields }) => fields.length > 0)
-      ? paragraphs(item.variants.flatMap((variant) => [`#### ${code(variant.name)}`, renderMember(variant)]))
-      : table(
-          ['Value', 'Description'],
-          item.variants.map(({ name, doc }) => [code(name), inlineDoc(doc)]),
-        ),
-    links.length === 0 ? '' : `Related types: ${links.join(', ')}.`,
+    `${level} ${item.name}`,
+    `[Source](${sourceOf(item)})`,
+    renderMember(item, locate),
+    lines(item.variants.map(renderVariant)),
     ...item.methods.flatMap((method) => [
-      `#### ${code(`${item.name}.${method.name}`)}`,
-      renderMember(method),
+      `${level}# ${item.name}.${method.name}`,
+      renderMember(method, locate),
     ]),
   ]);
 }
 
-/** Renders a doc comment with its tags as paragraphs. */
-export function renderDoc({ text, tags }: Doc): string {
-  return paragraphs([text, ...tags.map(renderTag)]);
+/** Renders a field as a list entry. Its type links to the first type that it mentions. */
+export function renderField(field: Field, locate: Locate, flag = ''): string {
+  const address = field.references.map(locate).find((each) => each !== undefined);
+  const type = address === undefined ? code(field.type) : `[${code(field.type)}](${address})`;
+  return entry(`${code(nameOf(field))} (${type})`, field.doc, flag);
+}
+
+/** Renders a variant of a union as a list entry, with the names of its fields. */
+export function renderVariant({ name, doc, fields }: Member): string {
+  const shape = fields.map((field) => code(nameOf(field))).join(', ');
+  return entry(shape === '' ? code(name) : `${code(name)} (${shape})`, doc);
+}
+
+/** Renders one entry of a list. The default and the suffix precede the list that a comment may have. */
+export function entry(head: string, { text, tags }: Doc, suffix = ''): string {
+  const [lead = '', ...points] = text.split(/\n(?=- )/u).map(unwrapped);
+  const defaults = tags.filter(({ name }) => name === 'default').map((tag) => `**Default:** ${tag.text}`);
+  const first = unwrapped([lead, ...defaults, suffix].join(' '));
+  return [first === '' ? `- ${head}` : `- ${head}: ${first}`, ...points].join('\n  ');
+}
+
+/** Returns a line of links to the headings of a page. */
+export function contents(headings: readonly string[]): string {
+  return headings.map((heading) => `[${heading}](#${anchorOf(heading)})`).join(' · ');
+}
+
+/** Returns the address of the file that declares an item, from docs/reference. */
+export function sourceOf({ file }: Item): string {
+  return pathToFileURL(file).href.replace(new URL('../../../', import.meta.url).href, '../../');
+}
+
+export function anchorOf(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replaceAll(/[^\w -]/gu, '')
+    .replaceAll(' ', '-');
 }
 
 /** Joins the non-empty parts with blank lines. */
@@ -45,56 +63,39 @@ export function paragraphs(parts: readonly string[]): string {
   return parts.filter((part) => part !== '').join('\n\n');
 }
 
-function renderMember({ signature, doc, fields }: Member): string {
+export function lines(parts: readonly string[]): string {
+  return parts.join('\n');
+}
+
+export function code(text: string): string {
+  return `\`${text}\``;
+}
+
+function unwrapped(text: string): string {
+  return text.replaceAll(/\s+/gu, ' ').trim();
+}
+
+/** Returns the examples of a doc comment, which are fenced code. */
+export function examplesOf({ tags }: Doc): string[] {
+  return tags.filter(({ name }) => name === 'example').map(({ text }) => text);
+}
+
+function renderMember({ signature, doc, fields }: Member, locate: Locate): string {
+  const textsOf = (...names: string[]): string[] =>
+    doc.tags.filter(({ name }) => names.includes(name)).map(({ text }) => unwrapped(text));
+  const parameters = textsOf('param', 'typeParam', 'template').map((text) =>
+    text.replace(/^(\S+)(?: -)?/u, '- `$1`:'),
+  );
   return paragraphs([
-    signature === '' ? '' : `\`\`\`ts\n${signature}\n\`\`\``,
-    renderDoc(doc),
-    fieldTable(fields),
+    signature === '' ? '' : code(signature),
+    doc.text,
+    lines([...parameters, ...fields.map((field) => renderField(field, locate))]),
+    ...textsOf('returns').map((text) => `**Returns:** ${text}`),
+    ...textsOf('throws').map((text) => `**Throws:** ${text}`),
+    ...examplesOf(doc),
   ]);
 }
 
-function fieldTable(fields: readonly Row[]): string {
-  return table(
-    ['Field', 'Type', 'Description'],
-    fields.map(({ name, type, doc, flag }) => [
-      code(name),
-      code(type),
-      `${inlineDoc(doc)}${flag === undefined ? '' : ` **Flag:** ${code(flag)}`}`,
-    ]),
-  );
-}
-
-function renderTag({ name, text }: Doc['tags'][number]): string {
-  switch (name) {
-    case 'param':
-    case 'typeParam':
-    case 'template':
-      return text.replace(/^(\S+)(?: -)?/u, '- `$1`:');
-    case 'example':
-      return text;
-    default:
-      return `**${name.charAt(0).toUpperCase()}${name.slice(1)}:** ${text.replace(/^\{(\w+)\}/u, '`$1`')}`;
-  }
-}
-
-/** A table cell has one line, so examples become inline code. */
-function inlineDoc(doc: Doc): string {
-  return renderDoc(doc)
-    .replaceAll(
-      /```\w*\n([\s\S]*?)```/gu,
-      (_, example: string) => `\`\` ${example.replaceAll(/\/\/ .*/gu, '')} \`\``,
-    )
-    .replaceAll(/\s+/gu, ' ');
-}
-
-/** Renders a table, or nothing if it has no rows. */
-export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  if (rows.length === 0) return '';
-  return [head, head.map(() => '---'), ...rows]
-    .map((cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`)
-    .join('\n');
-}
-
-function code(text: string): string {
-  return text.includes('`') ? `\`\` ${text} \`\`` : `\`${text}\``;
+function nameOf({ path, isOptional }: Field): string {
+  return isOptional ? `${path}?` : path;
 }

@@ -2,44 +2,46 @@
 import { Project, ts } from 'ts-morph';
 import { docOf, type Doc } from './doc-comment.js';
 
-/** A method or accessor of a class or interface, or one variant of a union type. */
+/** A data property or option. Nested objects are flattened, with dots in `path`. */
+export interface Field {
+  readonly path: string;
+  readonly isOptional: boolean;
+  readonly type: string;
+  readonly doc: Doc;
+  /** The types of this package that `type` mentions. */
+  readonly references: readonly ts.Symbol[];
+}
+
+/** A method or accessor, or one variant of a union type. */
 export interface Member {
   readonly name: string;
   readonly signature: string;
   readonly doc: Doc;
+  /** The properties of an object, or the options that a function declares in its parameters. */
   readonly fields: readonly Field[];
+  /** The types of this package that `signature` mentions. */
+  readonly references: readonly ts.Symbol[];
 }
 
-/** A data property or option. Nested objects are flattened, with dots in `name`. */
-export interface Field {
-  readonly name: string;
-  readonly type: string;
-  readonly doc: Doc;
-  /** Where the field is declared. Types that derive from one another share it. */
-  readonly declaration: ts.Declaration | undefined;
-}
-
-/** A top-level function, class, constant or type. */
+/** A top-level function, class or type. */
 export interface Item extends Member {
   readonly symbol: ts.Symbol;
+  /** The absolute path of its source. */
+  readonly file: string;
+  /** Whether it exists at run time. */
+  readonly isValue: boolean;
   readonly methods: readonly Member[];
   readonly variants: readonly Member[];
-  /** The types of this package that the item mentions. */
-  readonly references: ReadonlySet<ts.Symbol>;
 }
 
-/**
- * Types that public signatures mention but that are no part of the API: the raw inputs of a node, which some events
- * name for debugging, and the type-level helpers of option tables.
- */
-const opaqueTypes = new Set(['Input', 'Mail', 'Message', 'OptionsOf', 'ResolvedOptions']);
+/** The types that compute an options object from an option table. */
+const tableTypes = new Set(['OptionsOf', 'ResolvedOptions']);
 
-/** Describes the symbols that a set of entry points export. */
+/** Describes the symbols that a set of entry points export or mention. */
 export class PublicApi {
   readonly #program: ts.Program;
   readonly #checker: ts.TypeChecker;
-  /** Collects the references of the item that is being described. */
-  #references = new Set<ts.Symbol>();
+  readonly #items = new Map<ts.Symbol, Item>();
 
   constructor(entryFiles: readonly string[]) {
     const project = new Project({
@@ -57,55 +59,71 @@ export class PublicApi {
   }
 
   /** Returns the module doc and the exports of an entry point, classes and functions first, then by name. */
-  moduleOf(file: string): { readonly doc: Doc; readonly exports: readonly ts.Symbol[] } {
+  moduleOf(file: string): { readonly doc: Doc; readonly exports: readonly Item[] } {
     const source = this.#program.getSourceFile(file);
     const module = source && this.#checker.getSymbolAtLocation(source);
     if (source === undefined || module === undefined) throw new Error(`${file} is not a module`);
-    const exports = this.#checker.getExportsOfModule(module).map((symbol) => this.#resolve(symbol));
-    const sorted = exports.toSorted(
-      (a, b) => Number(isValue(b)) - Number(isValue(a)) || a.name.localeCompare(b.name, 'en'),
-    );
-    return { doc: docOf(source), exports: sorted };
+    const exports = this.#checker
+      .getExportsOfModule(module)
+      .map((symbol) => this.itemOf(this.#resolve(symbol)))
+      .toSorted((a, b) => Number(b.isValue) - Number(a.isValue) || a.name.localeCompare(b.name, 'en'));
+    return { doc: docOf(source), exports };
   }
 
-  describe(symbol: ts.Symbol): Item {
+  /** Returns the same object for each call with a symbol. */
+  itemOf(symbol: ts.Symbol): Item {
+    const item = this.#items.get(symbol) ?? this.#describe(symbol);
+    this.#items.set(symbol, item);
+    return item;
+  }
+
+  /** Returns the roots and all that they mention, depth first. It skips what only a refused item mentions. */
+  reachableFrom(roots: readonly Item[], accepts: (item: Item) => boolean = () => true): Item[] {
+    const found = new Set<Item>();
+    const visit = (item: Item): void => {
+      if (found.has(item) || !accepts(item)) return;
+      found.add(item);
+      const members = [item, ...item.methods, ...item.variants];
+      const parts = [...members, ...members.flatMap(({ fields }) => fields)];
+      for (const symbol of parts.flatMap(({ references }) => references)) visit(this.itemOf(symbol));
+    };
+    for (const root of roots) visit(root);
+    return [...found];
+  }
+
+  #describe(symbol: ts.Symbol): Item {
     const [node] = symbol.declarations ?? [];
     if (node === undefined) throw new Error(`${symbol.name} has no declaration`);
-    this.#references = new Set();
-    const item = {
-      name: (ts.getNameOfDeclaration(node)?.getText() ?? symbol.name) as string,
+    const item: Item = {
+      name: ts.getNameOfDeclaration(node)?.getText() ?? symbol.name,
       symbol,
-      doc: docOf(ts.isVariableDeclaration(node) ? node.parent.parent : node),
-      references: this.#references,
+      file: node.getSourceFile().fileName,
+      isValue: (symbol.flags & ts.SymbolFlags.Value) !== 0,
+      doc: docOf(node),
       signature: '',
+      references: [],
       fields: [],
       methods: [],
       variants: [],
     };
-    if (ts.isTypeAliasDeclaration(node)) {
-      const variants = this.#variantsOf(node.type);
-      if (variants.length > 0) return { ...item, variants };
-      const type = this.#checker.getTypeAtLocation(node);
-      if (
-        node.typeParameters === undefined &&
-        this.#isPlainObject(type) &&
-        !node.type.getText().includes('Record<')
-      )
-        return { ...item, fields: this.#fieldsOf(type) };
-      if (node.typeParameters === undefined && type.isUnion() && node.type.getText().includes('['))
-        return { ...item, signature: `type ${item.name} = ${this.#inferredText(type)}` };
+    if (ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)) {
+      const type = this.#checker.getDeclaredTypeOfSymbol(symbol);
+      const head = node.getText().slice(0, node.members.pos - node.getStart() - 1);
+      const signature = node.typeParameters !== undefined || item.isValue ? tidied(head) : '';
+      return { ...item, signature, fields: this.#fieldsOf(type), methods: this.#methodsOf(node, type) };
     }
-    if (!ts.isClassDeclaration(node) && !ts.isInterfaceDeclaration(node))
-      return { ...item, signature: this.#signatureOf(node) };
-    const type = this.#checker.getDeclaredTypeOfSymbol(symbol);
-    const isGeneric = node.typeParameters !== undefined;
-    const head = node.getText().slice(0, node.members.pos - node.getStart() - 1);
-    return {
-      ...item,
-      signature: isGeneric || ts.isClassDeclaration(node) ? withoutExport(head) : '',
-      fields: this.#fieldsOf(type),
-      methods: this.#methodsOf(node, type),
-    };
+    if (ts.isTypeAliasDeclaration(node) && node.typeParameters === undefined) {
+      const variants = this.#variantsOf(node.type);
+      // A union that only extends another, such as `BurdenInput`, is printed as it is written.
+      if (variants.length > 0 && variants.at(-1)?.doc.text !== '') return { ...item, variants };
+      const type = this.#checker.getTypeAtLocation(node);
+      const written = node.type.getText();
+      if (this.#isPlainObject(type) && !written.includes('Record<'))
+        return { ...item, fields: this.#fieldsOf(type) };
+      if (type.isUnion() && written.includes('['))
+        return { ...item, signature: `type ${item.name} = ${this.#inferred(type).type}` };
+    }
+    return { ...item, ...this.#memberOf(node) };
   }
 
   #methodsOf(node: ts.ClassDeclaration | ts.InterfaceDeclaration, type: ts.Type): Member[] {
@@ -116,34 +134,43 @@ export class PublicApi {
       .map((member) => this.#memberOf(member));
   }
 
+  /** The signature is the declaration as written, without its body. */
   #memberOf(node: ts.Declaration): Member {
-    const name = ts.getNameOfDeclaration(node)?.getText() ?? 'constructor';
-    return { name, signature: this.#signatureOf(node), doc: docOf(node), fields: [] };
+    const { body } = node as { readonly body?: ts.Node };
+    const parts: ts.Node[] = [];
+    node.forEachChild((child) => void (child === body || parts.push(child)));
+    const literals = parts.filter(ts.isParameter).flatMap(descendantsOf).filter(ts.isTypeLiteralNode);
+    const options = literals.flatMap((literal) => this.#fieldsOf(this.#checker.getTypeFromTypeNode(literal)));
+    return {
+      name: ts.getNameOfDeclaration(node)?.getText() ?? 'constructor',
+      signature: tidied(node.getText().slice(0, (body?.getStart() ?? node.end) - node.getStart())),
+      doc: docOf(node),
+      fields: options.filter(({ doc }) => doc.text !== ''),
+      references: parts.flatMap((part) => this.#referencesIn(part)),
+    };
   }
 
-  /** Returns no variants if the union is simple enough to print as it is written. */
-  #variantsOf(type: ts.TypeNode): Member[] {
-    if (!ts.isUnionTypeNode(type)) return [];
-    const docs = type.types.map((_, index) => {
+  /** Names each variant after its literal, or after that of its first literal field. Nested unions are flattened. */
+  #variantsOf(union: ts.TypeNode): Member[] {
+    if (!ts.isUnionTypeNode(union)) return [];
+    return union.types.flatMap((variant, index): readonly Member[] => {
+      const [symbol] = ts.isTypeReferenceNode(variant) ? this.#referencesIn(variant) : [];
+      const named = symbol && this.itemOf(symbol);
+      if (named !== undefined && named.variants.length > 0) return named.variants;
+      const type = this.#checker.getTypeFromTypeNode(variant);
+      const fields = this.#isPlainObject(type) ? this.#fieldsOf(type) : [];
+      const tag = fields.find((field) => /^'\w+'$/u.test(field.type));
       // A variant's comment precedes the `|` in front of it.
-      return docOf(type, type.types[index - 1]?.end ?? type.pos);
-    });
-    const isTagged = type.types.some((variant) => /^\{\s*readonly type:/u.test(variant.getText()));
-    if (docs.every(({ text }) => text === '') && !isTagged) return [];
-    return type.types.map((variant, index) => {
-      const doc = docs[index] ?? docOf(variant);
-      const resolved = this.#checker.getTypeFromTypeNode(variant);
-      const fields =
-        ts.isTypeReferenceNode(variant) || !this.#isPlainObject(resolved) ? [] : this.#fieldsOf(resolved);
-      const tag = fields.find((field) => field.type.startsWith("'"));
-      if (tag === undefined) return { name: this.#writtenText(variant), signature: '', doc, fields: [] };
-      const name = `${tag.name}: ${tag.type}`;
-      return {
-        name,
+      const own = docOf(union, union.types[index - 1]?.end ?? union.pos);
+      const docs = tag === undefined ? [] : [own, named?.doc, tag.doc];
+      const member = {
+        name: (tag?.type ?? tidied(variant.getText())).replaceAll("'", ''),
         signature: '',
-        doc: doc.text === '' ? tag.doc : doc,
+        doc: docs.find((doc) => doc?.text) ?? own,
         fields: fields.filter((field) => field !== tag),
+        references: [],
       };
+      return [member];
     });
   }
 
@@ -151,74 +178,57 @@ export class PublicApi {
     return type.getProperties().flatMap((property) => {
       const [node] = property.declarations ?? [];
       if (node !== undefined && (ts.isFunctionLike(node) || !isPublic(node))) return [];
-      const isOptional = (property.flags & ts.SymbolFlags.Optional) !== 0;
-      const path = `${prefix}${property.name}`;
       const field = {
-        name: `${path}${isOptional ? '?' : ''}`,
-        declaration: node,
+        path: `${prefix}${property.name}`,
+        isOptional: (property.flags & ts.SymbolFlags.Optional) !== 0,
         doc: node ? docOf(node) : { text: '', tags: [] },
       };
-      const own = this.#checker.getTypeOfSymbol(property);
       const written = node && (ts.isPropertySignature(node) || ts.isPropertyDeclaration(node)) && node.type;
-      if (written) return this.#writtenField(field, path, written);
+      if (written && !ts.isIndexedAccessTypeNode(written)) return this.#writtenField(field, written);
       // The type of an option is computed from its table entry.
-      const group = (own.isUnion() ? own.types : [own]).find((part) =>
-        /^(?:OptionsOf|ResolvedOptions)$/u.test(part.aliasSymbol?.name ?? ''),
-      );
-      const text = this.#inferredText(own, group);
-      return [{ ...field, type: text }, ...(group ? this.#fieldsOf(group, `${path}.`) : [])];
+      const own = this.#checker.getTypeOfSymbol(property);
+      const group = partsOf(own).find((part) => tableTypes.has(part.aliasSymbol?.name ?? ''));
+      const members = group && !written ? this.#fieldsOf(group, `${field.path}.`) : [];
+      return [{ ...field, ...this.#inferred(own, group) }, ...members];
     });
   }
 
   /** Flattens an inline object type into further fields, so that its doc comments are shown. */
-  #writtenField(field: Omit<Field, 'type'>, path: string, type: ts.TypeNode): Field[] {
+  #writtenField(field: Omit<Field, 'type' | 'references'>, type: ts.TypeNode): Field[] {
     const literals = descendantsOf(type).filter(ts.isTypeLiteralNode);
     const [inline] = literals;
     const hasDocs = literals.some(({ members }) => members.some((member) => docOf(member).text !== ''));
-    const text = this.#writtenText(type);
+    const text = oneLine(type.getText());
     if (inline === undefined || !hasDocs || inline.members.some(ts.isIndexSignatureDeclaration))
-      return [{ ...field, type: text }];
-    const nested = this.#fieldsOf(this.#checker.getTypeFromTypeNode(inline), `${path}.`);
-    return [{ ...field, type: text.replace(this.#writtenText(inline), 'object') }, ...nested];
+      return [{ ...field, type: text, references: this.#referencesIn(type) }];
+    const nested = this.#fieldsOf(this.#checker.getTypeFromTypeNode(inline), `${field.path}.`);
+    return [{ ...field, type: text.replace(oneLine(inline.getText()), 'object'), references: [] }, ...nested];
   }
 
-  #inferredText(type: ts.Type, group?: ts.Type): string {
-    const parts = (type.isUnion() ? type.types : [type])
-      .filter(({ flags }) => (flags & ts.TypeFlags.Undefined) === 0)
-      .map((part) => {
-        if (part === group) return 'object';
+  #inferred(type: ts.Type, group?: ts.Type): Pick<Field, 'type' | 'references'> {
+    const references: ts.Symbol[] = [];
+    const parts = partsOf(type).map((part) => {
+      if (part === group) return 'object';
+      const node = part.getSymbol()?.declarations?.[0];
+      // The checker forgets the name of a union of objects, such as `Delay`, once it is part of another union.
+      const alias = node && ts.isUnionTypeNode(node.parent) ? node.parent.parent : undefined;
+      if (alias === undefined || !ts.isTypeAliasDeclaration(alias))
         return this.#checker.typeToString(part, undefined, ts.TypeFormatFlags.NoTruncation);
+      references.push(this.#checker.getSymbolAtLocation(alias.name) as ts.Symbol);
+      return alias.name.text;
+    });
+    const text = [...new Set(parts)].join(' | ').replace('false | true', 'boolean').replaceAll('"', "'");
+    return { type: oneLine(text), references };
+  }
+
+  #referencesIn(root: ts.Node): ts.Symbol[] {
+    return descendantsOf(root)
+      .filter(ts.isTypeReferenceNode)
+      .flatMap((node) => this.#checker.getSymbolAtLocation(node.typeName) ?? [])
+      .map((symbol) => this.#resolve(symbol))
+      .filter(({ name, declarations: [node] = [] }) => {
+        return node && isOurs(node) && !ts.isTypeParameterDeclaration(node) && !tableTypes.has(name);
       });
-    return parts.join(' | ').replace('false | true', 'boolean').replaceAll('"', "'");
-  }
-
-  #writtenText(type: ts.TypeNode): string {
-    this.#noteReferences(type);
-    return withoutComments(type.getText())
-      .replaceAll(/readonly (?=[\w[]+\??:)|\s+\| undefined/gu, '')
-      .replaceAll(/\s+/gu, ' ')
-      .replace(/^\| /u, '');
-  }
-
-  /** Returns the declaration as written, without its body or initializer. */
-  #signatureOf(node: ts.Declaration): string {
-    const { body, initializer } = node as { readonly body?: ts.Node; readonly initializer?: ts.Node };
-    const hidden = body ?? initializer;
-    node.forEachChild((child) => (child === hidden ? undefined : this.#noteReferences(child)));
-    const text = node.getText().slice(0, (hidden?.getStart() ?? node.end) - node.getStart());
-    const { character } = node.getSourceFile().getLineAndCharacterOfPosition(node.getStart());
-    return withoutExport(withoutComments(text)).replaceAll(`\n${' '.repeat(character)}`, '\n');
-  }
-
-  #noteReferences(root: ts.Node): void {
-    for (const node of descendantsOf(root).filter(ts.isTypeReferenceNode)) {
-      const found = this.#checker.getSymbolAtLocation(node.typeName);
-      const symbol = found && this.#resolve(found);
-      const [declaration] = symbol?.declarations ?? [];
-      if (opaqueTypes.has(symbol?.name ?? '')) continue;
-      if (symbol && declaration && isOurs(declaration) && !ts.isTypeParameterDeclaration(declaration))
-        this.#references.add(symbol);
-    }
   }
 
   #isPlainObject(type: ts.Type): boolean {
@@ -242,8 +252,9 @@ function descendantsOf(node: ts.Node): ts.Node[] {
   return found;
 }
 
-function isValue({ flags }: ts.Symbol): boolean {
-  return (flags & ts.SymbolFlags.Value) !== 0;
+/** Returns the members of a union apart from `undefined`, or the type itself. */
+function partsOf(type: ts.Type): ts.Type[] {
+  return (type.isUnion() ? type.types : [type]).filter(({ flags }) => (flags & ts.TypeFlags.Undefined) === 0);
 }
 
 function isOurs(node: ts.Node): boolean {
@@ -256,10 +267,18 @@ function isPublic(node: ts.Declaration): boolean {
   return isOurs(node) && !isHidden && !ts.getNameOfDeclaration(node)?.getText().startsWith('#');
 }
 
-function withoutComments(code: string): string {
-  return code.replaceAll(/\s*\/\*[\s\S]*?\*\/|\s*\/\/ .*/gu, '');
+/** Puts a declaration on one line, without the keywords that tell a caller nothing. */
+function tidied(declaration: string): string {
+  return oneLine(declaration)
+    .replace(/^export (?:default )?/u, '')
+    .replace(/^(static )?async /u, '$1')
+    .replace(/;$/u, '');
 }
 
-function withoutExport(code: string): string {
-  return code.replace(/^export (?:default )?/u, '').replace(/\s*[=;]?\s*$/u, '');
+function oneLine(code: string): string {
+  return code
+    .replaceAll(/\/\*[\s\S]*?\*\/|\/\/ .*/gu, '')
+    .replaceAll(/\s+/gu, ' ')
+    .replaceAll(/\breadonly | \| undefined|(?<=[(<]) |,? (?=[)>])|[,;](?= \})|(?<=^ ?|[=:] )\| /gu, '')
+    .trim();
 }

@@ -94,7 +94,7 @@ export interface Cell {
   } | null;
   /** The clients that wrote during the elections, or null if there were none. */
   readonly clients: ClientLoad | null;
-  /** Whether `stress` chose `clients` itself, because neither option was given. Absent in a benchmark, and before 2.0.0. */
+  /** Whether `stress` chose `clients` itself, because neither option was given. Absent in a benchmark. */
   readonly hasDefaultClients?: boolean | undefined;
   /** The commands that the measurement proposed in turn. Absent if the case does not set them. */
   readonly clientCommands?: readonly JsonValue[] | undefined;

@@ -232,11 +232,7 @@ export function beyondSlack(lateMs: Election['lateMs'], slackMs: number): Electi
   return beyond;
 }
 
-/**
- * An anomaly of an election: a survivor had timed out before the fault (`suspectedBefore`), an earlier winner
- * lost leadership before its first commit (`leaderLost`), or the winner was replaced before all nodes knew it
- * (`winnerReplaced`).
- */
+/** An anomaly of an election. */
 export type Mark =
   /** A survivor had timed out before the fault was injected, so failure detection counts as 0. */
   | 'suspectedBefore'

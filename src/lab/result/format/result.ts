@@ -105,11 +105,11 @@ export interface CellResult {
     | {
         /** The virtual time of the run. */
         readonly durationMs: number;
-        /** Includes those of the last pause. */
+        /** The number of false elections, including those of the last pause. */
         readonly falseElections: number;
         /**
-         * The same in consecutive parts of equal length, whose spread shows bursts. Absent in a benchmark without a
-         * load or a duration.
+         * The false elections in consecutive parts of equal length, whose spread shows bursts. Absent in a benchmark
+         * without a load or a duration.
          */
         readonly falseElectionsByPart?: readonly number[] | undefined;
         /** The longest heartbeat gap, as a fraction of the election timeout. Absent in the same cases. */
