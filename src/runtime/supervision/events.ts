@@ -266,7 +266,8 @@ export type SupervisorObservation =
     }
   /**
    * A `lead` callback has thrown after its signal aborted, and `lead` took the error for a cancellation. The error
-   * neither is nor wraps the signal's reason, so it may be a real failure. Emitted for each one, even after `stop()`.
+   * neither is nor wraps the signal's reason or a standard abort error, so it may be a real failure. Emitted for each
+   * one, even after `stop()`.
    */
   | {
       readonly type: 'workErrorIgnored';
