@@ -70,8 +70,11 @@ export function saveSnapshot(path: string, base: LogBase): void {
   file.commit({ ...base, bytes: 1 });
 }
 
+/** Returns the newest journal. An open store may delete an older one at any moment. */
 export function journalOf(path: string): string {
-  const name = readdirSync(path).find((file) => file.endsWith('.log'));
+  const name = readdirSync(path)
+    .toSorted()
+    .findLast((file) => file.endsWith('.log'));
   if (name === undefined) throw new Error('no journal');
   return join(path, name);
 }
