@@ -331,7 +331,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     outcome: 'notTested',
   },
   savedByClients: {
-    what: 'would lose leaders without the default clients',
+    what: 'would lose more leaders without the default clients',
     find: whyIdleClusterFails,
     fails: ['countLimits'],
     outcome: 'failed',

@@ -38,7 +38,10 @@ test('regression: a simulated stress test names the timeout that threads name, o
   const result = await simulate(...timeouts(50, 100, 300));
   const text = textOf(result, 80);
   t.regex(textOf(result), /^Held: .* The shortest stable timeout is 300 ms/u);
-  t.regex(textOf(result), /too short to show rare.* 100" would lose leaders without the default clients/su);
+  t.regex(
+    textOf(result),
+    /too short to show rare.* 100" would lose more leaders without the default clients/su,
+  );
   t.regex(text, /^The current leader pauses every 100 ms, for 90 ms; 10 pauses hit a leader\.$/mu);
   t.regex(
     text,
