@@ -2,19 +2,17 @@
  * Regenerates the tables, console sessions and pictures of the README and docs/: `node dist/tools/write-docs.js [PAGE…]`, for
  * example `README stress`. All sessions and pictures are simulated, so they are the same on every machine.
  */
-import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { format } from 'oxfmt';
-import { removePath } from '../src/base/files/files.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { measureFigure16 } from '../src/lab/experiments/figure-16.js';
 import { explanationReport } from '../src/report/explain.js';
 import { renderPictures } from '../src/report/render/pictures.js';
 import { reportOf } from '../src/report/report.js';
-import { docs, pages, putTable, runSessions, tables } from './docs.js';
+import { docs, pages, putTable, tables } from './docs.js';
+import { withFreshSessions } from './sessions.js';
 
 /** The pictures, by their path in docs/. Each is redrawn together with the page that shows it. */
 const pictures: Readonly<Record<string, () => Promise<string>>> = {
@@ -58,26 +56,6 @@ async function lastPicture(report: Parameters<typeof renderPictures>[0]): Promis
   return [...(await renderPictures(report)).values()].at(-1) ?? '';
 }
 
-const main = fileURLToPath(new URL('../src/cli/main.js', import.meta.url));
-
-/** Returns the piped output of a command, 80 columns wide, without lines that contain a local path. */
-function run(command: string, folder: string): string {
-  console.log(`  ${command}`);
-  const electorate = 'electorate() { "$node" "$main" "$@"; }';
-  const { stdout, stderr, status } = spawnSync(
-    'bash',
-    ['-c', `${electorate}\n${command.replace(/^npx /u, '')}`],
-    {
-      cwd: folder,
-      env: { ...process.env, node: process.execPath, main },
-      encoding: 'utf8',
-    },
-  );
-  // `compare` and `advise` also exit with 1 after a regression or a failed prediction.
-  if (status !== 0 && stdout === '') throw new Error(`${command} ended with ${status}: ${stderr}`);
-  return stdout.replaceAll(/^.*: \/.*\n/gmu, '').trimEnd();
-}
-
 const names = process.argv.slice(2);
 for (const page of pages) {
   const file = fileURLToPath(page);
@@ -88,18 +66,7 @@ for (const page of pages) {
   for (const [picture, draw] of Object.entries(pictures)) {
     if (before.includes(`${picture})`)) writeFileSync(new URL(picture, docs), await draw());
   }
-  const folder = mkdtempSync(join(tmpdir(), 'electorate-docs-'));
-  try {
-    copyFileSync(new URL('../examples/gc.log', docs), join(folder, 'gc.log'));
-    symlinkSync(fileURLToPath(new URL('../examples', docs)), join(folder, 'examples'));
-    const filled = Object.entries(tables).reduce(
-      (text, [table, rows]) => putTable(text, table, rows),
-      before,
-    );
-    const text = runSessions(filled, (command) => run(command, folder));
-    const style = JSON.parse(readFileSync(new URL('../.oxfmtrc.json', docs), 'utf8'));
-    writeFileSync(file, (await format(file, text, style)).code);
-  } finally {
-    removePath(folder);
-  }
+  const filled = Object.entries(tables).reduce((text, [table, rows]) => putTable(text, table, rows), before);
+  const style = JSON.parse(readFileSync(new URL('../.oxfmtrc.json', docs), 'utf8'));
+  writeFileSync(file, (await format(file, withFreshSessions(filled), style)).code);
 }

@@ -1,27 +1,39 @@
-/** Finds and runs the scripts of the README and of the pages on scripts. */
+/** Finds the code blocks of the README and the other pages of the manual, and runs their scripts. */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { pages } from '../../tools/docs.js';
 
-const readme = [
-  'README.md',
-  'docs/benchmark.md',
-  'docs/scripts.md',
-  'docs/state-machines.md',
-  'docs/stress.md',
-  'docs/internals/architecture.md',
-  'docs/internals/protocol.md',
-]
-  .map((page) => readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8'))
-  .join('');
+export interface Block {
+  /** The path of the page, from the project's root. */
+  readonly page: string;
+  readonly language: string;
+  /** From `<!-- name -->` above the block, or else from a file name in a comment at its top. */
+  readonly name: string | undefined;
+  readonly text: string;
+}
 
-/** The code between two markers. */
+const root = new URL('../../../', import.meta.url);
+const fenced = /(?:^ *<!-- ([\w -]+) -->\s*\n)?^( *)```(\w*)\n(.*?)^ *```$/gmsu;
+const fileName = /^(?:#!.*\n)?(?:\/\/|#) (\S+)\n/u;
+
+/** Every fenced block of the pages that are written by hand, in order. */
+export const blocks: readonly Block[] = pages.flatMap((page) =>
+  [...readFileSync(page, 'utf8').matchAll(fenced)].map(([, marker, indent, language = '', text = '']) => ({
+    page: page.href.slice(root.href.length),
+    language,
+    name: marker ?? fileName.exec(text)?.[1],
+    text: text.replaceAll(new RegExp(`^${indent}`, 'gmu'), ''),
+  })),
+);
+
+/** Returns the text of the block that has this name. */
 export function codeBlock(name: string): string {
-  const block = new RegExp(`<!-- ${name} -->\\s*\`\`\`\\w*\\n(.*?)\`\`\``, 'su').exec(readme)?.[1];
-  if (block === undefined) throw new Error(`no page has the block ${name}`);
-  return block;
+  const found = blocks.find((block) => block.name === name);
+  if (found === undefined) throw new Error(`No page has the block ${name}`);
+  return found.text;
 }
 
 /** The output of a script. */

@@ -23,6 +23,8 @@ const packages = {
   libsql: 'libsql@0.5.29',
   ncc: '@vercel/ncc@0.45.0',
   nodemon: 'nodemon@3.1.14',
+  'npm-11': 'npm@11.21.3',
+  'npm-12': 'npm@12.2.3',
   pm2: 'pm2@7.0.4',
   pnpm: 'pnpm@12.30.1',
   postject: 'postject@1.0.0-alpha.6',

@@ -15,13 +15,13 @@ import { promisify } from 'node:util';
 import { makeAuthority } from '../../../src/runtime/network/tls/certificates.js';
 import type { Credentials } from '../../../src/runtime/network/tls/credentials.js';
 import { resolveReplicaOptions, type TlsSource } from '../../../src/replica/options.js';
+import { codeBlock } from '../../apps/readme.js';
 import { eventually, temporaryFolder } from '../../cluster/support.js';
 import { testRequiring } from '../../support/requirements.js';
 import { Group } from '../group.js';
 
 const test = testRequiring('posix', { program: 'openssl' }).serial;
 const authority = await makeAuthority('g', 100);
-const page = readFileSync(new URL('../../../../docs/replicas/deploying.md', import.meta.url), 'utf8');
 const run = promisify(execFile);
 
 function electorate(...args: string[]): Promise<{ stdout: string }> {
@@ -63,7 +63,7 @@ function mountSecret(folder: string, version: number, { ca, cert, key }: Credent
 
 /** The `tls` function that the page shows. */
 function documentedSource(folder: string): TlsSource {
-  const code = /const file = .*\nconst tls = .*/u.exec(page)?.[0];
+  const code = codeBlock('cert-manager files');
   return new Function('readFileSync', 'TLS_DIR', `${code}; return tls;`)(readFileSync, folder) as TlsSource;
 }
 
@@ -97,8 +97,12 @@ test('a mounted secret serves replicas and `electorate status`, and its renewal 
 });
 
 test('the documented host names cover the documented members', async (t) => {
-  const tls = await issueFor(/dnsNames: \[(.*)\]/u.exec(page)?.[1]?.split(', ') ?? []);
-  const hosts = [...(/name: MEMBERS\n.*/u.exec(page)?.[0] ?? '').matchAll(/=([\w.-]+):/gu)];
+  const tls = await issueFor(
+    /dnsNames: \[(.*)\]/u.exec(codeBlock('certificate.yaml'))?.[1]?.split(', ') ?? [],
+  );
+  const hosts = [
+    ...(/name: MEMBERS\n.*/u.exec(codeBlock('billing.yaml'))?.[0] ?? '').matchAll(/=([\w.-]+):/gu),
+  ];
   t.is(hosts.length, 3);
   for (const [, host = ''] of hosts) t.notThrows(() => resolvePod(host, tls));
   const wildcard = await issueFor(['*.billing.default.svc']);
