@@ -62,6 +62,7 @@ function shortFlags(): Record<string, string> {
     case 'explore':
       return { '--states': '1000' };
     case 'stress':
+      if (shown.includes('simulation')) return {};
       // A saved run goes on to `explain`, so its load must have the time to cause an election.
       return { '--duration': shown.includes('--json') ? '5s' : '1s', '--runs': '1' };
     default:
