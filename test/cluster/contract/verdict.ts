@@ -38,7 +38,8 @@ const kinds: Readonly<Record<string, Kind>> = {
     options: { stateMachine: machine('troubled.js'), audit: false },
     types: ['machineHalted'],
     message: /has halted/u,
-    cause: (cluster) => cluster.propose('halt', { timeoutMs: 200 }).catch(() => {}),
+    // The write never gets a result. A short time limit could end it before a slow leader has received it.
+    cause: async (cluster) => void cluster.propose('halt').catch(() => {}),
   },
   'a failed snapshot': {
     options: { stateMachine: machine('flawed-counter.js?snapshot-throws'), snapshotAfter: 1, audit: false },
