@@ -1,6 +1,7 @@
 /** The compatibility tests agree with the changelog. */
 import { readFileSync } from 'node:fs';
 import test from 'ava';
+import { manifest } from '../../src/base/version.js';
 import { acceptedBreaks } from './accepted-breaks.js';
 import { changelogProblems } from './break-problems.js';
 import { releasedFiles } from './files.js';
@@ -10,9 +11,13 @@ import { release } from './release.js';
 const changelog = readFileSync(new URL('../../../CHANGELOG.md', import.meta.url), 'utf8');
 const rows = [...changelog.matchAll(/^\| ([\d.]+)[^|]*\| ([\da-f]{7,}) /gmu)];
 
-test('the tests compare with the latest release in the changelog, and have its results', (t) => {
-  const [, version, commit] = rows[0] ?? [];
+test('the tests compare with the latest release before this version', (t) => {
+  const [, version] = rows.find(([, each]) => each !== manifest.version) ?? [];
   t.is(version, release.version);
+});
+
+test('the latest release in the changelog has stored results', (t) => {
+  const [, , commit] = rows[0] ?? [];
   t.true(releasedFiles.includes(`${commit}/recording.html`));
 });
 
