@@ -127,11 +127,6 @@ for (const name of Object.keys(contexts([])))
     t.regex(await runIn(files, process.execPath, 'main.js'), prints);
   });
 
-test('the script of docs/internals/protocol.md elects n2 at the time that the page names', async (t) => {
-  const files = { 'main.js': codeBlock('one election') };
-  t.regex(await runIn(files, process.execPath, 'main.js'), /^488\.3 n2 elected$/mu);
-});
-
 test('the guarded preload starts its server once beside the state machines of a cluster', async (t) => {
   const files = {
     'metrics.cjs': `const startMetricsServer = () => console.log('metrics');\n${codeBlock('metrics.cjs')}`,

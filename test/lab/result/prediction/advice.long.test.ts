@@ -166,7 +166,7 @@ async function simulatedMean(
         electionTimeoutMs,
         electionJitterMs: factor * advice.electionJitterMs,
         heartbeatMs,
-        retryJitterMs,
+        retryJitterMs: profile === 'vanilla' ? undefined : retryJitterMs,
         successorSlotMs: factor * advice.successorSlotMs,
         rules: { rankedSuccessors },
         seed: 5,
