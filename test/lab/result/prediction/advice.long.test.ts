@@ -167,7 +167,7 @@ async function simulatedMean(
         electionJitterMs: factor * advice.electionJitterMs,
         heartbeatMs,
         retryJitterMs: profile === 'vanilla' ? undefined : retryJitterMs,
-        successorSlotMs: factor * advice.successorSlotMs,
+        successorSlotMs: profile === 'vanilla' ? undefined : factor * advice.successorSlotMs,
         rules: { rankedSuccessors },
         seed: 5,
       },

@@ -20,8 +20,8 @@ type StressOptions = NonNullable<Parameters<typeof stress>[0]>;
 
 const cluster: ClusterOptions = { nodes: 3, store: 'memory', seed: 5 };
 const short: StressOptions = { contentions: ['hog:100/400@leader'], durationMs: 1000, cluster };
-/** Long enough to be interrupted in the middle of its second run. */
-const burning: StressOptions = { contentions: ['processes:1'], durationMs: 2000, cluster };
+/** Long enough to find the processes of its second run, also if a busy machine slows `ps`. */
+const burning: StressOptions = { contentions: ['processes:1'], durationMs: 5000, cluster };
 
 function runsIn({ cells }: Result): Run[] {
   return cells.flatMap(({ runs }) => runs);
