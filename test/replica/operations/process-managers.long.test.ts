@@ -151,10 +151,14 @@ async function soleMember(): Promise<NodeJS.ProcessEnv> {
   return { REPLICA: '0', MEMBERS: `0=127.0.0.1:${(await freePorts(1))[0]}` };
 }
 
-test('without the documented flag, nodemon restarts a replica that nobody has edited', async (t) => {
+test('without the documented flag, nodemon keeps restarting a replica', async (t) => {
   await using project = await createProject('nodemon', await soleMember());
   project.launch(['job.mjs']);
-  await t.notThrowsAsync(project.prints(/restarting due to changes/gu, 2));
+  const restarts = /restarting due to changes/gu;
+  // The first start can write its folder before nodemon watches it. One edit then begins the loop.
+  await Promise.race([project.prints(restarts, 1), project.prints(token, 3)]);
+  appendFileSync(join(project.path, 'invoices.mjs'), '// edited\n');
+  await t.notThrowsAsync(project.prints(restarts, 4));
 });
 
 const watchers = [

@@ -224,8 +224,11 @@ inBrowser.serial(
     await page.emulateMedia({ reducedMotion: 'reduce' });
     for (let seed = 1; seed <= 20; seed += 1) {
       const { script, faults, changing } = await playSequence(t, page, seed);
-      // The elections decide when a node joins or leaves, and so which faults meet it.
-      const isCompared = (fault: string): boolean => !changing.some((id) => fault.includes(`"${id}"`));
+      // The elections decide when a node joins or leaves, and so which faults meet it. If a partition names such a
+      // node, they also decide which links the next partition reopens.
+      const reopened = /"from":"n\d+".*"policy":\{"delay":null,"loss":0\}/u;
+      const isCompared = (fault: string): boolean =>
+        !changing.some((id) => fault.includes(`"${id}"`) || reopened.test(fault));
       const [repeated, first] = [await faultsOfScript(script), faults].map((all) => all.filter(isCompared));
       t.deepEqual(repeated, first, `seed ${seed}\n${script}`);
     }
