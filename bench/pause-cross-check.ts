@@ -7,7 +7,7 @@ import { startsOf, type DutyCycle } from '../src/cluster/pause-schedule.js';
 import { dutyCycleText } from '../src/lab/contention/level.js';
 import type { CellOptions } from '../src/lab/run/options/cell-options.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
-import { checkResult } from '../src/lab/verdict/check-result.js';
+import { findingsOf } from '../src/lab/verdict/findings.js';
 import { printHeader, size } from './support/harness.js';
 
 const seed = 1;
@@ -44,8 +44,9 @@ async function lossesTo(
   const contention = `hog:${dutyCycleText(cycle)}@current-leader`;
   const durationMs = periods * everyMs;
   const result = await runExperiment('bench', [{ ...options, contention, durationMs, clients: 0 }]);
-  const { passed, findings } = checkResult(result);
-  if (!passed) throw new Error(findings.map(({ message }) => message).join(' '));
+  // The false elections are what is measured, so the verdict of a stress test does not apply.
+  const findings = findingsOf(result, 'command', 'limits');
+  if (findings.length > 0) throw new Error(findings.map(({ message }) => message).join(' '));
   const starts = startsOf(cycle, seedOf(seed, contention), 0, 1);
   let pauses = 0;
   while (starts.next().value < durationMs) pauses += 1;

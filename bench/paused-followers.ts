@@ -16,7 +16,7 @@ import type { CellResult } from '../src/lab/result/format/result.js';
 import { summarize, type Summary } from '../src/lab/result/statistics/statistics.js';
 import type { CellOptions } from '../src/lab/run/options/cell-options.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
-import { checkResult } from '../src/lab/verdict/check-result.js';
+import { findingsOf } from '../src/lab/verdict/findings.js';
 import { renderText } from '../src/report/render/text.js';
 import { printHeader, size } from './support/harness.js';
 import { soonestElectionMs } from './support/pause-limit.js';
@@ -156,8 +156,9 @@ async function measure(
 ): Promise<readonly CellResult[]> {
   const cases = clusters.map((cluster) => ({ ...options, cluster: { ...cluster, seed } }));
   const result = await runExperiment('bench', cases);
-  const { passed, findings } = checkResult(result);
-  if (!passed) {
+  // The false elections are what is measured, so the verdict of a stress test does not apply.
+  const findings = findingsOf(result, 'command', 'limits');
+  if (findings.length > 0) {
     console.error(findings.map(({ message }) => message).join('\n'));
     process.exitCode = 1;
   }
