@@ -70,7 +70,7 @@ const contexts = (ports: readonly number[]): Readonly<Record<string, Context>> =
       process.emitWarning('old', 'DeprecationWarning');
       ${starts()}
       cluster.subscribe(() => { throw new RangeError('from a listener'); });
-      await cluster.sleep(1000);
+      await cluster.crash('n1');
       await cluster.stop().catch(() => {});`,
     prints: /^(?:.*from a listener.*\n)+$/u,
   },
