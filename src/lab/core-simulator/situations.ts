@@ -208,7 +208,7 @@ export const situations: readonly Situation[] = [
   {
     name: 'missed heartbeat',
     shape: 'the leader crashes after one of four followers has missed its last heartbeats',
-    source: 'docs/internals/protocol.md: leases that end at different times',
+    source: 'docs/internals/protocol.md: follower leases',
     nodes: 5,
     expected: null,
     ablated: true,
