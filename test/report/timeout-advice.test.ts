@@ -105,7 +105,12 @@ test('under an adaptive timeout, a file names the lower bound', async (t) => {
   t.regex(firstLines(result), /^Failed: at an adaptive timeout.* Use a lower bound of 1,500 ms/u);
 });
 
-for (const load of ['stop:FILE@all', 'stop:FILE@leader', 'stop:FILE@current-leader+hog:10/500@all'])
+for (const load of [
+  'stop:FILE@all',
+  'stop:FILE@leader',
+  'stop:FILE@current-leader+hog:10/500@all',
+  'stop:FILE@current-leader+hog:10/500@current-leader',
+])
   test(`the timeout is a lower bound under ${load}`, async (t) => {
     const result = await replay([load.replace('FILE', fileOf(t, 840))], [{}], { durationMs: 6000 });
     t.regex(textOf(result), /Use a timeout of at least 1,500 ms/u);

@@ -1,12 +1,11 @@
 /** Tests the measuring clients against a state machine that rejects their command. */
-import { createRequire } from 'node:module';
 import test from 'ava';
 import { Cluster } from '../../../src/index.js';
 import { Commands } from '../../../src/lab/client/commands.js';
 import { Clients } from '../../../src/lab/client/clients.js';
 
 test('regression: a committed write is acknowledged with its term, although its command fails', async (t) => {
-  const stateMachine = createRequire(import.meta.url).resolve('electorate/map');
+  const stateMachine = new URL('../../../src/machine/map.js', import.meta.url);
   await using cluster = await Cluster.start({ nodes: 1, store: 'memory', stateMachine });
   const { id, term } = await cluster.waitForLeader();
   const { index } = await cluster.propose({ set: 'key', to: 1 });
