@@ -20,14 +20,19 @@ const fenced = /(?:^ *<!-- ([\w -]+) -->\s*\n)?^( *)```(\w*)\n(.*?)^ *```$/gmsu;
 const fileName = /^(?:#!.*\n)?(?:\/\/|#) (\S+)\n/u;
 
 /** Every fenced block of the pages that are written by hand, in order. */
-export const blocks: readonly Block[] = pages.flatMap((page) =>
-  [...readFileSync(page, 'utf8').matchAll(fenced)].map(([, marker, indent, language = '', text = '']) => ({
-    page: page.href.slice(root.href.length),
-    language,
-    name: marker ?? fileName.exec(text)?.[1],
-    text: text.replaceAll(new RegExp(`^${indent}`, 'gmu'), ''),
-  })),
-);
+export const blocks: readonly Block[] = pages.flatMap(blocksOf);
+
+/** Returns the fenced blocks of a page. */
+export function blocksOf(page: URL): Block[] {
+  return [...readFileSync(page, 'utf8').matchAll(fenced)].map(
+    ([, marker, indent, language = '', text = '']) => ({
+      page: page.href.slice(root.href.length),
+      language,
+      name: marker ?? fileName.exec(text)?.[1],
+      text: text.replaceAll(new RegExp(`^${indent}`, 'gmu'), ''),
+    }),
+  );
+}
 
 /** Returns the text of the block that has this name. */
 export function codeBlock(name: string): string {

@@ -8,24 +8,34 @@ import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ExecutionContext } from 'ava';
 import { ReplicaProcess } from '../../../bench/support/replica-process.js';
+import { docs } from '../../../tools/docs.js';
 import { eventually, temporaryFolder } from '../../cluster/support.js';
 import { freePorts } from '../../runtime/network/support.js';
 import { testRequiring, type Need } from '../../support/requirements.js';
 import { packageRoot as root } from '../program.js';
-import { blocks } from '../readme.js';
+import { blocks, blocksOf, type Block } from '../readme.js';
 import { callsElectorate, remainingLines } from './shell-lines.js';
 
 const shortElectorate = fileURLToPath(new URL('short-electorate.js', import.meta.url));
 const examples = blocks.filter(callsElectorate);
 
-for (const page of new Set(examples.map((block) => block.page))) {
-  const scripts = examples
-    .filter((block) => block.page === page)
-    .map((block) => remainingLines(block).join('\n'));
+for (const page of new Set(examples.map((block) => block.page)))
+  testCommands(
+    `the commands of ${page} run`,
+    examples.filter((block) => block.page === page),
+  );
+
+// `--help` shows each of these blocks alone.
+for (const block of blocksOf(new URL('reference/options.md', docs)).filter(callsElectorate))
+  testCommands(`the examples of --help run, from ${block.text.split('\n')[0]}`, [block]);
+
+/** Adds a test that runs these blocks in one folder. */
+function testCommands(title: string, group: readonly Block[]): void {
+  const scripts = group.map((block) => remainingLines(block).join('\n'));
   const programs = new Set(scripts.join('\n').match(/\b(?:etcd|jq|parallel|stress-ng)\b/gu));
   const needs = [...programs].map((program): Need => (program === 'etcd' ? program : { program }));
 
-  testRequiring('posix', ...needs).serial(`the commands of ${page} run`, async (t) => {
+  testRequiring('posix', ...needs).serial(title, async (t) => {
     await using folder = await temporaryFolder();
     const cwd = join(folder.path, 'project');
     mkdirSync(cwd);
@@ -55,7 +65,9 @@ async function runShell(
   script: string,
   options: { cwd: string; env: NodeJS.ProcessEnv },
 ): Promise<void> {
-  const args = ['-e', '-o', 'pipefail', '-c', script.replaceAll('npx electorate', 'electorate')];
+  // With `-e`, jq fails for a path that has no value.
+  const strict = script.replaceAll('npx electorate', 'electorate').replaceAll('| jq ', '| jq -e ');
+  const args = ['-e', '-o', 'pipefail', '-c', strict];
   // A script can ignore the exit code of a command, but a command writes to stderr only if it has failed.
   const outcome = await new Promise((resolve) => {
     execFile('bash', args, { ...options, maxBuffer: Infinity }, (error, _, stderr) =>
@@ -81,7 +93,7 @@ async function runWithHosts(
   await run(certificates);
   const hosts = ['one', 'two', 'three'].map((name, at) => {
     const line = onLoopback(host.replace('10.0.0.1', `10.0.0.${at + 1}`).replace('one.pem', `${name}.pem`));
-    const words = line.replace(/ *#.*/u, '').split(' ').slice(2);
+    const words = line.replaceAll(/^(?:npx )?electorate | *#.*/gu, '').split(' ');
     return new ReplicaProcess([process.execPath, join(root, 'dist/src/cli/main.js'), ...words], { cwd });
   });
   try {

@@ -143,7 +143,10 @@ test('the recipe for NestJS compiles and fails over', async (t) => {
 testRequiring('posix', { program: 'redis-server' }).serial('the recipe for BullMQ fails over', async (t) => {
   const [port] = await freePorts(1);
   const redis = await start(t, await tutorial(), `redis-server --bind 127.0.0.1 --port ${port}`);
-  await new Promise((resolve) => redis.onLine((line) => line.includes('Ready to accept') && resolve(line)));
+  await new Promise((resolve, reject) => {
+    redis.onEnd((ending) => reject(new Error(`Redis ended with ${ending}`)));
+    redis.onLine((line) => line.includes('Ready to accept') && resolve(line));
+  });
   await failsOver(
     t,
     await startThree(t, await loopback(), `REDIS_URL=redis://127.0.0.1:${port} node worker.mjs`),

@@ -16,8 +16,7 @@ export const runElsewhere: Readonly<Record<string, RegExp>> = {
 /** The lines that no test runs as shown, by the reason. */
 export const notRun: Readonly<Record<string, RegExp>> = {
   'needs a Kubernetes cluster': /^kubectl /u,
-  "is one of the project's own checks or benchmarks":
-    /^\.ci\/run|^npm (?:start|test|run judge)|npx ava |^node dist\/bench\//u,
+  "is one of the project's own scripts": /^npm (?:start|test|run judge)/u,
 };
 
 /** The commands of this page are measurements, which bench/results.ts runs. */

@@ -1,16 +1,25 @@
 /**
  * Stands in for `electorate` on the PATH. It runs the real command, but shorter, and exits with 0 if that command has
- * reached a verdict, because a verdict can depend on the speed of the machine.
+ * reached a verdict without a defect, because a verdict can depend on the speed of the machine.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { readResult } from '../../../src/lab/result/files/read.js';
+import { findingsOf } from '../../../src/lab/verdict/findings.js';
 
 const main = fileURLToPath(new URL('../../../src/cli/main.js', import.meta.url));
 const shown = process.argv.slice(2);
-const [command] = shown;
+const [command = ''] = shown;
+const measuresVerdict =
+  ['stress', 'advise'].includes(command) || (command === 'bench' && shown.includes('--fail-above'));
+const words = withFlags({
+  ...shortFlags(),
+  ...(measuresVerdict && !shown.includes('--json') ? { '--json': `verdict-${process.pid}.json` } : {}),
+});
+if (shown.includes('--record') && !shown.includes('--page')) words.push('--page');
 
-const child = spawn(process.execPath, [main, ...shortened()], { stdio: ['ignore', 'pipe', 'pipe'] });
+const child = spawn(process.execPath, [main, ...words], { stdio: ['ignore', 'pipe', 'pipe'] });
 child.stdout.pipe(process.stdout);
 let stdout = '';
 let stderr = '';
@@ -21,7 +30,7 @@ child.stdout.on('data', (data: Buffer) => {
   if (command === 'up' && !child.killed) operateCluster();
 });
 const [code] = (await once(child, 'close')) as [number | null];
-if (!hasSucceeded()) {
+if (!(await hasSucceeded())) {
   console.error(`Exit code ${code} from electorate ${shown.join(' ')}\n${stdout}${stderr}`);
   process.exitCode = 1;
 }
@@ -38,27 +47,33 @@ function operateCluster(): void {
   isolating ??= fetch(`${page}call`, { method: 'POST', body: JSON.stringify(['isolate', leader]) });
 }
 
-function shortened(): string[] {
-  // A limit on a high percentile is refused for a short run.
-  const words = shown.map((word) => word.replaceAll(/\bp9\d=/gu, 'max='));
-  for (const [flag, value] of Object.entries(shortFlags())) {
-    if (words.includes(flag)) words[words.indexOf(flag) + 1] = value;
-    else words.push(flag, value);
+function withFlags(flags: Record<string, string>): string[] {
+  const changed = [...shown];
+  for (const [flag, value] of Object.entries(flags)) {
+    if (changed.includes(flag)) changed[changed.indexOf(flag) + 1] = value;
+    else changed.push(flag, value);
   }
-  return words;
+  return changed;
 }
 
 function shortFlags(): Record<string, string> {
+  // A limit on a percentile needs enough samples, which only the command as shown can prove to have.
+  if (shown.includes('--fail-above')) return {};
   if (shown.includes('--writes')) return { '--duration': '500', '--runs': '1' };
   if (shown.includes('--for')) return { '--for': '1' };
-  if (shown.includes('--seeds')) return { '--seeds': '2' };
-  if (command === 'bench' && shown.includes('--fail-above')) return { '--elections': '6' };
+  if (shown.includes('--election')) return { '--election': '2' };
   switch (command) {
     case 'bench':
+    case 'ablate':
     case 'figure-16':
+    case 'wide-area':
+    case 'dynatune':
       return { '--elections': '2' };
+    case 'simulate':
+    case 'scenarios':
+      return shown.includes('--replay') ? {} : { '--seeds': '2' };
     case 'advise':
-      return { '--elections': '2', '--watch': '500' };
+      return { '--elections': '2', ...(shown.includes('--loop-lag') ? {} : { '--watch': '500' }) };
     case 'explore':
       return { '--states': '1000' };
     case 'stress':
@@ -70,10 +85,12 @@ function shortFlags(): Record<string, string> {
   }
 }
 
-function hasSucceeded(): boolean {
+async function hasSucceeded(): Promise<boolean> {
   if (child.killed) return code === 130;
-  const givesVerdict =
-    ['stress', 'advise', 'compare'].includes(command ?? '') || shown.includes('--fail-above');
-  const hasVerdict = givesVerdict && stdout !== '' && !/^error: /mu.test(stderr);
-  return code === 0 || (code === 1 && hasVerdict);
+  if (code === 0) return true;
+  if (code !== 1 || stdout === '' || /^error: /mu.test(stderr)) return false;
+  if (!measuresVerdict) return command === 'compare' || shown.includes('--fail-above');
+  const result = await readResult(words[words.indexOf('--json') + 1] ?? '');
+  // Like a lost leader, refuted advice can be due to the machine.
+  return findingsOf(result, 'command').every(({ type }) => type === 'adviceRefuted');
 }
