@@ -70,8 +70,11 @@ for (const [target, nodes] of [
           own.map(({ forMs }) => forMs).toSorted((a, b) => a - b),
           lengthsMs,
         );
-      const startsOfLongest = pauses.map((own) => own.find(({ forMs }) => forMs === 400)?.atMs);
+      const startsOfLongest = pauses.map((own) => Number(own.find(({ forMs }) => forMs === 400)?.atMs));
       t.is(new Set(startsOfLongest).size, target === '' ? 1 : nodes);
+      // The random delays alone move a pause by up to one heartbeat.
+      const spreadMs = Math.max(...startsOfLongest) - Math.min(...startsOfLongest);
+      t.is(spreadMs > 100, target !== '' && nodes > 1);
     }
   });
 
