@@ -1,6 +1,7 @@
 /** Every stored result and recording opens completely. */
 import test from 'ava';
 import { parseResult } from '../../src/lab/result/files/read.js';
+import { withRecomputedVerdict } from '../../src/lab/verdict/read-verdict.js';
 import { readRecording } from '../../src/report/live/recording.js';
 import { readReleased, releasedFile, releasedFiles, releasedResults } from './files.js';
 
@@ -9,7 +10,11 @@ const recordings = releasedFiles.filter((name) => name.endsWith('recording.html'
 for (const name of releasedResults)
   test(`${name} is read as it was written`, (t) => {
     const text = readReleased(name);
-    t.deepEqual(parseResult(text, name), JSON.parse(text));
+    const { verdict, ...measurements } = JSON.parse(text);
+    const read = parseResult(text, name);
+    t.deepEqual(read, measurements);
+    // A reader derives the verdict from the cases, and must arrive at the stored one.
+    if (verdict !== undefined) t.deepEqual(withRecomputedVerdict(read, name).verdict, verdict);
   });
 
 for (const name of recordings)
