@@ -1,20 +1,19 @@
 /**
- * A state machine that deadlocks on one node: the third to apply a command, or the one that the query of the URL
- * numbers. Each command names an empty folder, or is null and does nothing.
+ * A state machine that deadlocks on the third node to apply a command or, with the query `?all`, on the first three.
+ * A restarted node counts anew. Each command names an empty folder.
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-const deadlockingRank = Number(new URL(import.meta.url).search.slice(1) || 3);
+const deadlockingRanks = new URL(import.meta.url).search === '?all' ? [1, 2, 3] : [3];
 
 export default class Deadlocking {
   #rank = 0;
 
-  async apply(folder: string | null): Promise<void> {
-    if (folder === null) return;
+  async apply(folder: string): Promise<void> {
     for (let rank = 1; this.#rank === 0; rank += 1)
       if (mkdirSync(join(folder, String(rank)), { recursive: true }) !== undefined) this.#rank = rank;
-    if (this.#rank === deadlockingRank) await new Promise(() => {});
+    if (deadlockingRanks.includes(this.#rank)) await new Promise(() => {});
   }
 
   snapshot(): null {

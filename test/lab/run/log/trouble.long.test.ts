@@ -1,6 +1,6 @@
 /** Real trouble reaches the verdict in every runner, and the faults and loads of a case cause none. */
 import test from 'ava';
-import { runExperiment } from '../../../../src/lab.js';
+import { checkResult, runExperiment } from '../../../../src/lab.js';
 import { whyUnavailable } from '../../../../src/lab/contention/availability.js';
 import { contentions } from '../../../../src/lab/contention/kinds.js';
 import { faultNames, faults } from '../../../../src/lab/model/faults.js';
@@ -75,7 +75,8 @@ for (const placement of ['threads', 'processes'] as const) {
         const result = await runExperiment('bench', [
           { ...options, ...writing, cluster: { ...troubled, placement } },
         ]);
-        t.like(result.cells, [{ trouble: undefined, rejectedWrites: undefined, failure: undefined }]);
+        const sound = { trouble: undefined, rejectedWrites: undefined, failure: undefined };
+        t.like(result.cells, [sound], checkResult(result).message);
         t.true(result.cells[0]?.runs.every(({ missing }) => missing === null));
       },
     );

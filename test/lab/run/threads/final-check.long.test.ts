@@ -38,19 +38,27 @@ for (const placement of ['threads', 'processes'] as const) {
     `regression: the crashes of a stress test on ${placement} do not erase a deadlock`,
     async (t) => {
       await using folder = await temporaryFolder();
-      const cluster = { nodes: 3, stateMachineTimeoutMs: 6000, stateMachine: `${stateMachine}?1`, placement };
+      const cluster = {
+        nodes: 3,
+        stateMachineTimeoutMs: 6000,
+        stateMachine: `${stateMachine}?all`,
+        placement,
+      };
       const result = await runExperiment('stress', [
         {
           ...runners.stress,
           durationMs: 4000,
           fault: 'crash',
           clients: 1,
-          // The second leader deadlocks, long before its fault is due.
-          clientCommands: [...Array.from({ length: 30 }, () => null), folder.path],
+          clientCommands: [folder.path],
           cluster,
         },
       ]);
-      t.regex(checkResult(result).message, /state machine of n\d started no call/u);
+      const { message } = checkResult(result);
+      t.regex(message, /state machine of n\d started no call/u);
+      // One deadlock may begin between the check of a leader and its crash. Unchecked crashes erase two or more.
+      const stuck = result.cells[0]?.trouble?.filter(({ type }) => type === 'nodeStuck') ?? [];
+      t.true(stuck.length >= 2, message);
     },
   );
 
