@@ -40,7 +40,7 @@ interface Caller {
  * @typeParam M The class of the `stateMachine` option, which types `propose` and `read`.
  * @example
  * ```js
- * await using replica = await Replica.start({
+ * const replica = await Replica.start({
  *   id: 'a',
  *   group: 'scheduler',
  *   members: { a: '127.0.0.1:7401', b: '127.0.0.1:7402', c: '127.0.0.1:7403' },
