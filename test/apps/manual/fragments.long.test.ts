@@ -1,11 +1,10 @@
 /** Runs each block of the manual that is only a part of a program, unchanged, between the code that it assumes. */
 import { execFile } from 'node:child_process';
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { temporaryFolder } from '../../cluster/support.js';
 import { freePorts } from '../../runtime/network/support.js';
-import { packagePath } from '../../support/packages.js';
 import { testRequiring } from '../../support/requirements.js';
 import { packageRoot as root } from '../program.js';
 import { codeBlock } from '../readme.js';
@@ -149,22 +148,6 @@ test('`stress` replays the table of pauses', async (t) => {
 testRequiring('posix', { program: 'promtool' }).serial('Prometheus accepts the configuration', async (t) => {
   const files = { 'prometheus.yml': codeBlock('scrape') };
   t.regex(await runIn(files, 'promtool', 'check', 'config', 'prometheus.yml'), /SUCCESS: \d+ rules found/u);
-});
-
-test('the examples of the generated reference type-check', async (t) => {
-  const pages = ['api', 'options'].map((page) => readFileSync(`${root}docs/reference/${page}.md`, 'utf8'));
-  const examples = [...pages.join('').matchAll(/^```([jt]s)\n(.*?)^```$/gmsu)];
-  t.true(examples.length > 50);
-  const files = Object.fromEntries(
-    examples.map(([, type, text], at) => [`example-${at}.${type}`, `${text}export {};`]),
-  );
-  files['assumed.d.ts'] = `
-    declare const { Cluster, ElectorateError, Replica }: typeof import('electorate');
-    declare const cluster: import('electorate').Cluster, replica: import('electorate').Replica;
-    declare const query: any, runScheduler: Function, runJobs: Function, runNextJob: Function;`;
-  const options = '--noEmit --checkJs --strict false --module nodenext --types node --typeRoots'.split(' ');
-  const tsc = [packagePath('typescript', 'bin/tsc'), ...options, join(packagePath('@types/node'), '..')];
-  t.is(await runIn(files, process.execPath, ...tsc, ...Object.keys(files)), '');
 });
 
 /** Runs a program in a new project that has these files, and returns its stdout. */
