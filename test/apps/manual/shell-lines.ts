@@ -3,6 +3,7 @@ import { blocks, type Block } from '../readme.js';
 
 /** The lines that need more than an empty folder, by the test that prepares it and runs them. */
 export const runElsewhere: Readonly<Record<string, RegExp>> = {
+  'test/apps/manual/kubernetes.long.test.ts': /^kubectl /u,
   'test/apps/manual/own-rule.long.test.ts': /\b(?:default|mine)\.json|^npm run build/u,
   'test/apps/manual/package-managers.long.test.ts': /^npm install(?:-scripts| \.\.\/electorate)/u,
   'test/apps/manual/services.long.test.ts':
@@ -15,7 +16,6 @@ export const runElsewhere: Readonly<Record<string, RegExp>> = {
 
 /** The lines that no test runs as shown, by the reason. */
 export const notRun: Readonly<Record<string, RegExp>> = {
-  'needs a Kubernetes cluster': /^kubectl /u,
   "is one of the project's own scripts": /^npm (?:start|test|run judge)/u,
 };
 
