@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import type { Page } from 'playwright-core';
-import { Cluster } from '../../../src/cluster/cluster.js';
+import { startWith, type Cluster } from '../../../src/cluster/cluster.js';
 import { stress } from '../../../src/lab/experiments/stress.js';
 import type { TimelineEvent } from '../../../src/report/live/browser/timeline.js';
 import { methodsOf } from '../../../src/report/live/calls.js';
@@ -28,7 +28,8 @@ async function withLivePage(
   run: (page: Page, cluster: Cluster) => Promise<void>,
   nodes = 5,
 ): Promise<void> {
-  await using cluster = await Cluster.start({ ...simulated, nodes });
+  // The page follows a simulation that keeps pace with real time. Otherwise it goes back to before the nodes started.
+  await using cluster = await startWith({ ...simulated, nodes }, { speed: 1 });
   using feed = startFeed(cluster);
   await using served = await servePage(cluster, feed, await livePage(methodsOf(simulated)));
   await cluster.settle();
