@@ -32,8 +32,14 @@ test('Kubernetes accepts the secret and the manifest without a warning', async (
       'current-context': 'test',
     }),
   });
+  // Variables such as `ETCD_DATA_DIR` could lead a program to the user's own data.
+  const env = { PATH: process.env['PATH'], HOME: cwd, KUBECONFIG: join(cwd, 'kubeconfig') };
+  const serverLog: string[] = [];
+  t.teardown(() => {
+    if (!t.passed) t.log(serverLog.slice(-20).join('\n'));
+  });
   const serve = (command: string): ReplicaProcess =>
-    new ReplicaProcess(command.split(/\s+/u), { cwd, onErrorLine: () => {} });
+    new ReplicaProcess(command.split(/\s+/u), { cwd, env, onErrorLine: (line) => serverLog.push(line) });
   const etcdUrl = `http://127.0.0.1:${etcdPort}`;
   await using _etcd = serve(`etcd --listen-client-urls=${etcdUrl} --advertise-client-urls=${etcdUrl}
     --listen-peer-urls=http://127.0.0.1:${peerPort}`);
@@ -41,7 +47,6 @@ test('Kubernetes accepts the secret and the manifest without a warning', async (
     serve(`kube-apiserver --etcd-servers=${etcdUrl} --cert-dir=. --token-auth-file=tokens.csv
     --bind-address=127.0.0.1 --advertise-address=127.0.0.1 --secure-port=${apiPort} --endpoint-reconciler-type=none
     --service-account-issuer=test --service-account-key-file=accounts.key --service-account-signing-key-file=accounts.key`);
-  const env = { ...process.env, HOME: cwd, KUBECONFIG: join(cwd, 'kubeconfig') };
   const run = (script: string): Promise<{ stdout: string; stderr: string }> =>
     promisify(execFile)('bash', ['-e', '-c', script], { cwd, env, timeout: 120_000 });
   await run('until kubectl get namespace default; do sleep 0.2; done');
