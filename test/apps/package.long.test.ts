@@ -17,6 +17,13 @@ const run = promisify(execFile);
 
 testInstallation('a git URL', async () => `git+${pathToFileURL(root).href}`);
 
+test.serial('`npm start` installs, builds and benchmarks in a fresh clone', async (t) => {
+  t.timeout(900_000);
+  await using folder = await temporaryFolder();
+  await run('git', ['clone', '--quiet', root, folder.path]);
+  t.regex(await npm(folder.path, 'start'), /\bp50\b/u);
+});
+
 test.serial('the examples of elections pass from the tarball', async (t) => {
   t.timeout(900_000);
   await using folder = await temporaryFolder();

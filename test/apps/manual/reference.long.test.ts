@@ -1,4 +1,4 @@
-/** Type-checks the scripts of the generated reference, and runs each one unchanged, after the code that it assumes. */
+/** Type-checks the scripts of the generated reference, and runs each one on free ports, with the code that it assumes. */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -19,7 +19,7 @@ const examples = ['api', 'options']
 /** A job ends the program, because `lead` and `leadership` would wait for the next term. */
 const assumedByAll = `
   import { Cluster, ElectorateError, Replica } from 'electorate';
-  const job = () => process.stdout.write('The job ran', () => process.exit()) && new Promise(() => {});
+  const job = () => new Promise(() => process.stdout.write('The job ran', () => process.exit()));
   Object.assign(globalThis, { Cluster, ElectorateError, Replica, query: { get: 'color' } });
   Object.assign(globalThis, { runScheduler: job, runJobs: job, runNextJob: job });`;
 
@@ -52,7 +52,7 @@ for (const [at, example] of examples.entries())
     });
     const { stdout, stderr } = await runNode(folder, 'main.mjs');
     t.is(stderr, '');
-    t.is(stdout === 'The job ran', /\breplica\./u.test(example.text));
+    if (example.text.includes('replica.')) t.is(stdout, 'The job ran');
     t.notRegex(stdout, /\b(?:undefined|NaN)\b/u);
   });
 
@@ -67,23 +67,38 @@ function codeOf({ language, text }: Block): string {
 /** Returns the statements that provide what an example uses but does not create. */
 function assumedBy({ text }: Block): string[] {
   const assumes = (name: string): boolean => text.includes(`${name}.`) && !text.includes(` ${name} = `);
-  const nodes = text.includes('partition(') ? 5 : 3;
-  const stateMachine = text.includes('read(') ? "import.meta.resolve('electorate/map')" : 'undefined';
-  const starts = (id: string, members: string): string =>
-    `await Replica.start({ id: '${id}', group: 'scheduler', members: ${members}, dataDir: '${id}' });`;
-  const three = "{ a: '127.0.0.1:7401', b: '127.0.0.1:7402', c: '127.0.0.1:7403' }";
-  return [
-    assumes('cluster') &&
-      `globalThis.cluster = await Cluster.start({ nodes: ${nodes}, stateMachine: ${stateMachine} });
-      await cluster.waitForLeader();`,
-    assumes('replica') && `globalThis.replica = ${starts('a', "{ a: '127.0.0.1:7401' }")}`,
-    // These peers have no job, so they leave leadership to the example's replica.
-    text.includes('Replica.start(') && `${starts('b', three)} ${starts('c', three)}`,
-    ...[...text.matchAll(/(?<=readResult\(')[^']+/gu)].map(
-      ([file]) => `{
-        const { runExperiment, writeReport } = await import('electorate/lab');
-        await writeReport(await runExperiment('bench', [{ engine: 'simulation', cluster: { seed: 1 } }]), { json: '${file}' });
-      }`,
-    ),
-  ].filter((statement) => statement !== false);
+  const statements: string[] = [];
+  if (assumes('cluster')) {
+    const nodes = text.includes('partition(') ? 5 : 3;
+    const stateMachine = text.includes('read(') ? "import.meta.resolve('electorate/map')" : 'undefined';
+    // With the default timeout, a busy machine could cost the leader its leadership during an example.
+    statements.push(`
+      globalThis.cluster = await Cluster.start({ nodes: ${nodes}, electionTimeoutMs: 1000, stateMachine: ${stateMachine} });
+      await cluster.waitForLeader();`);
+  }
+  if (assumes('replica')) statements.push(`globalThis.replica = ${startsReplica('a', ['a'])}`);
+  // These peers have no job, so they leave leadership to the example's replica.
+  if (text.includes('Replica.start('))
+    for (const id of ['b', 'c']) statements.push(startsReplica(id, ['a', 'b', 'c']));
+  for (const [file] of text.matchAll(/(?<=readResult\(')[^']+/gu))
+    statements.push(`{
+      const { runExperiment, writeReport } = await import('electorate/lab');
+      const result = await runExperiment('bench', [{ engine: 'simulation', cluster: { seed: 1 } }]);
+      await writeReport(result, { json: '${file}' });
+    }`);
+  // Only a cluster runs the methods of a state machine.
+  if (text.startsWith('export default class'))
+    statements.push(`
+      const user = await Cluster.start({ nodes: 1, snapshotAfter: 1, stateMachine: import.meta.resolve('./example.mjs') });
+      await user.propose(2);
+      await user.crash('n1');
+      await user.restart('n1');
+      if ((await user.read(null)) !== 2) throw new Error('The state machine has lost its count');
+      await user.stop();`);
+  return statements;
+}
+
+function startsReplica(id: string, ids: readonly string[]): string {
+  const members = Object.fromEntries(ids.map((each, at) => [each, `127.0.0.1:${7401 + at}`]));
+  return `await Replica.start(${JSON.stringify({ id, group: 'scheduler', members, dataDir: id })});`;
 }

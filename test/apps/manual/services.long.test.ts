@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import ava, { type ExecutionContext } from 'ava';
 import { ReplicaProcess } from '../../../bench/support/replica-process.js';
+import { docs } from '../../../tools/docs.js';
 import { temporaryFolder } from '../../cluster/support.js';
 import { registryTrust } from '../../runner/environment.js';
 import { freePorts } from '../../runtime/network/support.js';
@@ -16,7 +17,7 @@ import { packagePath } from '../../support/packages.js';
 import { testRequiring } from '../../support/requirements.js';
 import { packageRoot as root } from '../program.js';
 import { Project } from '../project.js';
-import { blocks, codeBlock } from '../readme.js';
+import { blocks, blocksOf, codeBlock } from '../readme.js';
 import { linesMatching } from './shell-lines.js';
 
 const test = testRequiring('posix').serial;
@@ -122,6 +123,27 @@ test('the job of the tutorial fails over, and `status` and `recover` work on its
     await t.notThrowsAsync(shell(cwd, line));
     rmSync(copy, { recursive: true });
   }
+});
+
+test('the examples of `status --help` and `recover --help` run', async (t) => {
+  const cwd = await tutorial();
+  const local = await loopback();
+  const lines = blocksOf(new URL('reference/options.md', docs)).flatMap(({ text }) => text.split('\n'));
+  writeFileSync(join(cwd, 'plain.mjs'), codeBlock('replica.mjs').replace(/^ *tls: .*/mu, ''));
+  for (const line of lines.filter((each) => each.startsWith('electorate status '))) {
+    rmSync(join(cwd, 'stores'), { recursive: true, force: true });
+    const program = line.includes('--certificate') ? 'replica.mjs' : 'plain.mjs';
+    writeFileSync(join(cwd, 'help.mjs'), codeBlock('job.mjs').replace('./replica.mjs', `./${program}`));
+    const instances = await startThree(t, local, 'DATA_DIR=stores node help.mjs');
+    await nextRun(instances);
+    t.regex(await shell(cwd, local(line)), /billing/u);
+    await Promise.all(instances.map((instance) => instance.kill('SIGTERM')));
+  }
+
+  cpSync(join(cwd, 'stores/a'), join(cwd, 'data'), { recursive: true });
+  cpSync(join(cwd, 'stores/b'), join(cwd, 'copy-of-b'), { recursive: true });
+  for (const line of lines.filter((each) => each.startsWith('electorate recover ')))
+    t.regex(await shell(cwd, line), /only member/u);
 });
 
 test('the recipe for node-cron fails over', async (t) => {

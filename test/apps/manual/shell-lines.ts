@@ -8,7 +8,7 @@ export const runElsewhere: Readonly<Record<string, RegExp>> = {
   'test/apps/manual/package-managers.long.test.ts': /^npm install(?:-scripts| \.\.\/electorate)/u,
   'test/apps/manual/services.long.test.ts':
     /^mkdir billing|^npm pack|^npm install \.\/|^REPLICA=|^for id in|electorate (?:status|recover) /u,
-  'test/apps/package.long.test.ts': /^npm install git\+/u,
+  'test/apps/package.long.test.ts': /^npm install git\+|^npm start/u,
   'test/apps/projects.long.test.ts': /^npx (?:tsc|vitest|jest)|^node dist\/main\.js/u,
   'test/apps/http-cluster.long.test.ts': /examples\/http-cluster\.js/u,
   'test/replica/operations/process-managers.long.test.ts': /^(?:pm2|nodemon) /u,
@@ -16,7 +16,7 @@ export const runElsewhere: Readonly<Record<string, RegExp>> = {
 
 /** The lines that no test runs as shown, by the reason. */
 export const notRun: Readonly<Record<string, RegExp>> = {
-  "is one of the project's own scripts": /^npm (?:start|test|run judge)/u,
+  'is a check that `.ci/run` calls': /^npm (?:test|run judge)/u,
 };
 
 /** The commands of this page are measurements, which bench/results.ts runs. */
