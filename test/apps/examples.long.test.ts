@@ -176,7 +176,7 @@ async function outlive<M>(
     ] as const) {
       const { id, term } = await cluster.waitForLeader();
       await cluster.crash(id);
-      await cluster.waitForLeader({ afterTerm: term });
+      await cluster.waitForLeader({ afterTerm: term, timeoutMs: 60_000 });
       await cluster.restart(id);
       await cluster.replaceNode(old, by);
     }

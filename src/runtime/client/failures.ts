@@ -116,11 +116,13 @@ export class Failures {
 
   /** Asks the nodes for the membership first, because a failure counts only against the current voters. */
   async #weighNewFailure(): Promise<void> {
+    const known = this.#members;
     const statuses = [...(await this.#deps.peek()).values()];
     // A node that is still joining may not know any members yet.
     const informed = statuses.filter(({ configuration }) => configuration.voters.length > 0);
     const [newest] = informed.toSorted((a, b) => b.commitIndex - a.commitIndex);
-    this.#members = newest?.configuration ?? this.#members;
+    // A membership that was reported during the wait may be newer than the replies.
+    if (this.#members === known) this.#members = newest?.configuration ?? known;
     this.#weighFailures();
   }
 

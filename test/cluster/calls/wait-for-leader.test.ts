@@ -52,6 +52,42 @@ for (const [what, inject] of Object.entries(withQuorum))
     t.deepEqual([await cluster.waitForLeader(), cluster.now()], [leader, beforeMs]);
   });
 
+/** Changes the members while n3 lags. That node then reports the change's first configuration, and crashes. */
+async function changeAheadOfFollower(cluster: Cluster, change: () => Promise<void>) {
+  const leader = await cluster.settle();
+  await cluster.setLink('*', '*', { delay: { type: 'fixed', ms: 2 } });
+  await cluster.setLink(leader.id, 'n3', { messages: 'entries', delay: { type: 'fixed', ms: 1000 } });
+  await change();
+  await cluster.waitFor('configurationInForce', { node: 'n3' });
+  await cluster.crash('n3');
+  return leader;
+}
+
+const changes: Record<string, (cluster: Cluster) => Promise<void>> = {
+  'a replacement': (cluster) => cluster.replaceNode('n2', 'n4'),
+  'a removal': (cluster) => cluster.changeMembers({ voters: ['n1'], learners: ['n3'] }),
+  'a change of several voters': (cluster) => cluster.changeMembers({ voters: ['n1', 'n3', 'n4', 'n5'] }),
+};
+
+for (const [what, change] of Object.entries(changes))
+  test.serial(`regression: after ${what}, a lagging follower's configuration hides no leader`, async (t) => {
+    await using cluster = await Cluster.start(options);
+    const leader = await changeAheadOfFollower(cluster, () => change(cluster));
+    t.deepEqual(await cluster.waitForLeader({ timeoutMs: 10 }), leader);
+  });
+
+test.serial(
+  "regression: after an addition, a lagging follower's configuration feigns no quorum",
+  async (t) => {
+    await using cluster = await Cluster.start(options);
+    await changeAheadOfFollower(cluster, () =>
+      cluster.changeMembers({ voters: ['n1', 'n2', 'n3', 'n4', 'n5'] }),
+    );
+    await each(['n4', 'n5'], (id) => cluster.crash(id));
+    await t.throwsAsync(cluster.waitForLeader({ timeoutMs: 10 }), { code: 'timedOut' });
+  },
+);
+
 test.serial('waitForLeader skips an isolated leader, and returns its successor', async (t) => {
   await using cluster = await Cluster.start(options);
   const old = await faulty(cluster, (_, id) => cluster.isolate(id));

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
+import type { NodeStatus } from '../../../src/runtime/actor/node-status.js';
 import type { NodeFailure } from '../../../src/runtime/supervision/node-health.js';
 import { Failures } from '../../../src/runtime/client/failures.js';
 import type { SupervisorEvent } from '../../../src/runtime/supervision/events.js';
@@ -41,6 +42,24 @@ test('during a membership change, a failed majority of the old voters is an outa
   failures.set(asNodeId('y'), { code: 'nodeDown', reason: 'y broke', state: 'failed' });
   await setImmediate();
   t.true(failures.outage?.isFinal);
+});
+
+test('regression: the replies after a failure do not undo a membership that was reported meanwhile', async (t) => {
+  const replies = Promise.resolve(
+    new Map([[asNodeId('a'), { configuration: members, commitIndex: 1 } as unknown as NodeStatus]]),
+  );
+  const failures = new Failures({
+    localId: null,
+    learners: [],
+    started: () => members.voters,
+    peek: () => replies,
+    onWeighed: () => {},
+  });
+  failures.set(asNodeId('b'), { code: 'nodeDown', reason: 'b broke', state: 'failed' });
+  const changed = { ...members, voters: ['a', 'c', 'e'].map(asNodeId) };
+  failures.setMembers(changed);
+  await setImmediate();
+  t.is(failures.members, changed);
 });
 
 test('a replica whose own node has failed does not wait for a leader, but may use one', async (t) => {
