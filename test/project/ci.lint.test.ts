@@ -113,10 +113,12 @@ test('a part alone installs only what it needs', (t) => {
   t.is(run(['mutants-1']).lines.at(-1), '3 passed, 0 failed, 0 skipped');
 });
 
-test('the part `manual` runs exactly the tests that read a page or take code from one', (t) => {
+test('the parts of the manual run exactly the tests that read a page or take code from one', (t) => {
   const readsManual =
     /(?:[/}]|\(['`]|, ')(?:docs\/|README\.md|CHANGELOG\.md)|\/(?:docs|readme|example-tests)\.js'|documented(?:File|Command)/u;
-  const files = run(['manual']).commands.flatMap((command) => command.match(/\S+\.test\.ts/gu) ?? []);
+  const files = run(['manual', 'manual-commands']).commands.flatMap(
+    (command) => command.match(/\S+\.test\.ts/gu) ?? [],
+  );
   t.deepEqual(files.toSorted(), testFiles.filter((file) => readsManual.test(textOf(file))).toSorted());
 });
 
