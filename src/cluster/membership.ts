@@ -28,6 +28,7 @@ export class Membership {
   readonly #nodes: Nodes;
   readonly #call: Call;
   #nodeIds: readonly NodeId[];
+  #committed: Members;
   /** The call that has not settled yet, if any. */
   #active: CallOptions | null = null;
   /** The end of the queue of changes and reconciliations. Each owns the nodes while it runs. It never rejects. */
@@ -38,13 +39,20 @@ export class Membership {
   readonly #inDoubt = new Set<NodeId>();
 
   constructor(nodeIds: readonly NodeId[], nodes: Nodes, call: Call) {
+    const { learners } = nodes.options;
     this.#nodeIds = nodeIds;
+    this.#committed = { voters: nodeIds.filter((id) => !learners.includes(id)), learners };
     this.#nodes = nodes;
     this.#call = call;
   }
 
   get nodeIds(): readonly NodeId[] {
     return this.#nodeIds;
+  }
+
+  /** The latest members that a leader has confirmed as committed, or else those with which the nodes have started. */
+  get committed(): Members {
+    return this.#committed;
   }
 
   /** Returns the id of a member, and throws `unknownNode` for anything else. */
@@ -146,6 +154,7 @@ export class Membership {
   /** Carries out a change, and returns the nodes that it has started or stopped. */
   async #run(targetOf: TargetOf, options: CallOptions): Promise<NodeId[]> {
     const known = await followLeader(this.#nodes, committedMembers, options);
+    this.#committed = known;
     const target = resolveMembers(targetOf(known));
     const ids = idsOf(target);
     const added = ids.filter((id) => !this.#nodeIds.includes(id));
@@ -197,6 +206,7 @@ export class Membership {
   async #adopt(members: Members): Promise<void> {
     const kept = idsOf(members).filter((id) => this.#nodeIds.includes(id));
     const removed = this.#nodeIds.filter((id) => !kept.includes(id));
+    this.#committed = members;
     this.#nodes.setMembers({ ...members, oldVoters: null });
     try {
       if (removed.length > 0) await this.#call((supervisor) => supervisor.removeNodes(removed));

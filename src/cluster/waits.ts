@@ -41,7 +41,9 @@ export async function waitForLeader(
     if (leader === null) return null;
     const connected = members.nodeIds.filter((id) => id === leader.id || conditions.connects(leader.id, id));
     const isWhole = connected.length === members.nodeIds.length;
-    return isWhole || isQuorum(nodes.failures.members, connected) ? leader : null;
+    // What other nodes have reported does not count: a follower may lag, and an old leader's entry may be lost.
+    const configuration = nodes.view.elected?.appended ?? { ...members.committed, oldVoters: null };
+    return isWhole || isQuorum(configuration, connected) ? leader : null;
   }, limit);
 }
 

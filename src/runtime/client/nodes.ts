@@ -153,7 +153,7 @@ export class Nodes {
       this.#observeFailure(event);
       if (event.type === 'exited') this.#exiting.delete(event.node);
       if (event.type === 'crashed' || event.type === 'exited') this.#endIncarnation(event);
-      else if (event.type === 'configurationInForce') this.#observeMembers(event.node, event.configuration);
+      else if (event.type === 'configurationInForce') this.failures.setMembers(event.configuration);
       // Further proposals must reach the leader, which refuses them if every state machine is stuck.
       else if (event.type === 'machineStuck') {
         this.toLeader.proposals.liftWindow();
@@ -284,11 +284,6 @@ export class Nodes {
     this.view.expect(candidate);
     if (this.view.proposedTo?.id !== candidate.id) return;
     for (const [id, remote] of this.#remotes) if (id !== candidate.id) remote.abandonProposals();
-  }
-
-  /** A follower that catches up reports outdated configurations. A replica gets only the reports of its own node. */
-  #observeMembers(reporter: NodeId, members: Configuration): void {
-    if (reporter === (this.#localId ?? this.view.elected?.id)) this.failures.setMembers(members);
   }
 
   #observeFailure(event: NodeEvent | SupervisorEvent): void {

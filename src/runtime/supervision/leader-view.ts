@@ -3,6 +3,7 @@ import type { NodeEvent } from '../actor/node-events.js';
 import { isTime } from '../network/frames.js';
 import { isNodeId } from '../../base/options/members.js';
 import { asTerm, type NodeId, type Term } from '../../raft/brands.js';
+import type { Configuration } from '../../raft/configuration.js';
 import { isCount, isRecord } from '../../base/guards.js';
 import type { SupervisorEvent } from './events.js';
 
@@ -37,6 +38,8 @@ interface Leadership extends Leader {
   readonly incarnation: number;
   /** Whether the leader has committed an entry of its own term. */
   readonly ready: boolean;
+  /** The latest configuration that the leader has appended in its term, if any. */
+  readonly appended: Configuration | null;
 }
 
 /**
@@ -97,7 +100,15 @@ export class LeaderView {
       case 'ready': {
         const { node: id, term, incarnation, type } = event;
         this.#newestTerm = Math.max(this.#newestTerm, term);
-        this.#leaderships.set(id, { id, term, incarnation, ready: type === 'ready' });
+        const earlier = this.#leaderships.get(id);
+        const appended = earlier?.term === term ? earlier.appended : null;
+        this.#leaderships.set(id, { id, term, incarnation, ready: type === 'ready', appended });
+        return;
+      }
+      case 'configurationInForce': {
+        const leadership = this.#leaderships.get(event.node);
+        if (leadership?.incarnation === event.incarnation)
+          this.#leaderships.set(event.node, { ...leadership, appended: event.configuration });
         return;
       }
       case 'handedOver':

@@ -88,6 +88,23 @@ test.serial(
   },
 );
 
+test.serial(
+  "regression: an old leader's uncommitted configuration does not hide its successor",
+  async (t) => {
+    await using cluster = await Cluster.start(options);
+    for (const id of ['n4', 'n5']) await cluster.addNode(id, { learner: true });
+    const old = await cluster.settle();
+    await cluster.setLink('*', '*', { delay: { type: 'fixed', ms: 2 } });
+    for (const id of ['n2', 'n3']) await cluster.setLink(old.id, id, { messages: 'entries', loss: 1 });
+    const change = cluster.changeMembers({ voters: ['n1', 'n2', 'n3', 'n4', 'n5'] });
+    await cluster.waitFor('configurationInForce', { node: old.id });
+    await cluster.partition([[old.id, 'n4', 'n5']]);
+    const { node } = await cluster.waitFor('ready');
+    t.like(await cluster.waitForLeader({ timeoutMs: 10 }), { id: node });
+    await t.throwsAsync(change, { code: 'catchUpFailed' });
+  },
+);
+
 test.serial('waitForLeader skips an isolated leader, and returns its successor', async (t) => {
   await using cluster = await Cluster.start(options);
   const old = await faulty(cluster, (_, id) => cluster.isolate(id));
