@@ -41,15 +41,16 @@ test('Kubernetes accepts the secret and the manifest without a warning', async (
   const serve = (command: string): ReplicaProcess =>
     new ReplicaProcess(command.split(/\s+/u), { cwd, env, onErrorLine: (line) => serverLog.push(line) });
   const etcdUrl = `http://127.0.0.1:${etcdPort}`;
-  await using _etcd = serve(`etcd --listen-client-urls=${etcdUrl} --advertise-client-urls=${etcdUrl}
+  await using etcd = serve(`etcd --listen-client-urls=${etcdUrl} --advertise-client-urls=${etcdUrl}
     --listen-peer-urls=http://127.0.0.1:${peerPort}`);
-  await using _apiServer =
+  await using apiServer =
     serve(`kube-apiserver --etcd-servers=${etcdUrl} --cert-dir=. --token-auth-file=tokens.csv
     --bind-address=127.0.0.1 --advertise-address=127.0.0.1 --secure-port=${apiPort} --endpoint-reconciler-type=none
     --service-account-issuer=test --service-account-key-file=accounts.key --service-account-signing-key-file=accounts.key`);
   const run = (script: string): Promise<{ stdout: string; stderr: string }> =>
     promisify(execFile)('bash', ['-e', '-c', script], { cwd, env, timeout: 120_000 });
   await run('until kubectl get namespace default; do sleep 0.2; done');
+  t.true(etcd.isUp && apiServer.isUp);
 
   const { text } = blocks.find((block) => /^kubectl apply /mu.test(block.text)) ?? t.fail();
   const electorate = `'${process.execPath}' '${root}dist/src/cli/main.js'`;
