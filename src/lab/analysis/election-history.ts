@@ -65,9 +65,10 @@ export class ElectionHistory {
   /** Includes removed nodes, and added ones that the cluster does not list yet. */
   #nodeIds: readonly NodeId[];
   #events: ClusterEvent[] = [];
-  /** The leader, the voters and the elections before the first of `#events`. */
+  #initialVoters: readonly NodeId[];
+  /** The leader, the voters in each node's log, and the elections before the first of `#events`. */
   #leader: Leadership | null = null;
-  #voters: readonly NodeId[];
+  readonly #voters = new Map<NodeId, readonly NodeId[]>();
   #finished: WatchedElection[] = [];
 
   /** @param startMs When the observation began, on the cluster's clock. */
@@ -76,7 +77,7 @@ export class ElectionHistory {
     this.#startMs = startMs;
     this.#faults = new FaultHistory(cluster.options);
     this.#nodeIds = cluster.nodeIds;
-    this.#voters = cluster.nodeIds.filter((id) => !cluster.options.learners.includes(id));
+    this.#initialVoters = cluster.nodeIds.filter((id) => !cluster.options.learners.includes(id));
   }
 
   /** Names the leader that was elected before the observation began. */
@@ -86,7 +87,7 @@ export class ElectionHistory {
 
   /** Names the voters at the start, which differ from the cluster's options after a membership change. */
   assumeVoters(voters: readonly NodeId[]): void {
-    this.#voters = voters;
+    this.#initialVoters = voters;
   }
 
   /** @param origin The event that began a fault, if `event` only replays it. */
@@ -142,7 +143,7 @@ export class ElectionHistory {
     const before = all.slice(0, all.indexOf(elected));
     const campaign = before.find(({ type }) => type === 'roundOpened');
     if (leader === null && campaign === undefined) return [];
-    const voters = this.#votersAt(elected.atMs);
+    const voters = this.#votersOf(elected.node, elected.atMs);
     const cause: LossCause =
       leader === null
         ? { fault: 'start', event: null, atMs: Math.min(this.#startMs, (campaign ?? elected).atMs) }
@@ -150,7 +151,7 @@ export class ElectionHistory {
             leader,
             elected,
             events: before,
-            voters,
+            voters: this.#votersOf(leader.id, elected.atMs),
             faults: this.#faults,
             timing: this.#cluster.options,
           });
@@ -203,12 +204,13 @@ export class ElectionHistory {
       .every(({ effect }) => effect !== 'certain');
   }
 
-  #votersAt(atMs: number): readonly NodeId[] {
-    let newest = { index: 0, voters: this.#voters };
+  /** Each node counts its quorum by its own log, which may lag, or hold a change that a later leader discards. */
+  #votersOf(id: NodeId, atMs: number): readonly NodeId[] {
+    let voters = this.#voters.get(id) ?? this.#initialVoters;
     for (const event of this.#events)
-      if (event.type === 'configurationInForce' && event.atMs <= atMs && event.index >= newest.index)
-        newest = { index: event.index, voters: event.configuration.voters };
-    return newest.voters;
+      if (event.type === 'configurationInForce' && event.node === id && event.atMs <= atMs)
+        ({ voters } = event.configuration);
+    return voters;
   }
 
   /** Drops the older half of the events, after analysing the elections that began in it. */
@@ -219,10 +221,10 @@ export class ElectionHistory {
     const finished = this.elections().filter(({ election }) => election.term <= (leader?.term ?? 0));
     this.#finished = finished.slice(-maxElections);
     this.#leader = leader;
-    this.#voters = this.#votersAt(cutMs);
-    const open = this.#events
-      .splice(0, maxEvents / 2)
-      .filter(({ atMs }) => atMs >= (leader?.atMs ?? -Infinity));
+    const dropped = this.#events.splice(0, maxEvents / 2);
+    for (const event of dropped)
+      if (event.type === 'configurationInForce') this.#voters.set(event.node, event.configuration.voters);
+    const open = dropped.filter(({ atMs }) => atMs >= (leader?.atMs ?? -Infinity));
     this.#events.unshift(...open.filter(({ type }) => decisiveTypes.has(type)).slice(0, maxEvents / 10));
     this.isIncomplete ||= finished.length > maxElections || open.some(({ type }) => type === 'roundOpened');
   }

@@ -17,6 +17,7 @@ interface Succession {
   readonly elected: EventOf<'elected'>;
   /** The events from the leader's first commit until `elected`, in time order. */
   readonly events: readonly ClusterEvent[];
+  /** The voters in the log of `leader`. */
   readonly voters: readonly NodeId[];
   readonly faults: FaultHistory;
   readonly timing: Timing;

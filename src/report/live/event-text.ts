@@ -30,15 +30,21 @@ export function hasText(event: ClusterEvent): boolean {
 /** Returns a function that describes each event of one log, or returns null for an unimportant or repeated one. */
 export function eventDescriber(): (event: ClusterEvent) => string | null {
   const attempts = new Set<string>();
-  /** The log index of the latest configuration that was logged. */
+  let elected: EventOf<'elected'> | null = null;
+  /** The log index of the latest configuration that was logged since that election. */
   let membersAt = 0;
   return (event) => {
     const text =
       (formatters[event.type] as ((event: ClusterEvent) => string | null) | undefined)?.(event) ?? null;
     if (text === null) return null;
+    if (event.type === 'elected' && event.term > (elected?.term ?? 0)) {
+      elected = event;
+      membersAt = 0;
+    }
     if (event.type === 'configurationInForce') {
-      // Every node reports a configuration change. Log it only once.
-      if (event.index <= membersAt) return null;
+      // Every node reports a configuration change. Log it only once, as the leader appends it. Indexes order only
+      // the changes of one leader, because its successor may overwrite them.
+      if (event.index <= membersAt || (elected !== null && event.node !== elected.node)) return null;
       membersAt = event.index;
       return text;
     }

@@ -21,6 +21,8 @@ const setLinks = (atMs: number, policy: LinkPolicyInput, ...added: LinkPolicyInp
   );
 const isolated = (atMs: number, direction = 'both'): ClusterEvent =>
   event(atMs, 'n1', 'isolated', { direction });
+const report = (node: string, index: number, voters: string[]): ClusterEvent =>
+  event(100, node, 'configurationInForce', { index, configuration: { voters } });
 const wins = (atMs: number, term = 2): ClusterEvent[] => [
   event(atMs, 'n2', 'roundOpened', { phase: 'vote', term }),
   event(atMs + 1, 'n2', 'elected', { term, votes: ['n2', 'n3', 'n4'] }),
@@ -144,4 +146,23 @@ test('an election history that drops events keeps earlier elections and standing
     [1000, 2000],
   );
   t.true(history.isIncomplete);
+});
+
+test("an election history that drops events keeps the voters in the winner's log", (t) => {
+  const noise = Array.from({ length: 50_000 }, (_, at) =>
+    event(200 + at, 'n5', 'roundOpened', { phase: 'preVote', term: 2 }),
+  );
+  const informedWith = (voters: string[]) =>
+    historyOf([
+      report('n2', 5, voters),
+      report('n1', 9, ['n1']),
+      ...noise,
+      event(59_000, 'n1', 'crashed'),
+      ...wins(60_000),
+      event(60_003, 'n5', 'leaderKnown', { leaderId: 'n2', term: 2 }),
+    ])
+      .elections()[0]
+      ?.election.timeline?.known.map(({ node }) => node);
+  t.deepEqual(informedWith(['n1', 'n2', 'n3', 'n4', 'n5']), ['n5']);
+  t.deepEqual(informedWith(['n1', 'n2', 'n3', 'n4']), []);
 });
