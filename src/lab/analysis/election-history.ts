@@ -65,7 +65,7 @@ export class ElectionHistory {
   /** Includes removed nodes, and added ones that the cluster does not list yet. */
   #nodeIds: readonly NodeId[];
   #events: ClusterEvent[] = [];
-  #initialVoters: readonly NodeId[];
+  readonly #initialVoters: readonly NodeId[];
   /** The leader, the voters in each node's log, and the elections before the first of `#events`. */
   #leader: Leadership | null = null;
   readonly #voters = new Map<NodeId, readonly NodeId[]>();
@@ -85,9 +85,9 @@ export class ElectionHistory {
     this.#leader ??= { atMs: -Infinity, ...leader };
   }
 
-  /** Names the voters at the start, which differ from the cluster's options after a membership change. */
-  assumeVoters(voters: readonly NodeId[]): void {
-    this.#initialVoters = voters;
+  /** Names the voters in a node's log at the start, which differ from the options after a membership change. */
+  assumeVoters(id: NodeId, voters: readonly NodeId[]): void {
+    this.#voters.set(id, voters);
   }
 
   /** @param origin The event that began a fault, if `event` only replays it. */

@@ -30,24 +30,13 @@ export function hasText(event: ClusterEvent): boolean {
 /** Returns a function that describes each event of one log, or returns null for an unimportant or repeated one. */
 export function eventDescriber(): (event: ClusterEvent) => string | null {
   const attempts = new Set<string>();
-  let elected: EventOf<'elected'> | null = null;
-  /** The log index of the latest configuration that was logged since that election. */
-  let membersAt = 0;
+  const isNews = repeatedChangeFilter();
   return (event) => {
     const text =
       (formatters[event.type] as ((event: ClusterEvent) => string | null) | undefined)?.(event) ?? null;
     if (text === null) return null;
-    if (event.type === 'elected' && event.term > (elected?.term ?? 0)) {
-      elected = event;
-      membersAt = 0;
-    }
-    if (event.type === 'configurationInForce') {
-      // Every node reports a configuration change. Log it only once, as the leader appends it. Indexes order only
-      // the changes of one leader, because its successor may overwrite them.
-      if (event.index <= membersAt || (elected !== null && event.node !== elected.node)) return null;
-      membersAt = event.index;
-      return text;
-    }
+    if (!isNews(event, text)) return null;
+    if (event.type === 'configurationInForce') return text;
     // A reason may quote a user's text, which must not pass for further lines of the log.
     const line = briefText(event.node === null ? text : `${event.node} ${text}`, 800).replaceAll(
       /\n\s*/gu,
@@ -60,6 +49,28 @@ export function eventDescriber(): (event: ClusterEvent) => string | null {
       attempts.add(line);
     }
     return line;
+  };
+}
+
+/**
+ * Returns a function that passes every event except repeated reports of a membership change. Each node reports a
+ * change when it appends it, which may be much later, and the report of a leader that crashes may be lost.
+ */
+function repeatedChangeFilter(): (event: ClusterEvent, text: string) => boolean {
+  const passed = new Set<string>();
+  let last = { index: 0, text: '' };
+  let elected: EventOf<'elected'> | null = null;
+  return (event, text) => {
+    if (event.type === 'elected' && event.term > (elected?.term ?? 0)) elected = event;
+    if (event.type !== 'configurationInForce') return true;
+    const key = `${event.index} ${text}`;
+    // A lower index is that of an older change, unless the leader has overwritten the last one.
+    if (passed.has(key) || (event.index <= last.index && event.node !== elected?.node)) return false;
+    passed.add(key);
+    // A new leader appends the unchanged configuration again, at another index.
+    const isChanged = text !== last.text;
+    last = { index: event.index, text };
+    return isChanged;
   };
 }
 

@@ -157,11 +157,12 @@ function recallPast(client: ClusterClient, history: ElectionHistory): ClusterEve
   const isJustLost = recent.some(([{ node, type }]) => node === newest?.id && type !== 'linkSet');
   // A listener of `ready` runs before `newest` is updated.
   const leader = current?.term === newest?.term || (current === null && isJustLost) ? newest : current;
-  if (leader !== null) {
-    history.assumeLeader(leader);
-    client.inspect(leader.id).then(
-      ({ configuration }) => history.assumeVoters(configuration.voters),
-      // The leader has exited, so the cluster's options must do.
+  if (leader !== null) history.assumeLeader(leader);
+  for (const id of client.members.nodeIds) {
+    history.assumeVoters(id, client.members.committed.voters);
+    client.inspect(id).then(
+      ({ configuration }) => history.assumeVoters(id, configuration.voters),
+      // The node is down, so the committed voters must do.
       () => {},
     );
   }

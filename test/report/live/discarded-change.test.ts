@@ -21,6 +21,12 @@ async function discardChange(cluster: Cluster) {
   return next;
 }
 
+/** Returns the nodes whose votes were requested in the last election. */
+async function askedIn(recording: ReturnType<typeof record>) {
+  const election = (await recording.elections()).at(-1);
+  return election?.timeline?.rounds.at(-1)?.requests.map(({ to }) => to);
+}
+
 test.serial(
   "regression: a discarded change does not keep the successor's changes from the log",
   async (t) => {
@@ -42,9 +48,23 @@ test.serial('regression: a discarded change takes no voter out of a later electi
   const { id, term } = await discardChange(cluster);
   await cluster.crash(id);
   const winner = await cluster.waitForLeader({ afterTerm: term });
-  const requests = (await recording.elections()).at(-1)?.timeline?.rounds.at(-1)?.requests ?? [];
   t.deepEqual(
-    requests.map(({ to }) => to),
+    await askedIn(recording),
     followers.filter((each) => each !== id && each !== winner.id),
+  );
+});
+
+test.serial('regression: a recording that begins during a discarded change keeps all voters', async (t) => {
+  await using cluster = await Cluster.start(options);
+  const old = await cluster.settle();
+  await cluster.setLink('*', '*', { delay: { type: 'fixed', ms: 2 } });
+  for (const id of followers) await cluster.setLink('n1', id, { messages: 'entries', loss: 1 });
+  await Promise.allSettled([cluster.changeMembers({ voters: ['n1', 'n2', 'n3'] }, { timeoutMs: 50 })]);
+  const recording = record(cluster);
+  await cluster.isolate(old.id);
+  const winner = await cluster.waitForLeader({ afterTerm: old.term });
+  t.deepEqual(
+    await askedIn(recording),
+    followers.filter((each) => each !== winner.id),
   );
 });

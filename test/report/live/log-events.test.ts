@@ -33,8 +33,7 @@ test('an event is printed as one line with its time and node, or omitted if unim
 
 test('an isolated node prints each attempt once, until a leader is elected', (t) => {
   const attempt = { type: 'roundOpened', node: 'n1', phase: 'preVote', term: 2, atMs: 0 };
-  const elected = { type: 'elected', node: 'n2', term: 2, votes: ['n2', 'n3'], atMs: 0 };
-  t.is(linesOf([attempt, attempt, elected, attempt, attempt]).length, 3);
+  t.is(linesOf([attempt, attempt, elected('n2', 2), attempt, attempt]).length, 3);
 });
 
 /** Builds the event in which a node reports this configuration in its log. */
@@ -55,6 +54,57 @@ test('a membership change is printed once for all nodes, however late some repor
   t.true(lines[0]?.includes('n2'));
   t.false(lines[1]?.includes('n2'));
 });
+
+const joint = (node: string, index: number): object => report(node, index, ['n1', 'n3'], ['n1', 'n2']);
+const final = (node: string, index: number): object => report(node, index, ['n1', 'n3'], null);
+const discarded = (node: string): object => report(node, 20, ['n4'], ['n1', 'n2']);
+const elected = (node: string, term: number): object => ({
+  type: 'elected',
+  node,
+  term,
+  votes: [node],
+  atMs: 0,
+});
+
+const arrivals: Record<string, object[]> = {
+  "the leader's own reports are lost": [elected('n1', 1), joint('n2', 5), final('n2', 6)],
+  'a follower reports first': [
+    elected('n1', 1),
+    joint('n2', 5),
+    final('n2', 6),
+    joint('n1', 5),
+    final('n1', 6),
+  ],
+  'a successor appends it again': [joint('n1', 5), elected('n3', 2), joint('n2', 6), final('n3', 7)],
+  'a discarded change precedes it': [
+    discarded('n2'),
+    elected('n1', 2),
+    joint('n1', 5),
+    discarded('n4'),
+    final('n1', 6),
+  ],
+  'a replaced leader appends another': [
+    elected('n1', 2),
+    elected('n2', 1),
+    discarded('n2'),
+    joint('n1', 5),
+    final('n1', 6),
+  ],
+  'a new node replays older ones': [
+    elected('n1', 1),
+    joint('n1', 5),
+    report('n3', 2, ['n1'], null),
+    final('n1', 6),
+  ],
+};
+
+for (const [when, events] of Object.entries(arrivals))
+  test(`regression: each step of a membership change is printed once if ${when}`, (t) => {
+    t.deepEqual(
+      linesOf(events).filter((line) => line.includes('voters') && !line.includes('n4')),
+      linesOf([joint('n1', 5), final('n1', 6)]),
+    );
+  });
 
 test('an event that another thread reports late never gets an earlier time than the previous line', (t) => {
   const lines = linesOf([1000, 999.9, 1002].map((atMs) => ({ type: 'crashed', node: 'n1', atMs })));
