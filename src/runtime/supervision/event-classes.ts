@@ -151,7 +151,7 @@ export const eventClasses: {
   renewalFailed: { class: 'trouble', describe: ({ reason }) => brief(reason), isSilent: true },
   refused: {
     class: 'trouble',
-    describe: ({ node, by, detail }) => `Replica ${node} cannot connect to ${by}: ${brief(detail)}`,
+    describe: ({ by, detail }) => `This replica cannot connect to ${by}: ${brief(detail)}`,
     // Strangers call, and membership changes cause refusals that pass. These two reasons need an operator.
     isExpected: ({ by, reason }) => by === null || (reason !== 'untrusted' && reason !== 'otherVersion'),
     repeatKey: ({ by, reason }) => [by, reason],

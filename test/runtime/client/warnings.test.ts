@@ -39,19 +39,19 @@ for (const [event, text] of [
     /replica a .* term 7 .*: TransactionCanceled/u,
   ],
   [
-    { type: 'refused', by: 'b', reason: 'untrusted', detail: 'no secret' },
-    /a cannot connect to b: no secret/u,
+    { type: 'refused', node: null, by: 'b', reason: 'untrusted', detail: 'no secret' },
+    /^This replica cannot connect to b: no secret/u,
   ],
   [
-    { type: 'refused', by: 'b', reason: 'otherVersion', detail: 'too old' },
-    /a cannot connect to b: too old/u,
+    { type: 'refused', node: null, by: 'b', reason: 'otherVersion', detail: 'too old' },
+    /^This replica cannot connect to b: too old/u,
   ],
 ] as const)
   test.serial(`regression: ${JSON.stringify(event)} causes one warning per minute`, async (t) => {
     const messages = collectWarnings(t);
     const warnings = new Warnings();
     for (const atMs of [0, 59_999, 60_000])
-      warnings.observe({ ...event, id: 0, cause: null, node: 'a', incarnation: 0, atMs } as SupervisorEvent);
+      warnings.observe({ id: 0, cause: null, node: 'a', incarnation: 0, atMs, ...event } as SupervisorEvent);
     await setImmediate();
     t.is(messages.length, 2);
     t.regex(messages[0] ?? '', text);
