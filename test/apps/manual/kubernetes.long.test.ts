@@ -9,7 +9,7 @@ import { findProgram, testRequiring } from '../../support/requirements.js';
 import { packageRoot as root, writeProgram } from '../program.js';
 import { blocks, codeBlock } from '../readme.js';
 
-// Debian has no API server, so `.ci/run` cannot install one.
+// `.ci/run` can install these only with `micromamba`, so their absence is no failure.
 const isPresent = findProgram('kube-apiserver') !== null && findProgram('kubectl') !== null;
 const test = testRequiring('linux', { trait: 'kube-apiserver and kubectl', isPresent }, 'etcd');
 
