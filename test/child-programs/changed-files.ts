@@ -4,17 +4,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  assert,
-  asyncProperty,
-  constantFrom,
-  jsonValue,
-  nat,
-  oneof,
-  record,
-  string,
-  tuple,
-} from 'fast-check';
+import { assert, property, constantFrom, jsonValue, nat, oneof, record, string, tuple } from 'fast-check';
 import { checks } from '../../src/cli/checks.js';
 import { results } from '../../src/cli/results.js';
 import { ElectorateError } from '../../src/base/errors.js';
@@ -79,7 +69,7 @@ for (const [name, text] of Object.entries(texts)) {
   const picture = { picture: join(folder, 'picture.svg'), force: true };
   writeFileSync(original, text);
   await assert(
-    asyncProperty(change, async (changeText) => {
+    property(change, async (changeText) => {
       writeFileSync(file, changeText(text));
       shown = '';
       try {

@@ -276,8 +276,8 @@ function isDocumented(error: unknown): boolean {
   );
 }
 
-test('under any well-formed messages, timers and clocks, a node keeps its invariants and throws only its one documented error', (t) => {
-  const holds = fc.check(
+test('under any well-formed messages, timers and clocks, a node keeps its invariants and throws only its one documented error', async (t) => {
+  await fc.assert(
     fc.property(setups, fc.array(moves, { maxLength: 60 }), (setup, list) => {
       const state = stateOf(setup);
       let { currentTerm, commitIndex } = state;
@@ -298,11 +298,11 @@ test('under any well-formed messages, timers and clocks, a node keeps its invari
     }),
     seeded(1500),
   );
-  t.false(holds.failed, `${holds.errorInstance} with ${JSON.stringify(holds.counterexample)}`);
+  t.pass();
 });
 
-test('a seed and a list of inputs replay a node exactly: same effects, same state, also from a copy half-way', (t) => {
-  fc.assert(
+test('a seed and a list of inputs replay a node exactly: same effects, same state, also from a copy half-way', async (t) => {
+  await fc.assert(
     fc.property(setups, fc.array(moves, { maxLength: 60 }), fc.nat(60), (setup, list, half) => {
       const state = stateOf(setup);
       const recorded: Recorded[] = [];
@@ -332,10 +332,10 @@ test('a seed and a list of inputs replay a node exactly: same effects, same stat
   );
 });
 
-test('random input lists reach every role and most event types', (t) => {
+test('random input lists reach every role and most event types', async (t) => {
   const roles = new Set<string>();
   const events = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(setups, fc.array(moves, { maxLength: 60 }), (setup, list) => {
       const state = stateOf(setup);
       try {

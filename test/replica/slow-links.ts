@@ -77,7 +77,7 @@ function forward(from: Socket, to: Socket, slowness: Slowness): void {
     waiting.push(then);
     setTimeout(() => waiting.shift()?.(), freeMs - nowMs + least + Math.random() * (most - least)).unref();
   };
-  from.on('data', (data) => {
+  from.on('data', (data: Buffer) => {
     for (let at = 0; at < data.length; at += pieceBytes) {
       const piece = data.subarray(at, at + pieceBytes);
       later(piece.length, () => to.write(piece));

@@ -1,6 +1,6 @@
 /** Tests a replica against a process that sends arbitrary frames or introductions. */
 import test from 'ava';
-import { asyncProperty, assert, constantFrom, tuple } from 'fast-check';
+import { property, assert, constantFrom, tuple } from 'fast-check';
 import { fetchPeerInfo } from '../../src/runtime/network/peer-info.js';
 import { listen, makeServer } from '../../src/runtime/network/server.js';
 import { asNodeId } from '../../src/raft/brands.js';
@@ -88,7 +88,7 @@ test.serial('no frame from another process crashes or blocks a replica', async (
   for (const frame of known) await say(own, '/bulk', textOf(frame));
   await replica.propose(2);
   await assert(
-    asyncProperty(tuple(constantFrom('/bulk', '/control'), spoilt(...frames)), async ([path, text]) => {
+    property(tuple(constantFrom('/bulk', '/control'), spoilt(...frames)), async ([path, text]) => {
       await say(own, path, text);
     }),
     seeded(200),
@@ -116,7 +116,7 @@ test('any reply from a member leads to a storable decision or to waiting for tha
   const address = `127.0.0.1:${await listen(server, { host: '127.0.0.1', port: 0 }, 'listen')}`;
   const id = asNodeId('b');
   await assert(
-    asyncProperty(spoilt(laterOne(1)), async (text) => {
+    property(spoilt(laterOne(1)), async (text) => {
       reply = text;
       const introduced = await fetchPeerInfo({ id, group: 'g', address }, null)
         .then((value) => readIntroduction(value, id, 'g'))

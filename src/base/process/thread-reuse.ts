@@ -70,7 +70,7 @@ class ReusedThread {
     return this.#state === 'idle';
   }
 
-  runAgain({ workerData, transferList }: WorkerOptions): Thread {
+  runAgain({ workerData, transferList = [] }: WorkerOptions): Thread {
     this.#port.postMessage(workerData, transferList);
     this.#state = 'running';
     this.#thread.ref();

@@ -5,8 +5,8 @@ import { assert, jsonValue, property } from 'fast-check';
 import { toJson, type Jsonable } from '../../../src/base/options/json.js';
 import { seeded } from '../../support/seeded.js';
 
-test('any JSON value is accepted', (t) => {
-  assert(
+test('any JSON value is accepted', async (t) => {
+  await assert(
     property(jsonValue({ maxDepth: 5 }), (value) => {
       toJson(value, 1_000_000);
     }),

@@ -10,7 +10,7 @@ test('control codes become pictures, and other text stays as it was', (t) => {
   t.is(plainText(ordinary), ordinary);
 });
 
-test('sanitized text contains no terminal control codes', (t) => {
+test('sanitized text contains no terminal control codes', async (t) => {
   // The unit 'binary' takes a second to set up, and hardly ever draws a control code.
   const codePoint = oneof(
     nat(0xff),
@@ -18,7 +18,7 @@ test('sanitized text contains no terminal control codes', (t) => {
     nat(0xd7ff),
     integer({ min: 0xe000, max: 0x10ffff }),
   );
-  assert(
+  await assert(
     property(string({ unit: codePoint.map((code) => String.fromCodePoint(code)) }), (text) => {
       const shown = plainText(text);
       t.notRegex(shown, /[^\P{Cc}\n]|[\u202a-\u202e\u2066-\u2069]/u);

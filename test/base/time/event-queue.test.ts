@@ -3,9 +3,9 @@ import { array, assert, constant, integer, oneof, property } from 'fast-check';
 import { EventQueue } from '../../../src/base/time/event-queue.js';
 import { seeded } from '../../support/seeded.js';
 
-test('events are popped in time order, first in first out on ties, for any mix of pushes and pops', (t) => {
+test('events are popped in time order, first in first out on ties, for any mix of pushes and pops', async (t) => {
   const operation = oneof(constant('pop' as const), integer({ min: 0, max: 5 }));
-  assert(
+  await assert(
     property(array(operation, { maxLength: 200 }), (operations) => {
       const queue = new EventQueue<{ atNs: number; order: number; serial: number }>();
       const model: { atNs: number; serial: number }[] = [];

@@ -101,9 +101,9 @@ const anyOperation = record({
   lasts: option(integer({ min: 0, max: 6 }), { freq: 3 }),
 }).map(({ lasts, ...rest }) => ({ ...rest, returnedAt: lasts === null ? null : rest.calledAt + lasts }));
 
-test('agrees with the definition on small random histories', (t) => {
+test('agrees with the definition on small random histories', async (t) => {
   const verdicts = new Set<boolean>();
-  check(
+  await check(
     property(array(anyOperation, { maxLength: 6 }), (history) => {
       const { linearizable } = checkLinearizability(history);
       verdicts.add(linearizable);

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import test from 'ava';
-import { array, assert, asyncProperty } from 'fast-check';
+import { array, assert, property } from 'fast-check';
 import { childrenOf } from '../../lab/processes.js';
 import { WebSocket, type ClientOptions } from 'ws';
 import { Cluster } from '../../../src/cluster/cluster.js';
@@ -208,7 +208,7 @@ test.serial('after arbitrary messages from one cluster, the host still serves th
   await using host = await openHost(anywhere, null, () => {});
   const line = { type: 'line', process: 1, peer: 'n2', to: { incarnation: 1, address: '127.0.0.1:1' } };
   await assert(
-    asyncProperty(spoilt(startWith(), { type: 'ping', atMs: 1 }, line, ...orders), async (text) => {
+    property(spoilt(startWith(), { type: 'ping', atMs: 1 }, line, ...orders), async (text) => {
       using guest = await Guest.visit(host);
       guest.say(text);
       await guest.isHeard();
@@ -229,7 +229,7 @@ test.serial('after arbitrary messages, a node still exits on request, if it has 
     }
   });
   await assert(
-    asyncProperty(array(taken, { minLength: 20, maxLength: 20 }), async (texts) => {
+    property(array(taken, { minLength: 20, maxLength: 20 }), async (texts) => {
       using guest = await Guest.visit(host);
       const ended = guest.hears('{"type":"ended"');
       guest.say(startWith());

@@ -64,14 +64,17 @@ test.serial(
     const counts = new Map<string, number>();
     const parameters = seeded(allScenarios, 6);
     let runsSinceFailure = 0;
-    const property = fc.asyncProperty(scenarios, async (scenario) => {
+    const property = fc.property(scenarios, async (scenario) => {
       if (runsSinceFailure > maxShrinkRuns) return true;
       const { problems, covered } = await runScenario(scenario, folder);
       if (runsSinceFailure > 0 || problems.length > 0) runsSinceFailure += 1;
       for (const key of covered) counts.set(key, (counts.get(key) ?? 0) + 1);
       return problems.length === 0;
     });
-    const { counterexample, numRuns } = await fc.check(property, parameters);
+    const details = Promise.withResolvers<fc.RunDetails<[Scenario]>>();
+    const plugins = [() => ({ onAllRunsComplete: details.resolve })];
+    await fc.assert(property, { ...parameters, noDefaultPlugins: true, plugins });
+    const { counterexample, numRuns } = await details.promise;
     if (counterexample !== null) {
       t.log(`Scenario ${numRuns} failed. This is its shrunk form, and the command that replays it:`);
       await replay(counterexample[0]);

@@ -105,7 +105,7 @@ test.serial(
     const replies = on(port1, 'message');
     const restored = await replies.next();
     const queried = await replies.next();
-    t.like(restored.value[0], { failure: { source: 'stateMachine' } });
+    t.like(restored.value?.[0], { failure: { source: 'stateMachine' } });
     t.deepEqual(queried.value, restored.value);
   },
 );

@@ -111,9 +111,9 @@ test('a repeating timer checks the date of the last heartbeat', (t) => {
   t.like(node.fire('election').sent[0], { type: 'preVoteRequest' });
 });
 
-test('no lease counts from before its heartbeat was sent, in any order and with clocks that differ by 5 %', (t) => {
+test('no lease counts from before its heartbeat was sent, in any order and with clocks that differ by 5 %', async (t) => {
   const heartbeat = fc.record({ sentMs: fc.nat(300), delayMs: fc.nat(100), stallMs: fc.nat(200) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(heartbeat), fc.constantFrom(1 / 1.05, 1, 1.05), (heartbeats, leaderRate) => {
       const node = follower();
       const startMs = node.nowMs;

@@ -10,7 +10,9 @@ export async function endedState(address: string): Promise<ActionState> {
   const { body } = await fetch(`${address}story`);
   const head = 'event: actions\ndata: ';
   let rest = '';
-  for await (const chunk of (body as ReadableStream<Uint8Array>).pipeThrough(new TextDecoderStream())) {
+  for await (const chunk of (body as ReadableStream<Uint8Array<ArrayBuffer>>).pipeThrough(
+    new TextDecoderStream(),
+  )) {
     const messages = `${rest}${chunk}`.split('\n\n');
     rest = messages.pop() ?? '';
     for (const message of messages.filter((text) => text.startsWith(head))) {

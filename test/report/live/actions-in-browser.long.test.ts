@@ -1,7 +1,7 @@
 /** Tests in a real browser that the live page shows the server's actions, faults and script. */
 import { Session } from 'node:inspector/promises';
 import type { ExecutionContext } from 'ava';
-import { constantFrom, nat, sample, tuple } from 'fast-check';
+import { constantFrom, nat, noBias, sample, tuple } from 'fast-check';
 import type { Page } from 'playwright-core';
 import type { ClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { startWith, type Cluster } from '../../../src/cluster/cluster.js';
@@ -244,11 +244,8 @@ async function playSequence(
   await using served = await serve({ ...simulated, seed });
   await page.goto(served.address);
   const step = tuple(constantFrom(...kinds), nat(4), nat(3), nat(3));
-  for (const [at, [kind, node, offset, level]] of sample(step, {
-    seed,
-    numRuns: 10,
-    unbiased: true,
-  }).entries()) {
+  const steps = await sample(noBias(step), { seed, numRuns: 10 });
+  for (const [at, [kind, node, offset, level]] of steps.entries()) {
     const call = kind(`n${node + 1}`, `n${((node + offset + 1) % 5) + 1}`, `n${6 + at}`, 5 * level);
     const outcomes = ['done', 'refused', 'committed', 'unknown'];
     if (/^(?:propose|transferLeadership|addNode|removeNode)$/u.test(call[0])) outcomes.push('pending');

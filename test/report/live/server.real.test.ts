@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import test from 'ava';
-import { array, assert, asyncProperty, constantFrom, jsonValue, oneof, string, tuple } from 'fast-check';
+import { array, assert, property, constantFrom, jsonValue, oneof, string, tuple } from 'fast-check';
 import { methodsOf } from '../../../src/report/live/calls.js';
 import { servePage } from '../../../src/report/live/server.js';
 import { startFeed, type EventFeed } from '../../../src/report/live/feed.js';
@@ -51,7 +51,9 @@ async function readUntil<T>(
 ): Promise<T> {
   const seen: TimelineEvent[] = [];
   let rest = '';
-  for await (const chunk of (body as ReadableStream<Uint8Array>).pipeThrough(new TextDecoderStream())) {
+  for await (const chunk of (body as ReadableStream<Uint8Array<ArrayBuffer>>).pipeThrough(
+    new TextDecoderStream(),
+  )) {
     const events = `${rest}${chunk}`.split('\n\n');
     rest = events.pop() ?? '';
     for (const event of events.filter((each) => each.startsWith('data: ')))
@@ -188,7 +190,7 @@ test.serial('any request body gets a result or a clear error, and the server kee
   // Surplus arguments cause hundreds of warnings.
   process.removeAllListeners('warning');
   await assert(
-    asyncProperty(array(bodies, { minLength: 5, maxLength: 5 }), async (requests) => {
+    property(array(bodies, { minLength: 5, maxLength: 5 }), async (requests) => {
       // Each round has its own cluster, because calls to one without a quorum run until their time limit.
       await using cluster = await Cluster.start({ ...simulated, nodes: 5 });
       using told = startFeed(cluster);

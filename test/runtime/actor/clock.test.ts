@@ -96,9 +96,9 @@ test('with rule runningClock off, both clocks stay equal through stalls', (t) =>
   t.is(clock.lostMs, 0);
 });
 
-test('the running clock never goes back, and never faster than the shared one', (t) => {
+test('the running clock never goes back, and never faster than the shared one', async (t) => {
   const gap = fc.record({ stalls: fc.boolean(), ms: fc.double({ min: 0, max: 50, noNaN: true }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(gap, { maxLength: 40 }), (gaps) => {
       const loop = new FakeLoop();
       const clock = clockOn(loop);

@@ -42,8 +42,8 @@ function stillClock(loop: FakeLoop): NodeClock {
 const delay = fc.double({ min: 0, max: 300, noNaN: true });
 const lateness = fc.double({ min: -1.5, max: 0.5, noNaN: true });
 
-test('an election timer fires once, never early and no later than a timeout of 1 ms, though timeouts come early or late', (t) => {
-  fc.assert(
+test('an election timer fires once, never early and no later than a timeout of 1 ms, though timeouts come early or late', async (t) => {
+  await fc.assert(
     fc.property(delay, lateness, (delayMs, latenessMs) => {
       const { loop, expiries, arm } = bench();
       loop.latenessMs = latenessMs;
@@ -83,8 +83,8 @@ test('without spinning an election timer is as coarse as the loop, and still nev
   t.true(Math.max(...coarse) > 0.9);
 });
 
-test('no expiry spins for more than a millisecond', (t) => {
-  fc.assert(
+test('no expiry spins for more than a millisecond', async (t) => {
+  await fc.assert(
     fc.property(delay, lateness, (delayMs, latenessMs) => {
       const { loop, arm } = bench();
       loop.latenessMs = latenessMs;
@@ -96,9 +96,9 @@ test('no expiry spins for more than a millisecond', (t) => {
   );
 });
 
-test('the heartbeat and the quorum check are never early and never spin', (t) => {
+test('the heartbeat and the quorum check are never early and never spin', async (t) => {
   for (const timer of ['heartbeat', 'quorumCheck'] as const) {
-    fc.assert(
+    await fc.assert(
       fc.property(fc.double({ min: 0.1, max: 300, noNaN: true }), lateness, (delayMs, latenessMs) => {
         const { loop, expiries, arm } = bench();
         loop.latenessMs = latenessMs;

@@ -55,7 +55,7 @@ function stubbed(t: ExecutionContext) {
     const ends = { controlPort: control.port1, requestPort: requests.port1, eventPort: events.port1 };
     nodes.add({ node, incarnation: 1, ...ends }, () => {});
   }
-  const next = async (): Promise<Received> => (await queue.next()).value[0] as Received;
+  const next = async (): Promise<Received> => (await queue.next()).value?.[0] as Received;
   const elect = (node: string, term: number): void =>
     nodes.publish([{ type: 'ready', incarnation: 1, node, term } as NodeEvent]);
   elect(a, 1);

@@ -2,7 +2,7 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import test from 'ava';
-import { assert, asyncProperty, constant, oneof, string } from 'fast-check';
+import { assert, property, constant, oneof, string } from 'fast-check';
 import {
   recordNodes,
   recordReplica,
@@ -28,7 +28,7 @@ test('an identity file with any content is either fully used, or rejected with a
   );
   const seen = { used: 0, refused: 0 };
   await assert(
-    asyncProperty(content, async (written) => {
+    property(content, async (written) => {
       await writeFile(file, written);
       try {
         const { identity } = await openDataDir(folder, members);

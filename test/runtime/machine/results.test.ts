@@ -13,8 +13,8 @@ import { seeded } from '../../support/seeded.js';
 
 const carried = (value: unknown): unknown => readResult(writeResult(value)).value;
 
-test('a result that is strict JSON is its plain JSON text', (t) => {
-  assert(
+test('a result that is strict JSON is its plain JSON text', async (t) => {
+  await assert(
     property(jsonValue({ maxDepth: 5 }), (value) => writeResult(value) === JSON.stringify(value)),
     seeded(100, 20),
   );

@@ -89,7 +89,7 @@ function expectedOf(entries: readonly Entry[]): MachineResult[] {
 
 test('§6.3 a command is applied once and gets the same result until its session expires or its client stops waiting', async (t) => {
   await fc.assert(
-    fc.asyncProperty(steps, async (drawn) => {
+    fc.property(steps, async (drawn) => {
       const entries = entriesOf(drawn);
       t.deepEqual(await new StateMachineHost(new Counter()).apply(entries), expectedOf(entries));
     }),
@@ -99,7 +99,7 @@ test('§6.3 a command is applied once and gets the same result until its session
 
 test('§6.3 a snapshot carries the sessions, their results and their order of use', async (t) => {
   await fc.assert(
-    fc.asyncProperty(steps, fc.nat({ max: 60 }), async (drawn, at) => {
+    fc.property(steps, fc.nat({ max: 60 }), async (drawn, at) => {
       const entries = entriesOf(drawn);
       const whole = new StateMachineHost(new Counter());
       const first = new StateMachineHost(new Counter());

@@ -50,7 +50,7 @@ test('a disk store reopened after any sequence of writes holds their combined re
     forget: fc.nat({ max: 3 }),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(choice, { minLength: 6, maxLength: 12 }), async (drawn) => {
+    fc.property(fc.array(choice, { minLength: 6, maxLength: 12 }), async (drawn) => {
       const path = join(freshFolder(t), 'n1');
       const store = await openDiskStore(path, owner);
       t.deepEqual(store.initial, nothing);

@@ -18,7 +18,7 @@ const choices = fc.array(
 
 test('a memory store reopened after any sequence of writes holds their combined result', async (t) => {
   await fc.assert(
-    fc.asyncProperty(choices, async (drawn) => {
+    fc.property(choices, async (drawn) => {
       const journal = createJournal();
       const store = openMemoryStore(journal, owner);
       let expected = nothing;

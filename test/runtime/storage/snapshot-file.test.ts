@@ -120,7 +120,7 @@ test('a snapshot of which any byte has changed, or that was cut short, is refuse
   }
 });
 
-test('any file content is either a fully readable snapshot or refused with a clear error', (t) => {
+test('any file content is either a fully readable snapshot or refused with a clear error', async (t) => {
   const path = saved(t);
   const whole = readFileSync(path);
   const state = large.subarray(0, 20);
@@ -139,7 +139,7 @@ test('any file content is either a fully readable snapshot or refused with a cle
     alteredJson(real).map((end) => fileOf(JSON.stringify(end) ?? '')),
   );
   const seen = { used: 0, refused: 0 };
-  assert(
+  await assert(
     property(content, (written) => {
       writeFileSync(path, written);
       try {

@@ -145,9 +145,9 @@ for (const [profile, rules, adaptiveTimeout] of [
   ['vanilla', vanillaRules, null],
   ['standard, T adapts', standardRules, bounds],
 ] as const) {
-  test(`no message that is well-formed makes the core throw (${profile})`, (t) => {
+  test(`no message that is well-formed makes the core throw (${profile})`, async (t) => {
     let accepted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(happenings, { minLength: 20, maxLength: 40 }), (drawn) => {
         accepted += runThrough({ rules, adaptiveTimeout }, drawn);
       }),

@@ -282,7 +282,7 @@ test('payloads are commands as text, with or without a ticket, sessions, or conf
   }
 });
 
-test('no input value makes the parser throw', (t) => {
+test('no input value makes the parser throw', async (t) => {
   const anything = fc.anything({ withBigInt: true, withDate: true, withMap: true, withSparseArray: true });
   const spoilt = fc
     .tuple(
@@ -295,7 +295,7 @@ test('no input value makes the parser throw', (t) => {
       const names = Object.keys(message);
       return { ...message, ...extra, [names[at % names.length] ?? '']: value };
     });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(anything, spoilt), (value) => {
       t.notThrows(() => parseMessage(value, peers));
     }),

@@ -1,17 +1,7 @@
 /** Certificates identify their owner, and any other input is rejected with a clear error. */
 import { X509Certificate } from 'node:crypto';
 import test from 'ava';
-import {
-  assert,
-  asyncProperty,
-  constant,
-  constantFrom,
-  oneof,
-  property,
-  record,
-  string,
-  type Arbitrary,
-} from 'fast-check';
+import { assert, constant, constantFrom, oneof, property, record, string, type Arbitrary } from 'fast-check';
 import { ElectorateError } from '../../../../src/base/errors.js';
 import { makeAuthority, makeCredentials } from '../../../../src/runtime/network/tls/certificates.js';
 import { checkCredentials, type Credentials } from '../../../../src/runtime/network/tls/credentials.js';
@@ -26,7 +16,7 @@ test('for any group name, the certificates carry that name and verify against th
     constantFrom(' ', 'x'.repeat(128), '日'.repeat(100)),
   ).filter((group) => group !== '');
   await assert(
-    asyncProperty(named, async (group) => {
+    property(named, async (group) => {
       const credentials = await makeCredentials(await makeAuthority(group, 1), { group, id: 'a', days: 1 });
       t.deepEqual(
         checkCredentials(credentials, (part) => part),
@@ -56,7 +46,7 @@ test('any certificate input is either usable or rejected with the name of its op
     days: 1,
   });
   const seen = { used: 0, refused: 0 };
-  assert(
+  await assert(
     property(
       record({ ca: fileOf(real, 'ca'), cert: fileOf(real, 'cert'), key: fileOf(real, 'key') }),
       (given) => {

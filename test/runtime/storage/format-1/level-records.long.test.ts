@@ -52,7 +52,7 @@ test('for any record content, a store in format 1 either opens and keeps working
   });
   const seen = { used: 0, refused: 0 };
   await fc.assert(
-    fc.asyncProperty(change, async ({ key, newKey, json }) => {
+    fc.property(change, async ({ key, newKey, json }) => {
       const copy = join(freshFolder(t), 'n1');
       cpSync(path, copy, { recursive: true });
       const changed = new ClassicLevel(copy);

@@ -108,7 +108,7 @@ for (const kind of ['kill', 'error'] as const) {
 
 testRequiring('posix')(
   'a log matches the model through any writes, restarts, faults and power losses',
-  (t) => {
+  async (t) => {
     const folders = [emptyLog(t), emptyLog(t)] as const;
     const write = fc.record({
       cut: fc.constantFrom(0, 0, 1, 5),
@@ -119,7 +119,7 @@ testRequiring('posix')(
     const fault = fc.record({ kind: fc.constantFrom('kill', 'error'), step: fc.nat(40) });
     const incarnation = fc.tuple(fc.array(write, { maxLength: 6 }), fc.option(fault, { freq: 4 }));
     const incarnations = fc.array(incarnation, { minLength: 2, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(1, 600, 1500), incarnations, (bytes, drawn) => {
         const log = new CheckedLog(t, folders, bytes);
         for (const [choices, injected] of drawn)

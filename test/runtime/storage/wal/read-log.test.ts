@@ -283,7 +283,7 @@ test('a log whose entries have a gap is refused', (t) => {
   t.throws(() => stateOf(emptyLog(t), files), { code: 'storeLost', message: /not consecutive/u });
 });
 
-test('for any record content, a log is either read as valid state or refused with a clear error', (t) => {
+test('for any record content, a log is either read as valid state or refused with a clear error', async (t) => {
   const log = emptyLog(t);
   const batches = [...history(2), batch({ base: baseAt(1, 1), truncateFrom: command(2, 3).index })];
   const payloads = [
@@ -300,7 +300,7 @@ test('for any record content, a log is either read as valid state or refused wit
       .map((changed) => payloads.with(at, changed)),
   );
   const seen = { used: 0, refused: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(altered, (records) => {
       try {
         const { hardState, base, entries } = stateOf(log, logOf(records));

@@ -60,7 +60,7 @@ test('a record that was zeroed completely is damage if another follows it', (t) 
   });
 });
 
-test('with the sectors of the last write in any state, all earlier records are kept', (t) => {
+test('with the sectors of the last write in any state, all earlier records are kept', async (t) => {
   const sectorBytes = 512;
   const powerLoss = fc.record({
     lengths: fc.array(fc.constantFrom(1, 300, 490, 5000), { minLength: 2, maxLength: 5 }),
@@ -68,7 +68,7 @@ test('with the sectors of the last write in any state, all earlier records are k
     garbage: fc.uint8Array({ minLength: sectorBytes, maxLength: sectorBytes }),
     keptShare: fc.oneof(fc.constant(1), fc.double({ min: 0, max: 1, noNaN: true })),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(powerLoss, ({ lengths, sectors, garbage, keptShare }) => {
       const payloads = lengths.map((length) => 'v'.repeat(length));
       const lastAt = segmentOf(payloads.slice(0, -1)).length;
