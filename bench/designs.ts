@@ -11,7 +11,7 @@
  * The Go libraries run unchanged, in virtual time under `testing/synctest`. etcd/raft has `PreVote`, `CheckQuorum` and
  * ten ticks per election timeout. In real time, logs are in memory, and SOFAJRaft uses TCP on loopback.
  *
- * A full run takes ten minutes. It needs Go 1.26 or later, and Maven and JDK 17 or later for SOFAJRaft.
+ * A full run takes ten minutes. It needs Go 1.27 or later, and Maven and JDK 25 or later for SOFAJRaft.
  */
 import { parseArgs } from 'node:util';
 import { agrees, electedShare, percentile } from './support/design-agreement.js';

@@ -3,7 +3,7 @@
  * builds the driver in `bench/peers/`, and then runs all sides in turns, so that noise on the machine affects them
  * alike. Each side has all its nodes in one process, logs in memory, and a new cluster for each turn.
  *
- * It needs Go 1.26 or later. For electorate on Linux, it also reports how long the survivors ran and how long they
+ * It needs Go 1.27 or later. For electorate on Linux, it also reports how long the survivors ran and how long they
  * waited for a CPU, from half a timeout after the fault until the election.
  */
 import { setTimeout as delay } from 'node:timers/promises';

@@ -23,9 +23,9 @@ export function findGo(): string | null {
 
 /** Returns the version of the JDK. If it or Maven is missing or too old, prints a notice and returns null. */
 export function findJava(): string | null {
-  const jdk = findTool('SOFAJRaft needs', 'JDK', '17', ['javac', '-version']);
+  const jdk = findTool('SOFAJRaft needs', 'JDK', '25', ['javac', '-version']);
   if (jdk === null) return null;
-  return findTool('SOFAJRaft needs', 'Maven', '3.3', ['mvn', '-B', '-version']) === null ? null : jdk;
+  return findTool('SOFAJRaft needs', 'Maven', '3.10', ['mvn', '-B', '-version']) === null ? null : jdk;
 }
 
 function findTool(

@@ -26,7 +26,7 @@ function hasGo(): boolean {
 /** If Go is missing, prints a message and exits the process, with a failure in CI. */
 export function exitWithoutGo(): void {
   if (hasGo()) return;
-  console.error('Nothing was judged: Porcupine needs Go 1.21 or later, and `go` is not on the PATH.');
+  console.error('Nothing was judged: Porcupine needs Go 1.27 or later, and `go` is not on the PATH.');
   process.exit(process.env['CI'] === 'true' ? 1 : 0);
 }
 
