@@ -4,11 +4,10 @@
  * a part, and `guides` has the remaining commands whose output a guide shows.
  *
  * A command is a line of an `sh` block. It runs without a shell, so it has no quotes, comments or pipes. All parts need
- * an idle Linux machine, root, Go 1.26 or later, JDK 17 or later, Maven, etcd, ZooKeeper and Redis. The exit code is 1
+ * an idle Linux machine, root, Go 1.27 or later, JDK 25 or later, Maven, etcd, ZooKeeper and Redis. The exit code is 1
  * if a command failed or was skipped.
  *
- * The output names each HTML report, which has the start times and the CPU use of a system's members. The memory of a
- * replica also needs a run of `replica-cost.js` with Node.js 20.
+ * The output names each HTML report, which has the start times and the CPU use of a system's members.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -5,18 +5,13 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import zlib from 'node:zlib';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 const installs = process.argv.includes('--install');
-const [major, minor] = process.versions.node.split('.').map(Number);
-// Some unsupported versions work. The compiler starts from 20.10 on, and a cluster needs `crc32` (20.15 and 22.2).
-const isTooOld = major < 20 || (major === 20 && minor < 10) || (installs && zlib.crc32 === undefined);
+const oldestMajor = Number(/\d+/u.exec(JSON.parse(readFileSync('package.json', 'utf8')).engines.node));
 
-if (isTooOld) {
-  const { engines } = JSON.parse(readFileSync('package.json', 'utf8'));
-  fail(new Error(`error: electorate needs Node.js ${engines.node}, got ${process.versions.node}`));
-}
+if (Number.parseInt(process.versions.node, 10) < oldestMajor)
+  fail(new Error(`error: electorate needs Node.js ${oldestMajor} or later, got ${process.versions.node}`));
 // An installed package comes built, and without the compiler's configuration. The `npm ci` that the set-up starts
 // runs this file as `prepare`, which would wait for the set-up's own lock.
 if (existsSync('tsconfig.json') && process.env.ELECTORATE_INSTALLING !== process.cwd())

@@ -1,6 +1,5 @@
 /** Entry point of a worker thread that runs a busy loop to create CPU contention. */
 import { workerData } from 'node:worker_threads';
-import '../src/base/process/linked-coverage.js';
 import { burn } from '../src/lab/contention/burn.js';
 import type { HelperInit } from '../src/lab/contention/helper-thread.js';
 

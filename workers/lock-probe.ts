@@ -1,6 +1,5 @@
 /** Entry point of a thread that replies whether any of the given stores is locked. */
 import { parentPort, workerData } from 'node:worker_threads';
-import '../src/base/process/linked-coverage.js';
 import { isStoreLocked } from '../src/runtime/storage/lock-probe.js';
 
 const { paths } = workerData as { readonly paths: readonly string[] };

@@ -1,5 +1,4 @@
 /** Entry point of a noisy-neighbour process, which generates load until its standard input closes. */
-import '../src/base/process/linked-coverage.js';
 import { ignoreInterruptions, leaveTerminalAlone } from '../src/base/process/child-process.js';
 import { disturb, type NeighbourLoad } from '../src/lab/contention/neighbour.js';
 

@@ -2,7 +2,6 @@
  * Entry point of the process that starts the processes of a benchmarked system, injects faults into them and
  * cleans them up.
  */
-import '../src/base/process/linked-coverage.js';
 import { serveAsParent } from '../src/lab/systems/parent.js';
 
 await serveAsParent(process.argv[2] ?? '');

@@ -51,17 +51,17 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: lts/*
+          node-version: 26
           cache: npm
       # For TLC. Maven is part of the runner image.
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       # For Porcupine.
       - uses: actions/setup-go@v7
         with:
-          go-version: stable
+          go-version-file: test/checkers/porcupine/go.mod
           cache-dependency-path: test/checkers/porcupine/go.sum
       # Some system tests need root, and git lets root work only in a repository that it trusts.
       - run: sudo git config --system --add safe.directory '*'
@@ -75,23 +75,6 @@ jobs:
           name: porcupine-findings-${{ matrix.part }}
           path: porcupine-findings
           if-no-files-found: ignore
-
-  node-lines:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 15
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24, 26]
-    steps:
-      - uses: actions/checkout@v7
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@v7
-        with:
-          node-version: ${{ matrix.node }}
-          cache: npm
-      - run: npm test -- quick smoke real
 
   # These runners lack the optional tools, so the tests that need one are skipped.
   other-systems:
@@ -107,7 +90,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm start
       - run: npm test

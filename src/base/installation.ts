@@ -1,15 +1,18 @@
-/** Detects an application that is packed in a way in which electorate's threads or processes cannot start. */
+/** Detects an application that is installed or packed in a way in which electorate cannot run. */
 import { existsSync } from 'node:fs';
 import { ElectorateError } from './errors.js';
+import { nodeVersionProblem } from './node-version.js';
 import { packageFiles } from './package-files.js';
 
 /**
- * Checks that the entry points of the threads are where this module expects them. A bundler either leaves them behind,
- * or copies some of them without the files that they load.
+ * Checks the version of Node.js, of which npm only warns, and that the entry points of the threads are where this module
+ * expects them. A bundler either leaves them behind, or copies some of them without the files that they load.
  *
  * @throws {ElectorateError} `startFailed`
  */
-export function checkNotBundled(): void {
+export function checkInstallation(): void {
+  const problem = nodeVersionProblem();
+  if (problem !== null) throw new ElectorateError('startFailed', problem);
   if (hasThreadFiles()) return;
   const remedy = isSingleExecutable()
     ? "install it beside the executable, and load it with `createRequire(process.execPath)('electorate')`"

@@ -43,10 +43,4 @@ export const packageFiles = {
   simulation(): URL {
     return new URL('../cluster/simulator/simulation.js', import.meta.url);
   },
-  editHooks(): URL {
-    return new URL('../runtime/machine/edit-hooks.js', import.meta.url);
-  },
-  typescriptHooks(): URL {
-    return new URL('../runtime/machine/typescript-hooks.js', import.meta.url);
-  },
 };

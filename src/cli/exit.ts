@@ -3,7 +3,6 @@ import { constants } from 'node:os';
 import { inspect } from 'node:util';
 import { plainText } from '../base/text/plain-text.js';
 import { ElectorateError, messageOf, type ErrorCode } from '../base/errors.js';
-import { unsupportedNodeLine } from './node-version.js';
 
 /** The abort reason of the signal returned by {@link untilInterrupted}. */
 export class Interrupted extends Error {
@@ -82,8 +81,6 @@ export function exitStatusOf(
   const isUsage = error instanceof ElectorateError && usageErrors.has(error.code);
   // System call errors, such as a full disk or a denied permission, are not bugs either.
   const isKnown = error instanceof ElectorateError || (error instanceof Error && 'syscall' in error);
-  const unsupported = isKnown || debug ? null : unsupportedNodeLine();
-  if (unsupported !== null) return { line: unsupported, exitCode: 1 };
   const message = isKnown
     ? error.message
     : `This is a bug in electorate: ${messageOf(error).split('\n', 1)[0]}`;

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { runInThisContext } from 'node:vm';
 import { absolutePaths } from '../base/options/paths.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
-import { checkNotBundled } from '../base/installation.js';
+import { checkInstallation } from '../base/installation.js';
 import { packageFiles } from '../base/package-files.js';
 import { onAbort, PendingCalls } from '../base/pending-calls.js';
 import {
@@ -80,10 +80,10 @@ function loadSimulation(options: ResolvedClusterOptions, signal: AbortSignal | u
 /**
  * Loads the simulation, and creates the engine of one cluster.
  *
- * @throws {ElectorateError} `startFailed` if a bundler has packed the package, or the runtime lacks a part of Node.js.
+ * @throws {ElectorateError} `startFailed` if a bundler has packed the package, or the runtime is not supported.
  */
 async function simulationEngine(options: ResolvedClusterOptions): Promise<Engine> {
-  checkNotBundled();
+  checkInstallation();
   // With a literal in `import`, bundlers would pack the nodes and the loaders of state machines, and some fail on those.
   const url = packageFiles.simulation();
   const isSandboxed = runInThisContext('Object') !== Object;

@@ -55,8 +55,9 @@ export class RunningJobs {
   }
 
   /**
-   * Gives the caller's next `await` an async context of its own, which it keeps while tracking is off. Before
-   * Node.js 24, all `await`s that began without tracking share one context, which {@link enter} must not change.
+   * Gives the caller's next `await` an async context of its own, which it keeps while tracking is off. Under
+   * `--no-async-context-frame`, all `await`s that began without tracking share one context, which {@link enter} must
+   * not change.
    */
   prepareEnter(): void {
     const tracking = this.#track();
@@ -79,7 +80,7 @@ export class RunningJobs {
     };
   }
 
-  /** Tracks async contexts until the result is disposed of. Before Node.js 24, that slows every promise of the process. */
+  /** Tracks async contexts until the result is disposed of. Under `--no-async-context-frame`, that slows every promise. */
   #track(): Disposable {
     this.#trackers += 1;
     this.#within.run([], () => {});

@@ -102,7 +102,7 @@ const bundlers: Readonly<Record<string, Bundler>> = {
 async function projectWith(t: ExecutionContext, tool: Tool | null, source = app): Promise<Project> {
   t.timeout(300_000);
   const files = { 'package.json': '{ "type": "module" }', 'app.js': source };
-  return await (await installation()).project(process.execPath, tool, files);
+  return await (await installation()).project(tool, files);
 }
 
 for (const [name, { tool, pack }] of Object.entries(bundlers)) {

@@ -1,7 +1,6 @@
 /** The coverage of `node --test` in a project that links the package, as `npm install ../electorate` does. */
 import test from 'ava';
 import { runProgram, sumMembers, writeProgram } from './program.js';
-import { newestNode, nodeBinary } from './tools.js';
 
 const files = {
   'sum.mjs': `export default class { apply(n) { return (this.n += n); } ${sumMembers} }`,
@@ -24,16 +23,12 @@ const files = {
     test('map', () => void new ReplicatedMap().apply({ set: 'a', to: 1 }));`,
 };
 
-for (const version of ['20.19.0', 24, newestNode] as const)
-  for (const flags of [[], ['--enable-source-maps']])
-    test.serial(
-      `${['node --test', ...flags].join(' ')} reports coverage on Node.js ${version}`,
-      async (t) => {
-        t.timeout(300_000);
-        const command = [await nodeBinary(version), ...flags, '--test', '--experimental-test-coverage'];
-        const { stdout } = await runProgram(writeProgram(t, files), [...command, '--test-reporter=tap']);
-        t.regex(stdout, /^# pass 5$/mu);
-        t.notRegex(stdout, /Could not report/u);
-        t.regex(stdout, /^# +sum\.mjs +\|/mu);
-      },
-    );
+for (const flags of [[], ['--enable-source-maps']])
+  test.serial(`${['node --test', ...flags].join(' ')} reports coverage`, async (t) => {
+    t.timeout(300_000);
+    const command = [process.execPath, ...flags, '--test', '--experimental-test-coverage'];
+    const { stdout } = await runProgram(writeProgram(t, files), [...command, '--test-reporter=tap']);
+    t.regex(stdout, /^# pass 5$/mu);
+    t.notRegex(stdout, /Could not report/u);
+    t.regex(stdout, /^# +sum\.mjs +\|/mu);
+  });

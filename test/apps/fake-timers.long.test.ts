@@ -9,53 +9,49 @@ import { freePorts } from '../runtime/network/support.js';
 import { eachRunner, others, running, withProcesses } from './experiments.js';
 import { runProgram, writeProgram } from './program.js';
 import { Installation } from './project.js';
-import { newestNode, nodeBinary, toolsFolder } from './tools.js';
+import { toolsFolder } from './tools.js';
 
 const cli = fileURLToPath(new URL('../../src/cli/main.js', import.meta.url));
 const script = fileURLToPath(new URL('../child-programs/fake-timers.js', import.meta.url));
 
-for (const version of ['this Node.js', 'the newest Node.js'])
-  for (const library of ['node:test', 'sinon'])
-    for (const order of ['before', 'after'])
-      test.serial(
-        `calls settle with the fake timers of ${library}, installed ${order} the import, on ${version}`,
-        async (t) => {
-          t.timeout(300_000);
-          const node = version === 'this Node.js' ? process.execPath : await nodeBinary(newestNode);
-          const fakes =
-            library === 'sinon'
-              ? join(await toolsFolder('fake-timers'), 'node_modules/fake-timers')
-              : library;
-          await using folder = await temporaryFolder();
-          await promisify(execFile)(node, [
-            cli,
-            'certificates',
-            '--out',
-            join(folder.path, 'tls'),
-            '--group',
-            'g',
-            'a',
-          ]);
-          const [port] = await freePorts(1);
-          const { stdout } = await promisify(execFile)(
-            node,
-            [script, fakes, order, folder.path, String(port)],
-            {
-              timeout: 90_000,
-              killSignal: 'SIGKILL',
-            },
-          );
-          t.deepEqual(stdout.trim().split('\n'), [
-            'cluster reads {"b":2}',
-            'cluster stopped, events have the fake date: true',
-            'replica reads {"c":3}',
-            'lead: thrown',
-            'the lease reads the real date: true',
-            'still leads: true',
-            'replica stopped',
-          ]);
-        },
-      );
+for (const library of ['node:test', 'sinon'])
+  for (const order of ['before', 'after'])
+    test.serial(
+      `calls settle with the fake timers of ${library}, installed ${order} the import`,
+      async (t) => {
+        t.timeout(300_000);
+        const fakes =
+          library === 'sinon' ? join(await toolsFolder('fake-timers'), 'node_modules/fake-timers') : library;
+        await using folder = await temporaryFolder();
+        await promisify(execFile)(process.execPath, [
+          cli,
+          'certificates',
+          '--out',
+          join(folder.path, 'tls'),
+          '--group',
+          'g',
+          'a',
+        ]);
+        const [port] = await freePorts(1);
+        const { stdout } = await promisify(execFile)(
+          process.execPath,
+          [script, fakes, order, folder.path, String(port)],
+          {
+            timeout: 90_000,
+            killSignal: 'SIGKILL',
+          },
+        );
+        t.deepEqual(stdout.trim().split('\n'), [
+          'cluster reads {"b":2}',
+          'cluster stopped, events have the fake date: true',
+          'replica reads {"c":3}',
+          'lead: thrown',
+          'the lease reads the real date: true',
+          'still leads: true',
+          'replica stopped',
+        ]);
+      },
+    );
 
 test.serial('every experiment settles under `jest.useFakeTimers()`', async (t) => {
   t.timeout(900_000);
@@ -63,7 +59,7 @@ test.serial('every experiment settles under `jest.useFakeTimers()`', async (t) =
   const tests = [...eachRunner, ...withProcesses, ...others].map(
     (call) => `test(${JSON.stringify(call)}, async () => { ${running([call])} }, 120_000);`,
   );
-  const project = await installation.project(process.execPath, 'jest', {
+  const project = await installation.project('jest', {
     'lab.test.mjs': `import * as lab from 'electorate/lab';
       import { createRequire } from 'node:module';
       import { jest } from '@jest/globals';

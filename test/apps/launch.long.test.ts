@@ -111,28 +111,23 @@ for (const placement of placements) {
     },
   );
 
-  for (const version of [24, 26] as const)
-    test.serial(`node --watch does not disturb ${placement} on Node.js ${version}`, async (t) => {
-      const burning = `await (await import('electorate/lab')).burn(1); await (await import('electorate/lab')).burn(0);`;
-      const folder = writeProgram(t, { 'app.mjs': `${burning}\n${app}`, 'sum.mjs': sum });
-      const command = [await nodeBinary(version), '--watch', 'app.mjs', placement, './sum.mjs'];
-      const { stdout, stderr } = await runProgram(folder, command, { until: 'running' });
-      t.regex(stdout, /^result 2\nend/u, stderr);
-    });
+  test.serial(`node --watch does not disturb ${placement}`, async (t) => {
+    const burning = `await (await import('electorate/lab')).burn(1); await (await import('electorate/lab')).burn(0);`;
+    const folder = writeProgram(t, { 'app.mjs': `${burning}\n${app}`, 'sum.mjs': sum });
+    const command = [process.execPath, '--watch', 'app.mjs', placement, './sum.mjs'];
+    const { stdout, stderr } = await runProgram(folder, command, { until: 'running' });
+    t.regex(stdout, /^result 2\nend/u, stderr);
+  });
 }
 
-for (const version of [24, 26] as const)
-  test.serial(
-    `a cluster starts with the many flags that node --test passes on Node.js ${version}`,
-    async (t) => {
-      const folder = writeProgram(t, {
-        'a.test.mjs': `process.argv.push('threads', './sum.mjs');\n${app}`,
-        'sum.mjs': sum,
-      });
-      const { stdout } = await runProgram(folder, [await nodeBinary(version), '--test', 'a.test.mjs']);
-      t.regex(stdout, /result 2/u);
-    },
-  );
+test.serial(`a cluster starts with the many flags that node --test passes`, async (t) => {
+  const folder = writeProgram(t, {
+    'a.test.mjs': `process.argv.push('threads', './sum.mjs');\n${app}`,
+    'sum.mjs': sum,
+  });
+  const { stdout } = await runProgram(folder, [process.execPath, '--test', 'a.test.mjs']);
+  t.regex(stdout, /result 2/u);
+});
 
 for (const command of commands)
   testRequiring('posix').serial(`preloads run only once in \`electorate ${command}\``, async (t) => {
@@ -165,6 +160,42 @@ for (const [runtime, ...args] of [['bun'], ['deno', 'run', '--allow-all']] as co
       );
     },
   );
+
+testRequiring('posix').serial('Bun runs a simulation with a TypeScript state machine', async (t) => {
+  const folder = writeProgram(t, {
+    'package.json': '{}',
+    'sum.ts': `enum Unused { One }\n${sum}`,
+    'app.mjs': `import { Cluster } from 'electorate';
+      const cluster = await Cluster.start({ engine: 'simulation', stateMachine: new URL('./sum.ts', import.meta.url) });
+      console.log('result', (await cluster.propose(2)).result);
+      await cluster.stop();`,
+  });
+  const bun = join(await toolsFolder('bun'), 'node_modules/.bin/bun');
+  const { stdout, stderr } = await runProgram(folder, [bun, 'app.mjs'], { env: { DO_NOT_TRACK: '1' } });
+  t.regex(stdout, /^result 2$/mu, stderr);
+});
+
+for (const release of ['20.19.0', '24.23.0'] as const)
+  test.serial(`the library and the command line refuse Node.js ${release}`, async (t) => {
+    const folder = writeProgram(t, {
+      'app.mjs': `import { Cluster, Replica } from 'electorate';
+        import { burn, runExperiment } from 'electorate/lab';
+        for (const start of [
+          () => Cluster.start(),
+          () => Cluster.start({ engine: 'simulation' }),
+          () => Replica.start({ id: 'a', group: 'g', members: { a: '127.0.0.1:1' }, dataDir: 'data' }),
+          () => runExperiment('bench', [{ elections: 1 }]),
+          () => runExperiment('bench', [{ elections: 1, engine: 'simulation' }]),
+          () => burn(1),
+        ])
+          await start().then(() => process.exit(), (error) => console.log(error.code, error.message));`,
+    });
+    const node = await nodeBinary(release);
+    const message = `electorate needs Node.js 26 or later, got ${release}\n`;
+    t.is((await runProgram(folder, [node, 'app.mjs'])).stdout, `startFailed ${message}`.repeat(6));
+    const command = [node, join(packageRoot, 'dist/src/cli/main.js'), 'bench'];
+    t.deepEqual(await runProgram(folder, command), { stdout: '', stderr: `error: ${message}` });
+  });
 
 testRequiring('posix').serial('regression: a simulated cluster fails with startFailed on Deno', async (t) => {
   const folder = writeProgram(t, {

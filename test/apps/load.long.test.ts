@@ -19,7 +19,7 @@ const installation = (): Promise<Installation> => (installing ??= Installation.c
 ava.after.always(async () => await (await installing)?.[Symbol.asyncDispose]());
 
 const runners = {
-  AVA: { command: 'node node_modules/ava/entrypoints/cli.mjs', passed: /1 test passed/u },
+  AVA: { command: 'node node_modules/ava/entrypoints/cli.js', passed: /1 test passed/u },
   Vitest: { command: 'npx vitest run', passed: /Tests +1 passed/u },
   'node:test': { command: 'node --test', passed: /pass 1\n/u },
 };
@@ -27,7 +27,7 @@ type Runner = keyof typeof runners;
 
 async function projectWith(runner: Runner, text: string): Promise<Project> {
   const tool = runner === 'Vitest' ? 'vitest' : null;
-  const project = await (await installation()).project(process.execPath, tool, { 'load.test.mjs': text });
+  const project = await (await installation()).project(tool, { 'load.test.mjs': text });
   if (runner === 'AVA') await symlink(packagePath('ava'), join(project.path, 'node_modules/ava'));
   return project;
 }
@@ -91,7 +91,7 @@ test('node:test passes the stress test of a state machine', async (t) => {
     'counter.js': await readFile(join(packageRoot, 'examples/counter.js'), 'utf8'),
     'stress.test.js': documentedFile('stress.test.js'),
   };
-  const project = await (await installation()).project(process.execPath, null, files);
+  const project = await (await installation()).project(null, files);
   t.regex(await project.run('node --test stress.test.js'), runners['node:test'].passed);
 });
 
@@ -99,7 +99,7 @@ test('a CommonJS project gets both functions with their types', async (t) => {
   t.timeout(300_000);
   const project = await (
     await installation()
-  ).project(process.execPath, 'typescript', {
+  ).project('typescript', {
     'main.cts': `import { checkResult, runExperiment, writeReport, type ReportOptions } from 'electorate/lab';
       // @ts-expect-error
       const wrong: ReportOptions = { html: true };

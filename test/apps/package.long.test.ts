@@ -42,7 +42,7 @@ async function runElectionExamples(t: ExecutionContext, cwd: string): Promise<vo
     join(cwd, 'ava.config.mjs'),
     "export default { failWithoutAssertions: false, timeout: '2m' };",
   );
-  const ava = packagePath('ava', 'entrypoints/cli.mjs');
+  const ava = packagePath('ava', 'entrypoints/cli.js');
   const files = texts.map((_, at) => `example-${at}.test.mjs`);
   for (const option of ['', "placement: 'processes',", "engine: 'simulation',"]) {
     for (const runner of ['--test', ava]) {

@@ -56,11 +56,11 @@ export class Installation implements AsyncDisposable {
     }
   }
 
-  /** Creates a project that has this tool and these files, and whose commands run on this `node`. */
-  async project(node: string, tool: Tool | null, files: Readonly<Record<string, string>>): Promise<Project> {
+  /** Creates a project that has this tool and these files. */
+  async project(tool: Tool | null, files: Readonly<Record<string, string>>): Promise<Project> {
     const path = await mkdtemp(join(this.#folder, 'app-'));
     await cp(join(this.#folder, 'template'), path, { recursive: true, verbatimSymlinks: true });
-    const project = new Project(path, node);
+    const project = new Project(path);
     if (tool !== null) await project.add(tool);
     for (const [name, text] of Object.entries(files)) await writeFile(join(path, name), text);
     return project;
@@ -87,16 +87,14 @@ async function linkMissing(from: string, to: string): Promise<void> {
 
 export class Project {
   readonly path: string;
-  readonly #node: string;
 
-  constructor(path: string, node: string) {
+  constructor(path: string) {
     this.path = path;
-    this.#node = node;
   }
 
   /** Runs a shell command, and returns its stdout and then its stderr. Rejects with both if the command fails. */
   async run(command: string, env: NodeJS.ProcessEnv = {}): Promise<string> {
-    const PATH = [dirname(this.#node), join(this.path, 'node_modules/.bin'), process.env['PATH']].join(
+    const PATH = [dirname(process.execPath), join(this.path, 'node_modules/.bin'), process.env['PATH']].join(
       delimiter,
     );
     // Without the variables of the npm and AVA that run this test, which would mislead the project's tools.

@@ -1,4 +1,4 @@
-/** Small projects install the tarball and follow the documentation, on this Node.js and on the newest. */
+/** Small projects install the tarball and follow the documentation. */
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -6,7 +6,7 @@ import ava from 'ava';
 import { freePorts } from '../runtime/network/support.js';
 import { testRequiring } from '../support/requirements.js';
 import { documentedCommand, documentedFile, Installation } from './project.js';
-import { newestNode, nodeBinary, toolsFolder } from './tools.js';
+import { nodeBinary, toolsFolder } from './tools.js';
 
 const test = testRequiring('posix').serial;
 
@@ -66,107 +66,102 @@ void (new Function('return import("electorate")')() as Promise<{ ElectorateError
   console.log(typeof runExperiment, typeof new ReplicatedMap().apply, imported.ElectorateError === ElectorateError),
 );`;
 
-for (const [version, findNode] of [
-  ['this Node.js', async () => process.execPath],
-  ['the newest Node.js', () => nodeBinary(newestNode)],
-] as const) {
-  test(`Vitest runs a TypeScript state machine on ${version}`, async (t) => {
-    t.timeout(300_000);
-    const [port] = await freePorts(1);
-    const project = await (
-      await installation()
-    ).project(await findNode(), 'vitest', {
-      ...documentedFiles('counter.ts', 'counter.test.ts'),
-      'replica.test.js': replicaTest(`${imports}import { expect, test, vi } from 'vitest';`, 'vi', port),
-    });
-    await project.run(certificates);
-    t.regex(await project.run(documentedCommand('npx vitest')), /Tests +2 passed \(2\)/u);
+test(`Vitest runs a TypeScript state machine`, async (t) => {
+  t.timeout(300_000);
+  const [port] = await freePorts(1);
+  const project = await (
+    await installation()
+  ).project('vitest', {
+    ...documentedFiles('counter.ts', 'counter.test.ts'),
+    'replica.test.js': replicaTest(`${imports}import { expect, test, vi } from 'vitest';`, 'vi', port),
   });
+  await project.run(certificates);
+  t.regex(await project.run(documentedCommand('npx vitest')), /Tests +2 passed \(2\)/u);
+});
 
-  test(`tsx runs the first script of docs/state-machines.md on ${version}`, async (t) => {
-    t.timeout(300_000);
-    const files = { ...documentedFiles('counter.ts', 'count.ts'), 'package.json': '{ "type": "module" }' };
-    const project = await (await installation()).project(await findNode(), 'tsx', files);
-    t.regex(await project.run('npx tsx count.ts'), /^2 2\n/u);
+test(`tsx runs the first script of docs/state-machines.md`, async (t) => {
+  t.timeout(300_000);
+  const files = { ...documentedFiles('counter.ts', 'count.ts'), 'package.json': '{ "type": "module" }' };
+  const project = await (await installation()).project('tsx', files);
+  t.regex(await project.run('npx tsx count.ts'), /^2 2\n/u);
+});
+
+test(`Jest runs tests in CommonJS and as ES modules`, async (t) => {
+  t.timeout(300_000);
+  const [first, second] = await freePorts(2);
+  const project = await (
+    await installation()
+  ).project('jest', {
+    ...documentedFiles('map.test.js'),
+    'replica.test.js': replicaTest(requires, 'jest', first),
   });
+  await project.run(certificates);
+  const env = { TMPDIR: project.path };
+  t.regex(await project.run(documentedCommand('npx jest'), env), /Tests: +2 passed, 2 total/u);
+  const asModule = replicaTest(`${imports}import { jest } from '@jest/globals';`, 'jest', second);
+  await writeFile(join(project.path, 'replica.test.mjs'), asModule);
+  const output = await project.run('npx jest', { ...env, NODE_OPTIONS: '--experimental-vm-modules' });
+  t.regex(output, /Tests: +3 passed, 3 total/u);
+});
 
-  test(`Jest runs tests in CommonJS and as ES modules on ${version}`, async (t) => {
-    t.timeout(300_000);
-    const [first, second] = await freePorts(2);
-    const project = await (
-      await installation()
-    ).project(await findNode(), 'jest', {
-      ...documentedFiles('map.test.js'),
-      'replica.test.js': replicaTest(requires, 'jest', first),
-    });
-    await project.run(certificates);
-    const env = { TMPDIR: project.path };
-    t.regex(await project.run(documentedCommand('npx jest'), env), /Tests: +2 passed, 2 total/u);
-    const asModule = replicaTest(`${imports}import { jest } from '@jest/globals';`, 'jest', second);
-    await writeFile(join(project.path, 'replica.test.mjs'), asModule);
-    const output = await project.run('npx jest', { ...env, NODE_OPTIONS: '--experimental-vm-modules' });
-    t.regex(output, /Tests: +3 passed, 3 total/u);
+test(`a CommonJS project compiles with TypeScript 5 and runs`, async (t) => {
+  t.timeout(300_000);
+  const project = await (
+    await installation()
+  ).project('typescript', {
+    ...documentedFiles('counter.ts', 'main.ts', 'tsconfig.json'),
+    'subpaths.ts': subpaths,
   });
+  await project.addNodeTypes();
+  t.is(await project.run(documentedCommand('npx tsc')), '');
+  t.regex(await project.run(documentedCommand('node dist/main.js')), /^2\n/u);
+  t.regex(await project.run('node dist/subpaths.js'), /^function function true\n/u);
+  t.is(await project.run('npx tsc --module node16 --noEmit'), '');
+});
 
-  test(`a CommonJS project compiles with TypeScript 5 and runs on ${version}`, async (t) => {
-    t.timeout(300_000);
-    const project = await (
-      await installation()
-    ).project(await findNode(), 'typescript', {
-      ...documentedFiles('counter.ts', 'main.ts', 'tsconfig.json'),
-      'subpaths.ts': subpaths,
-    });
-    await project.addNodeTypes();
-    t.is(await project.run(documentedCommand('npx tsc')), '');
-    t.regex(await project.run(documentedCommand('node dist/main.js')), /^2\n/u);
-    t.regex(await project.run('node dist/subpaths.js'), /^function function true\n/u);
-    t.is(await project.run('npx tsc --module node16 --noEmit'), '');
-  });
+test(`the job of a PM2 project goes on after a reload`, async (t) => {
+  t.timeout(300_000);
+  const ports = await freePorts(3);
+  const files = documentedFiles('replica.mjs', 'invoices.mjs', 'job.mjs', 'main.mjs');
+  const ecosystem = documentedFile('ecosystem.config.cjs').replaceAll(
+    /:740(\d)/gu,
+    (_, at: string) => `:${ports[Number(at)]}`,
+  );
+  const project = await (
+    await installation()
+  ).project('pm2', { ...files, 'ecosystem.config.cjs': ecosystem });
+  const home = join(project.path, 'pm2');
+  await mkdir(home);
+  // Without this file and the variables, the first start of PM2 asks a server for the latest version.
+  await writeFile(join(home, 'touch'), '');
+  const env = { PM2_HOME: home, PM2_DISABLE_VERSION_CHECK: 'true', PM2_DISCRETE_MODE: 'true' };
+  t.teardown(() => project.run('pm2 kill', env));
+  const logged = async (pattern: RegExp): Promise<number[]> => {
+    const names = await readdir(join(home, 'logs'));
+    const logs = await Promise.all(names.map((name) => readFile(join(home, 'logs', name), 'utf8')));
+    return [...logs.join('').matchAll(pattern)].map(([, number]) => Number(number));
+  };
+  const started = (): Promise<number[]> => logged(/(\d) has started/gu);
+  const tokens = (): Promise<number[]> => logged(/sending invoices, token (\d+)/gu);
 
-  test(`the job of a PM2 project goes on after a reload on ${version}`, async (t) => {
-    t.timeout(300_000);
-    const ports = await freePorts(3);
-    const files = documentedFiles('replica.mjs', 'invoices.mjs', 'job.mjs', 'main.mjs');
-    const ecosystem = documentedFile('ecosystem.config.cjs').replaceAll(
-      /:740(\d)/gu,
-      (_, at: string) => `:${ports[Number(at)]}`,
-    );
-    const project = await (
-      await installation()
-    ).project(await findNode(), 'pm2', { ...files, 'ecosystem.config.cjs': ecosystem });
-    const home = join(project.path, 'pm2');
-    await mkdir(home);
-    // Without this file and the variables, the first start of PM2 asks a server for the latest version.
-    await writeFile(join(home, 'touch'), '');
-    const env = { PM2_HOME: home, PM2_DISABLE_VERSION_CHECK: 'true', PM2_DISCRETE_MODE: 'true' };
-    t.teardown(() => project.run('pm2 kill', env));
-    const logged = async (pattern: RegExp): Promise<number[]> => {
-      const names = await readdir(join(home, 'logs'));
-      const logs = await Promise.all(names.map((name) => readFile(join(home, 'logs', name), 'utf8')));
-      return [...logs.join('').matchAll(pattern)].map(([, number]) => Number(number));
-    };
-    const started = (): Promise<number[]> => logged(/(\d) has started/gu);
-    const tokens = (): Promise<number[]> => logged(/sending invoices, token (\d+)/gu);
-
-    await project.run(documentedCommand('npx electorate certificates .* 0 1 2'));
-    await project.run(documentedCommand('pm2 start ecosystem'), env);
-    await until('the first run', async () => (await started()).length === 3 && (await tokens()).length > 0);
-    const tokenBefore = Math.max(...(await tokens()));
-    await project.run(documentedCommand('pm2 reload'), env);
-    await until('three new replicas', async () => (await started()).length >= 6);
-    const runs = (await tokens()).length;
-    await until('two more runs', async () => (await tokens()).length >= runs + 2);
-    t.true(Math.max(...(await tokens())) > tokenBefore);
-    t.deepEqual((await started()).toSorted(), [0, 0, 1, 1, 2, 2]);
-  });
-}
+  await project.run(documentedCommand('npx electorate certificates .* 0 1 2'));
+  await project.run(documentedCommand('pm2 start ecosystem'), env);
+  await until('the first run', async () => (await started()).length === 3 && (await tokens()).length > 0);
+  const tokenBefore = Math.max(...(await tokens()));
+  await project.run(documentedCommand('pm2 reload'), env);
+  await until('three new replicas', async () => (await started()).length >= 6);
+  const runs = (await tokens()).length;
+  await until('two more runs', async () => (await tokens()).length >= runs + 2);
+  t.true(Math.max(...(await tokens())) > tokenBefore);
+  t.deepEqual((await started()).toSorted(), [0, 0, 1, 1, 2, 2]);
+});
 
 test('pnpm installs a working disk store without its build script', async (t) => {
   t.timeout(300_000);
   const { tarball } = await installation();
   const project = await (
     await installation()
-  ).project(process.execPath, null, {
+  ).project(null, {
     ...documentedFiles('pnpm-workspace.yaml'),
     'package.json': '{}',
     'main.mjs': `import { Cluster } from 'electorate';
@@ -186,7 +181,7 @@ test('under --permission a memory store works, and a disk store is refused with 
   t.timeout(300_000);
   const project = await (
     await installation()
-  ).project(await nodeBinary(newestNode), null, {
+  ).project(null, {
     'main.mjs': `import { Cluster } from 'electorate';
       try {
         await using cluster = await Cluster.start({ nodes: 1, ...JSON.parse(process.argv[2]) });
@@ -204,24 +199,26 @@ test('under --permission a memory store works, and a disk store is refused with 
   );
 });
 
-for (const release of ['20.19.0', '22.12.0'] as const)
-  test(`a replica with TLS runs on Node.js ${release}, a lower bound of \`engines\``, async (t) => {
-    t.timeout(300_000);
-    const [port] = await freePorts(1);
-    const project = await (
-      await installation()
-    ).project(await nodeBinary(release), null, {
-      'main.cjs': `const pem = (name) => require('node:fs').readFileSync('tls/' + name + '.pem');
+test('a replica with TLS runs on the lower bound of `engines`', async (t) => {
+  t.timeout(300_000);
+  const [port] = await freePorts(1);
+  const project = await (
+    await installation()
+  ).project(null, {
+    'main.cjs': `const pem = (name) => require('node:fs').readFileSync('tls/' + name + '.pem');
         const tls = { ca: pem('ca'), cert: pem('a'), key: pem('a-key') };
         require('electorate/lab');
         require('electorate').Replica.start({ id: 'a', group: 'g', members: { a: '127.0.0.1:${port}' }, dataDir: 'a', tls })
           .then((replica) => replica.lead(() => (console.log('leads'), replica.stop())));`,
-    });
-    const manifest = await readFile(join(project.path, 'node_modules/electorate/package.json'), 'utf8');
-    t.true((JSON.parse(manifest) as { engines: { node: string } }).engines.node.includes(release));
-    await project.run(certificates);
-    t.is(await project.run('node --no-warnings main.cjs'), 'leads\n');
   });
+  const manifest = await readFile(join(project.path, 'node_modules/electorate/package.json'), 'utf8');
+  t.like(JSON.parse(manifest), { engines: { node: '>=26' } });
+  await project.run(certificates);
+  t.is(
+    await project.run('"$OLDEST" --no-warnings main.cjs', { OLDEST: await nodeBinary('26.0.0') }),
+    'leads\n',
+  );
+});
 
 async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
   for (const endMs = performance.now() + 90_000; !(await holds()); await setTimeout(50))

@@ -4,7 +4,7 @@ import { testRequiring } from '../support/requirements.js';
 import { exampleTests } from './example-tests.js';
 import { packageRoot, runProgram, sumMembers, writeProgram } from './program.js';
 import { Installation, type Project } from './project.js';
-import { newestNode, nodeBinary, type Tool } from './tools.js';
+import type { Tool } from './tools.js';
 
 const test = testRequiring('posix').serial;
 
@@ -68,50 +68,45 @@ import test from 'node:test';
 ${check(files, 'deepStrictEqual')}
 test('fake timers', (t) => (t.mock.timers.enable(), check()));`;
 
-for (const [version, findNode] of [
-  ['this Node.js', async () => process.execPath],
-  ['the newest Node.js', () => nodeBinary(newestNode)],
-] as const) {
-  const projectWith = async (tool: Tool, files: Readonly<Record<string, string>>): Promise<Project> =>
-    await (await installation()).project(await findNode(), tool, { ...machines, ...files });
+const projectWith = async (tool: Tool, files: Readonly<Record<string, string>>): Promise<Project> =>
+  await (await installation()).project(tool, { ...machines, ...files });
 
-  test(`Vitest runs the simulation in both of its pools on ${version}`, async (t) => {
-    t.timeout(300_000);
-    const spec = `${imports}\nimport { expect, test, vi } from 'vitest';
+test(`Vitest runs the simulation in both of its pools`, async (t) => {
+  t.timeout(300_000);
+  const spec = `${imports}\nimport { expect, test, vi } from 'vitest';
       ${check([...javaScript, 'sum.ts'], expectEqual)}${withFakeTimers('vi')}`;
-    const project = await projectWith('vitest', { 'a.test.js': spec });
-    for (const pool of ['forks', 'threads'])
-      t.regex(await project.run(`vitest run --pool ${pool}`), /Tests +2 passed \(2\)/u);
-  });
+  const project = await projectWith('vitest', { 'a.test.js': spec });
+  for (const pool of ['forks', 'threads'])
+    t.regex(await project.run(`vitest run --pool ${pool}`), /Tests +2 passed \(2\)/u);
+});
 
-  test(`Jest runs the simulation in CommonJS and as an ES module on ${version}`, async (t) => {
-    t.timeout(300_000);
-    const spec = check([...javaScript, 'sum.ts'], expectEqual) + withFakeTimers('jest');
-    const project = await projectWith('jest', {
-      'a.test.js': requires + spec,
-      'b.test.mjs': `${imports}\nimport { jest } from '@jest/globals';${spec}`,
-    });
-    await project.add('typescript');
-    const env = { TMPDIR: project.path };
-    t.regex(await project.run('jest a.test', env), /Tests: +2 passed, 2 total/u);
-    const output = await project.run('jest -i', { ...env, NODE_OPTIONS: '--experimental-vm-modules' });
-    t.regex(output, /Tests: +4 passed, 4 total/u);
+test(`Jest runs the simulation in CommonJS and as an ES module`, async (t) => {
+  t.timeout(300_000);
+  const spec = check([...javaScript, 'sum.ts'], expectEqual) + withFakeTimers('jest');
+  const project = await projectWith('jest', {
+    'a.test.js': requires + spec,
+    'b.test.mjs': `${imports}\nimport { jest } from '@jest/globals';${spec}`,
   });
+  await project.add('typescript');
+  const env = { TMPDIR: project.path };
+  t.regex(await project.run('jest a.test', env), /Tests: +2 passed, 2 total/u);
+  const output = await project.run('jest -i', { ...env, NODE_OPTIONS: '--experimental-vm-modules' });
+  t.regex(output, /Tests: +4 passed, 4 total/u);
+});
 
-  test(`node:test runs the simulation with fake timers, with and without tsx, on ${version}`, async (t) => {
-    t.timeout(300_000);
-    // Type stripping has no enums, and Node.js 20 uses the compiler that comes with tsx.
-    const project = await projectWith('tsx', {
-      'a.test.mjs': nodeTest([...javaScript, 'sum.ts']),
-      'start.ts': 'export const Start: { Zero: number } = { Zero: 0 };',
-      'main.ts': `${imports}\nimport { deepStrictEqual } from 'node:assert';
+test(`node:test runs the simulation with fake timers, with and without tsx`, async (t) => {
+  t.timeout(300_000);
+  // Type stripping has no enums.
+  const project = await projectWith('tsx', {
+    'a.test.mjs': nodeTest([...javaScript, 'sum.ts']),
+    'start.ts': 'export const Start: { Zero: number } = { Zero: 0 };',
+    'main.ts': `${imports}\nimport { deepStrictEqual } from 'node:assert';
         ${check(['sum.ts'], 'deepStrictEqual')}\ncheck().then(() => console.log('passed'));`,
-    });
-    for (const command of ['node --test', 'node --import tsx --test', 'tsx --test'])
-      t.regex(await project.run(`${command} a.test.mjs`), /pass 1\n/u);
-    t.regex(await project.run('tsx main.ts'), /^passed\n/u);
   });
-}
+  for (const command of ['node --test', 'node --import tsx --test', 'tsx --test'])
+    t.regex(await project.run(`${command} a.test.mjs`), /pass 1\n/u);
+  t.regex(await project.run('tsx main.ts'), /^passed\n/u);
+});
 
 test('the examples of elections and of the README pass under Vitest on both engines', async (t) => {
   t.timeout(300_000);
@@ -125,7 +120,7 @@ test('the examples of elections and of the README pass under Vitest on both engi
         .replace('t.after', 't.onTestFinished'),
     ]),
   );
-  const project = await (await installation()).project(process.execPath, 'vitest', Object.fromEntries(files));
+  const project = await (await installation()).project('vitest', Object.fromEntries(files));
   t.regex(await project.run('vitest run --testTimeout 60000'), /Tests +12 passed \(12\)/u);
 });
 
@@ -139,9 +134,7 @@ const ownMachine = (call: string): string => `${imports}
 
 test('a module that awaits its own simulated cluster gets a remedy, and runs if it does not await', async (t) => {
   const folder = writeProgram(t, { 'awaits.mjs': ownMachine('await'), 'calls.mjs': ownMachine('void') });
-  for (const node of [process.execPath, await nodeBinary(newestNode)]) {
-    const { stdout } = await runProgram(folder, [node, 'awaits.mjs']);
-    t.regex(stdout, /^stateMachineFailed .*move the class to a file of its own/u);
-    t.deepEqual(await runProgram(folder, [node, 'calls.mjs']), { stdout: '2\n', stderr: '' });
-  }
+  const { stdout } = await runProgram(folder, [process.execPath, 'awaits.mjs']);
+  t.regex(stdout, /^stateMachineFailed .*move the class to a file of its own/u);
+  t.deepEqual(await runProgram(folder, [process.execPath, 'calls.mjs']), { stdout: '2\n', stderr: '' });
 });

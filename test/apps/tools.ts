@@ -14,41 +14,34 @@ import { registryTrust } from '../runner/environment.js';
 
 /** The pinned package of each tool. A tool is installed as `node_modules/<key>`. */
 const packages = {
-  attw: '@arethetypeswrong/cli@0.18.5',
+  attw: '@arethetypeswrong/cli@0.18.6',
   axios: 'axios@1.23.0',
   bun: 'bun@1.5.0',
-  deno: 'deno@2.9.6',
-  'fake-timers': '@sinonjs/fake-timers@15.5.0',
+  deno: 'deno@2.9.10',
+  'fake-timers': '@sinonjs/fake-timers@16.0.1',
   jest: 'jest@30.5.2',
   libsql: 'libsql@0.5.29',
   ncc: '@vercel/ncc@0.45.0',
-  nodemon: 'nodemon@3.1.14',
+  nodemon: 'nodemon@3.1.15',
   'npm-11': 'npm@11.21.3',
   'npm-12': 'npm@12.2.3',
-  pm2: 'pm2@7.0.4',
-  pnpm: 'pnpm@12.30.1',
+  pm2: 'pm2@7.1.5',
+  pnpm: 'pnpm@12.31.0',
   postject: 'postject@1.0.0-alpha.6',
   publint: 'publint@0.3.25',
-  tsx: 'tsx@4.23.16',
+  tsx: 'tsx@4.23.18',
   // Version 5 is the last that fully supports the `node10` module resolution.
   typescript: 'typescript@5.9.3',
   // This version has no target ES2022.
   'typescript-4': 'typescript@4.5.5',
   // Version 6 is the last with a JavaScript API.
   'typescript-6': 'typescript@6.0.3',
-  // Version 4 is the last that runs on Node.js 20.
-  vitest: 'vitest@4.1.12',
-  webpack: 'webpack@5.114.3',
+  vitest: 'vitest@5.1.2',
+  webpack: 'webpack@5.114.6',
   yarn: '@yarnpkg/cli-dist@4.19.0',
 } as const;
 
-/** The pinned release of each major version of Node.js. */
-const nodeReleases = { 22: '22.24.0', 24: '24.23.0', 26: '26.15.1' } as const;
-
 export type Tool = keyof typeof packages;
-
-/** The newest major version of Node.js that the tests know. */
-export const newestNode = 26;
 
 /**
  * Returns a folder in which these tools are installed, with their commands in `node_modules/.bin`. Other tests share
@@ -58,11 +51,8 @@ export async function toolsFolder(...tools: readonly Tool[]): Promise<string> {
   return await install(Object.fromEntries(tools.toSorted().map((tool) => [tool, `npm:${packages[tool]}`])));
 }
 
-/** Returns the path of a `node` binary, given a major version or an exact one such as `'22.5.1'`. */
-export async function nodeBinary(
-  version: keyof typeof nodeReleases | `${number}.${number}.${number}`,
-): Promise<string> {
-  const release = typeof version === 'number' ? nodeReleases[version] : version;
+/** Returns the path of the `node` binary of a release. */
+export async function nodeBinary(release: `${number}.${number}.${number}`): Promise<string> {
   const target = `${process.platform.replace('win32', 'win')}-${process.arch}`;
   const name = target === 'darwin-arm64' ? `node-bin-${target}` : `node-${target}`;
   const folder = await install({ node: `npm:${name}@${release}` });

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { runProgram, writeProgram } from './program.js';
-import { nodeBinary, toolsFolder, type Tool } from './tools.js';
+import { toolsFolder, type Tool } from './tools.js';
 
 const counter = (imports: string): string => `${imports}
 export default class Counter implements StateMachine<{ add: number }, number, null, number> {
@@ -44,78 +44,59 @@ async function installed(tool: Tool): Promise<string> {
   return join(await toolsFolder(tool), 'node_modules', tool);
 }
 
-async function node(version: 'this' | Parameters<typeof nodeBinary>[0]): Promise<string> {
-  return version === 'this' ? process.execPath : await nodeBinary(version);
-}
+const node = process.execPath;
 
 async function expectResult(t: ExecutionContext, folder: string, command: readonly string[]): Promise<void> {
   const { stdout, stderr } = await runProgram(folder, command);
   t.is(stdout, 'result 4\n', stderr);
 }
 
-for (const version of ['this', 26] as const) {
-  for (const type of ['module', 'commonjs'])
-    test.serial(`tsx runs it with path aliases in a ${type} package, on Node.js ${version}`, async (t) => {
-      const tsx = await installed('tsx');
-      const stateMachine = type === 'module' ? esm : commonJs;
-      const files = {
-        ...manifest(type),
-        ...compiled,
-        'counter.ts': compiled['counter.ts'].replace('./math', '@/math'),
-        'tsconfig.json': JSON.stringify({ compilerOptions: { paths: { '@/*': ['./*'] } } }),
-        'app.ts': app(stateMachine),
-        'processes.ts': app(stateMachine, 'processes'),
-      };
-      const folder = writeProgram(t, files, { tsx });
-      await expectResult(t, folder, [await node(version), join(tsx, 'dist/cli.mjs'), 'app.ts']);
-      await expectResult(t, folder, [await node(version), '--import', 'tsx', 'processes.ts']);
-    });
+for (const type of ['module', 'commonjs'])
+  test.serial(`tsx runs it with path aliases in a ${type} package`, async (t) => {
+    const tsx = await installed('tsx');
+    const stateMachine = type === 'module' ? esm : commonJs;
+    const files = {
+      ...manifest(type),
+      ...compiled,
+      'counter.ts': compiled['counter.ts'].replace('./math', '@/math'),
+      'tsconfig.json': JSON.stringify({ compilerOptions: { paths: { '@/*': ['./*'] } } }),
+      'app.ts': app(stateMachine),
+      'processes.ts': app(stateMachine, 'processes'),
+    };
+    const folder = writeProgram(t, files, { tsx });
+    await expectResult(t, folder, [node, join(tsx, 'dist/cli.mjs'), 'app.ts']);
+    await expectResult(t, folder, [node, '--import', 'tsx', 'processes.ts']);
+  });
 
-  test.serial(
-    `Vitest runs it in both of its pools in a package without a type, on Node.js ${version}`,
-    async (t) => {
-      const vitest = await installed('vitest');
-      const spec = `import { expect, test } from 'vitest';
+test.serial(`Vitest runs it in both of its pools in a package without a type`, async (t) => {
+  const vitest = await installed('vitest');
+  const spec = `import { expect, test } from 'vitest';
       import { Cluster } from 'electorate';
       test('adds', async () => {
         const cluster = await Cluster.start({ nodes: 1, stateMachine: ${esm} });
         expect((await cluster.propose({ add: 2 }).finally(() => cluster.stop())).result).toBe(4);
       }, 200_000);`;
-      const folder = writeProgram(t, { 'package.json': '{}', ...compiled, 'a.test.ts': spec }, { vitest });
-      for (const pool of ['forks', 'threads']) {
-        const command = [
-          await node(version),
-          join(vitest, 'vitest.mjs'),
-          'run',
-          '--no-color',
-          '--pool',
-          pool,
-        ];
-        const { stdout, stderr } = await runProgram(folder, command);
-        t.regex(stdout, /Tests +1 passed/u, stderr);
-      }
-    },
-  );
-}
+  const folder = writeProgram(t, { 'package.json': '{}', ...compiled, 'a.test.ts': spec }, { vitest });
+  for (const pool of ['forks', 'threads']) {
+    const command = [node, join(vitest, 'vitest.mjs'), 'run', '--no-color', '--pool', pool];
+    const { stdout, stderr } = await runProgram(folder, command);
+    t.regex(stdout, /Tests +1 passed/u, stderr);
+  }
+});
 
-for (const [version, ...flags] of [['22.6.0', '--experimental-strip-types'], [22], [24], [26]] as const)
-  test.serial(`type stripping runs it on Node.js ${version}`, async (t) => {
-    const folder = writeProgram(t, { ...manifest('module'), ...erasable, 'app.ts': app(esm) });
-    await expectResult(t, folder, [await node(version), ...flags, 'app.ts']);
-  });
+test.serial(`type stripping runs it`, async (t) => {
+  const folder = writeProgram(t, { ...manifest('module'), ...erasable, 'app.ts': app(esm) });
+  await expectResult(t, folder, [node, 'app.ts']);
+});
 
-for (const version of [22, 24, 26] as const)
-  test.serial(
-    `type stripping runs an ES module in a package of \`npm init\`, on Node.js ${version}`,
-    async (t) => {
-      for (const text of ['{ "type": "commonjs" }', '{}']) {
-        const folder = writeProgram(t, { 'package.json': text, ...erasable, 'app.mjs': app(esm) });
-        const { stdout, stderr } = await runProgram(folder, [await node(version), 'app.mjs']);
-        t.is(stdout, 'result 4\n', stderr);
-        t.notRegex(stderr, /MODULE_TYPELESS/u);
-      }
-    },
-  );
+test.serial(`type stripping runs an ES module in a package of \`npm init\``, async (t) => {
+  for (const text of ['{ "type": "commonjs" }', '{}']) {
+    const folder = writeProgram(t, { 'package.json': text, ...erasable, 'app.mjs': app(esm) });
+    const { stdout, stderr } = await runProgram(folder, [node, 'app.mjs']);
+    t.is(stdout, 'result 4\n', stderr);
+    t.notRegex(stderr, /MODULE_TYPELESS/u);
+  }
+});
 
 test.serial('type stripping runs a state machine that is written as CommonJS', async (t) => {
   const folder = writeProgram(t, {
@@ -126,34 +107,26 @@ test.serial('type stripping runs a state machine that is written as CommonJS', a
     'double.ts': 'export type Amount = number;\nexports.double = (n: Amount): Amount => 2 * n;',
     'app.mjs': app(esm),
   });
-  await expectResult(t, folder, [await node(24), 'app.mjs']);
+  await expectResult(t, folder, [node, 'app.mjs']);
 });
 
 test.serial('JavaScript that is an ES module in a CommonJS package gets a remedy that applies', async (t) => {
   const files = { ...manifest('commonjs'), 'counter.js': 'export default class {}', 'app.mjs': app(esm) };
-  for (const version of ['this', 24] as const) {
-    const { stdout } = await runProgram(writeProgram(t, files), [await node(version), 'app.mjs']);
-    t.regex(stdout, /^stateMachineFailed .*set `"type": "module"`/u);
-  }
+  const { stdout } = await runProgram(writeProgram(t, files), [node, 'app.mjs']);
+  t.regex(stdout, /^stateMachineFailed .*set `"type": "module"`/u);
 });
 
-test.serial(
-  'syntax that type stripping refuses gets a remedy, and runs with the flag that transforms it',
-  async (t) => {
-    const files = { ...erasable, 'double.ts': compiled['math/index.ts'], 'app.ts': app(esm, 'processes') };
-    const folder = writeProgram(t, { ...manifest('module'), ...files });
-    const { stdout } = await runProgram(folder, [await node(24), 'app.ts']);
-    t.regex(stdout, /^stateMachineFailed .*enum.*run the program with tsx \(`--import tsx`\), or compile/su);
-    await expectResult(t, folder, [await node(24), '--experimental-transform-types', 'app.ts']);
-  },
-);
+test.serial('syntax that type stripping refuses gets a remedy', async (t) => {
+  const files = { ...erasable, 'double.ts': compiled['math/index.ts'], 'app.ts': app(esm, 'processes') };
+  const folder = writeProgram(t, { ...manifest('module'), ...files });
+  const { stdout } = await runProgram(folder, [node, 'app.ts']);
+  t.regex(stdout, /^stateMachineFailed .*enum.*run the program with tsx \(`--import tsx`\), or compile/su);
+});
 
 test.serial('without type stripping or a compiler, the error says what to do', async (t) => {
   const folder = writeProgram(t, { ...manifest('module'), ...erasable, 'app.js': app(esm) });
-  for (const command of [[await node('22.6.0')], [await node(24), '--no-experimental-strip-types']]) {
-    const { stdout } = await runProgram(folder, [...command, 'app.js']);
-    t.regex(stdout, /^stateMachineFailed .*Install tsx, use Node\.js 22\.18 or later/u);
-  }
+  const { stdout } = await runProgram(folder, [node, '--no-strip-types', 'app.js']);
+  t.regex(stdout, /^stateMachineFailed .*Install tsx, start Node\.js without `--no-strip-types`/u);
 });
 
 for (const [what, rest] of [
@@ -172,7 +145,7 @@ for (const [what, rest] of [
           'app.mjs': app(esm),
         };
         const packages = { vitest: await installed('vitest'), typescript: await installed('typescript') };
-        await expectResult(t, writeProgram(t, files, packages), [await node(26), 'app.mjs']);
+        await expectResult(t, writeProgram(t, files, packages), [node, 'app.mjs']);
       },
     );
 
@@ -198,7 +171,7 @@ for (const [compiler, options, result] of [
       'app.mjs': app(esm),
     };
     const folder = writeProgram(t, files, { [compiler]: await installed(compiler) });
-    const { stdout, stderr } = await runProgram(folder, [await node(24), 'app.mjs']);
+    const { stdout, stderr } = await runProgram(folder, [node, 'app.mjs']);
     t.is(stdout, `result ${result}\n`, stderr);
   });
 
@@ -222,10 +195,8 @@ for (const [target, result] of [
       'app.mjs': app(esm),
     };
     const folder = writeProgram(t, files, { typescript: await installed('typescript') });
-    for (const program of [process.execPath, await node(24)]) {
-      const { stdout, stderr } = await runProgram(folder, [program, 'app.mjs']);
-      t.is(stdout, `result ${result}\n`, stderr);
-    }
+    const { stdout, stderr } = await runProgram(folder, [node, 'app.mjs']);
+    t.is(stdout, `result ${result}\n`, stderr);
   });
 
 const kept = 'const kept = (): void => {};\n';
@@ -245,10 +216,10 @@ for (const [what, source] of [
       );
       const plain = JSON.stringify({ compilerOptions: options });
       const referring = JSON.stringify({ files: [], references: [{ path: './tsconfig.app.json' }] });
-      for (const [version, config] of [
-        ['20.19.0', plain],
-        ['20.19.0', referring],
-        [26, plain],
+      for (const [config, ...flags] of [
+        [plain],
+        [plain, '--no-strip-types'],
+        [referring, '--no-strip-types'],
       ] as const) {
         const files = {
           ...manifest('module'),
@@ -258,7 +229,7 @@ for (const [what, source] of [
           'app.mjs': app(esm),
         };
         const folder = writeProgram(t, files, Object.fromEntries(packages));
-        await expectResult(t, folder, [await node(version), 'app.mjs']);
+        await expectResult(t, folder, [node, ...flags, 'app.mjs']);
       }
     });
 
@@ -266,7 +237,7 @@ for (const compiler of ['tsx', 'typescript'] as const)
   test.serial(`without type stripping, the project's ${compiler} compiles it`, async (t) => {
     const files = { ...manifest('module'), ...compiled, 'app.js': app(esm) };
     const folder = writeProgram(t, files, { [compiler]: await installed(compiler) });
-    await expectResult(t, folder, [await node('22.6.0'), 'app.js']);
+    await expectResult(t, folder, [node, '--no-strip-types', 'app.js']);
   });
 
 for (const [type, module] of [
@@ -278,8 +249,8 @@ for (const [type, module] of [
     const folder = writeProgram(t, files);
     const tsc = join(await installed('typescript'), 'bin/tsc');
     const flags = ['--noCheck', '--noResolve', '--target', 'es2022', '--module', module, '--outDir', 'out'];
-    await runProgram(folder, [process.execPath, tsc, ...flags, 'app.ts', ...Object.keys(erasable)]);
-    await expectResult(t, folder, [process.execPath, 'out/app.js']);
+    await runProgram(folder, [node, tsc, ...flags, 'app.ts', ...Object.keys(erasable)]);
+    await expectResult(t, folder, [node, 'out/app.js']);
   });
 
 const commonJsCounter = (head: string): string => counter(head).replace('export default', 'module.exports =');
@@ -309,19 +280,15 @@ for (const [what, entry, files] of [
     },
   ],
 ] as const)
-  for (const [version, compiler] of [
-    [22, 'tsx'],
-    [24, 'typescript'],
-    [26, 'tsx'],
-  ] as const)
-    test.serial(`regression: ${compiler} compiles ${what}, which Node.js ${version} refuses`, async (t) => {
+  for (const compiler of ['tsx', 'typescript'] as const)
+    test.serial(`regression: ${compiler} compiles ${what}, which Node.js refuses`, async (t) => {
       const script = app(`new URL('./${entry}', import.meta.url)`);
       const folder = writeProgram(
         t,
         { ...files, 'app.mjs': script },
         { [compiler]: await installed(compiler) },
       );
-      await expectResult(t, folder, [await node(version), 'app.mjs']);
+      await expectResult(t, folder, [node, 'app.mjs']);
     });
 
 test.serial('a decorator without a compiler names the compilers that would do', async (t) => {
@@ -332,7 +299,7 @@ test.serial('a decorator without a compiler names the compilers that would do', 
     'app.mjs': app(esm),
   });
   t.regex(
-    (await runProgram(folder, [await node(26), 'app.mjs'])).stdout,
+    (await runProgram(folder, [node, 'app.mjs'])).stdout,
     /decorator.* esbuild, or TypeScript up to version 6/u,
   );
 });
@@ -343,7 +310,7 @@ for (const compiler of ['tsx', 'typescript', null] as const)
     const files = { ...manifest('module'), ...erasable, 'double.ts': broken, 'app.mjs': app(esm) };
     const folder = writeProgram(t, files, compiler === null ? {} : { [compiler]: await installed(compiler) });
     t.regex(
-      (await runProgram(folder, [await node(26), 'app.mjs'])).stdout,
+      (await runProgram(folder, [node, 'app.mjs'])).stdout,
       /^stateMachineFailed .*double\.ts[:(]3\b/su,
     );
   });
@@ -358,7 +325,7 @@ for (const specifier of ['./index.mjs', '#math'])
       'app.mjs': app(esm),
     };
     const folder = writeProgram(t, files, { tsx: await installed('tsx') });
-    await expectResult(t, folder, [await node(26), 'app.mjs']);
+    await expectResult(t, folder, [node, 'app.mjs']);
   });
 
 test.serial(
@@ -376,6 +343,6 @@ test.serial(
       await import('./later.ts');`,
     };
     const folder = writeProgram(t, files, { tsx: await installed('tsx') });
-    t.regex((await runProgram(folder, [await node(26), 'app.mjs'])).stdout, /^loaded$/mu);
+    t.regex((await runProgram(folder, [node, 'app.mjs'])).stdout, /^loaded$/mu);
   },
 );

@@ -24,7 +24,7 @@ case $command in "npm test "*) echo '2 passed, 0 failed, 1 skipped' ;; "npm run 
 if [ "kill the lane of $command" = "$FAILING" ]; then kill -KILL "$PPID"; fi
 [ "$command" != "$FAILING" ]`;
 const programs = ['bin/go', 'bin/gofmt', 'bin/node', 'bin/npm'];
-const scripts = ['.ci/as-user', '.ci/install-tools', '.ci/node-line', '.ci/paused'];
+const scripts = ['.ci/as-user', '.ci/install-tools', '.ci/oldest-node', '.ci/paused'];
 
 interface Run {
   readonly status: number | null;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { ExecutionContext } from 'ava';
 import { packageRoot, runProgram, writeProgram } from '../apps/program.js';
-import { nodeBinary, toolsFolder } from '../apps/tools.js';
+import { toolsFolder } from '../apps/tools.js';
 import { testRequiring } from '../support/requirements.js';
 import { acceptedBreaks } from './accepted-breaks.js';
 import { breakProblems } from './break-problems.js';
@@ -64,7 +64,7 @@ for (const [project, compilerOptions] of projects) {
   files[`${project}/tsconfig.json`] = JSON.stringify({ compilerOptions });
   files[`${project}/index.ts`] = '';
   for (const [feature, [head, expression]] of Object.entries(features)) {
-    // An enum needs a compiler on every Node.js. A decorator without one is compiled after a syntax error instead.
+    // An enum needs a compiler also with type stripping. A decorator without one is compiled after a syntax error instead.
     const anEnum = feature === 'decorated-native-base' ? '' : 'enum Unused { One }';
     const machine = `export default class { apply() { return ${expression}; } }`;
     files[`${project}/${feature}.mts`] = [head, anEnum, machine].join('\n');
@@ -75,7 +75,7 @@ for (const [project, compilerOptions] of projects) {
 buildRelease();
 
 const compilers = ['typescript-4', 'typescript', 'typescript-6', 'tsx', 'vitest'] as const;
-const nodeVersions = ['20.19.0', 26] as const;
+const flags = ['--strip-types', '--no-strip-types'] as const;
 
 testRequiring(history)(
   `each state machine that ${release.version} loaded still loads, but for the accepted breaks`,
@@ -83,9 +83,9 @@ testRequiring(history)(
     t.timeout(900_000);
     const breaks: string[] = [];
     for (const compiler of compilers)
-      for (const version of nodeVersions)
-        for (const name of await lostMachines(t, compiler, version))
-          breaks.push(`${compiler} on Node.js ${version}: ${name}`);
+      for (const flag of flags)
+        for (const name of await lostMachines(t, compiler, flag))
+          breaks.push(`${compiler} with ${flag}: ${name}`);
     t.deepEqual(breakProblems('typescript', breaks, acceptedBreaks), []);
   },
 );
@@ -94,21 +94,26 @@ testRequiring(history)(
 async function lostMachines(
   t: ExecutionContext,
   compiler: (typeof compilers)[number],
-  version: (typeof nodeVersions)[number],
+  flag: string,
 ): Promise<string[]> {
   const installed = join(await toolsFolder(compiler), 'node_modules', compiler);
   const folder = writeProgram(t, files, { [compiler.replace(/-\d$/u, '')]: installed });
-  const node = await nodeBinary(version);
   const working = async (checkout: string, names: readonly string[]): Promise<string[]> => {
     const entry = pathToFileURL(join(checkout, 'dist/src/index.js')).href;
-    const { stdout, stderr } = await runProgram(folder, [node, 'load.mjs', entry, ...names]);
+    const { stdout, stderr } = await runProgram(folder, [
+      process.execPath,
+      flag,
+      'load.mjs',
+      entry,
+      ...names,
+    ]);
     const lines = stdout.trimEnd().split('\n');
     t.is(lines.pop(), 'end', stderr);
     return lines;
   };
 
   const loaded = await working(packageRoot, machines);
-  t.true(loaded.includes('es2021/plain'), `${compiler} on Node.js ${version}`);
+  t.true(loaded.includes('es2021/plain'), `${compiler} with ${flag}`);
   const failing = machines.filter((name) => !loaded.includes(name));
   return await working(releaseFolder, failing);
 }

@@ -25,8 +25,8 @@ export function testEnvironment(given: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
 }
 
 /**
- * Returns the variable that a package manager may need to trust the registry. Other processes go without it, because
- * Node.js 20 then parses all its root certificates at each start, which triples the time to start.
+ * Returns the variable that a package manager may need to trust the registry. Other processes go without it, as they
+ * do without the user's other settings of Node.js.
  */
 export function registryTrust(): NodeJS.ProcessEnv {
   const file = process.env['TEST_EXTRA_CA_CERTS'];

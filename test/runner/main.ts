@@ -30,7 +30,7 @@ const experimentsNote = /^.*Experiments are enabled.*\n/mu;
 const avaFrame = /^ +at .*node_modules\/ava\/.*\n/gmu;
 
 /** In a workspace, AVA may be installed above this clone. */
-const avaScript = join(createRequire(import.meta.url).resolve('ava'), '../cli.mjs');
+const avaScript = join(createRequire(import.meta.url).resolve('ava'), '../cli.js');
 /** Holds the generated files of this run. */
 const joined = `dist/test/joined/${process.pid}`;
 const counts = { passed: 0, failed: 0, skipped: 0 };

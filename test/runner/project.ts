@@ -16,7 +16,7 @@ export interface Project {
 }
 
 /** The script behind `npx ava`. */
-export const ava: string = packagePath('ava', 'entrypoints/cli.mjs');
+export const ava: string = packagePath('ava', 'entrypoints/cli.js');
 
 const root = new URL('../../../', import.meta.url);
 const compilerOptions = {

@@ -7,7 +7,7 @@ const root = new URL('../../../', import.meta.url);
 
 /** Runs the tests of `child-programs/needy.ts`, and returns their results in the TAP format. */
 function resultsWith(REQUIRE_TOOLS: string): Promise<string[]> {
-  const ava = packagePath('ava', 'entrypoints/cli.mjs');
+  const ava = packagePath('ava', 'entrypoints/cli.js');
   const config = fileURLToPath(new URL('test/child-programs/needy.ava.config.mjs', root));
   const options = { cwd: root, env: { ...process.env, REQUIRE_TOOLS }, timeout: 100_000 };
   return new Promise((resolve) => {

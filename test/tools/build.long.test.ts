@@ -284,30 +284,26 @@ withShell('an abandoned lock expires although its process id is in use again', a
 });
 
 test.serial(
-  'regression: a Node.js that is too old gets one line, and one that works is not refused',
+  'regression: a Node.js that is too old gets one line, and the oldest supported one none',
   async (t) => {
     await using clone = await checkout();
     clone.remove('tsconfig.json');
-    const runOn = (version: string, lack: string, args: string[]) => {
-      clone.write(
-        'old.cjs',
-        `Object.defineProperty(process.versions, 'node', { value: '${version}' }); ${lack}`,
-      );
+    const runOn = (version: string, args: string[]) => {
+      clone.write('old.cjs', `Object.defineProperty(process.versions, 'node', { value: '${version}' });`);
       const { status, stderr } = spawnSync(process.execPath, ['-r', clone.at('old.cjs'), ...args]);
       return [status, String(stderr)];
     };
-    const removals =
-      'delete require("node:zlib").crc32; delete Array.prototype.toSorted; delete String.prototype.replaceAll';
+    const oldest = Number(engines.node.replace('>=', ''));
     for (const args of [
       [clone.at('tools/build.mjs'), '--install'],
       [main, 'bench', '--help'],
     ]) {
-      for (const version of ['14.21.3', '21.7.3'])
-        t.deepEqual(runOn(version, removals, args), [
+      for (const version of ['14.21.3', `${oldest - 1}.9.0`])
+        t.deepEqual(runOn(version, args), [
           1,
-          `error: electorate needs Node.js ${engines.node}, got ${version}\n`,
+          `error: electorate needs Node.js ${oldest} or later, got ${version}\n`,
         ]);
-      t.deepEqual(runOn('20.15.0', '', args), [0, '']);
+      t.deepEqual(runOn(`${oldest}.0.0`, args), [0, '']);
     }
   },
 );

@@ -61,10 +61,10 @@ for (const bundle of [
     }
   });
 
-test('the main bundle loads only two more modules of the package', (t) => {
+test('the main bundle loads only one more module of the package', (t) => {
   const text = read('dist/src/bundled/index.js');
   const imported = [...text.matchAll(/^import .*"(?!node:)(.*)";$/gmu)].map(([, from]) => from);
-  t.deepEqual([...new Set(imported)].toSorted(), ['../base/errors.js', '../base/process/linked-coverage.js']);
+  t.deepEqual([...new Set(imported)].toSorted(), ['../base/errors.js']);
 });
 
 test('the bundle of a node needs nothing that the code cache does not provide', (t) => {

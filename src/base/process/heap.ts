@@ -2,7 +2,7 @@
 import { getHeapStatistics } from 'node:v8';
 
 /** The part of the heap's limit that V8 reserves for short-lived objects, at most. */
-const youngBytes = (Number.parseInt(process.versions.node, 10) < 23 ? 48 : 192) * 2 ** 20;
+const youngBytes = 192 * 2 ** 20;
 
 /** Returns roughly how many bytes of long-lived values the heap can hold. */
 export function oldSpaceBytes(): number {

@@ -7,7 +7,6 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { checkCanStartProcesses } from '../installation.js';
 import { hostedMachine } from './hosted-machine.js';
-import './linked-coverage.js';
 import {
   acceptedByWorkers,
   formatNodeOptions,
@@ -78,7 +77,7 @@ export function ownThreadOptions(): ThreadOptions {
  */
 export function poolThreadOptions(): { readonly execArgv: string[]; readonly env: Record<string, string> } {
   const { execArgv, env } = ownThreadOptions();
-  const onlyImport = acceptedByWorkers(['--no-experimental-require-module']);
+  const onlyImport = acceptedByWorkers(['--no-require-module']);
   return { execArgv: [...execArgv, ...onlyImport], env: env as Record<string, string> };
 }
 
@@ -101,7 +100,7 @@ export function restoreEnvironment({ nodeOptions }: Application): void {
 export function runThread(main: () => Promise<void>): void {
   // `process.report.getReport()` makes each thread look up the names of its sockets, which would block our heartbeats.
   // The setting belongs to this thread, so the application's own part of the report stays complete.
-  if ('excludeNetwork' in process.report) process.report.excludeNetwork = true;
+  Object.assign(process.report, { excludeNetwork: true });
   main().catch((error: unknown) =>
     process.nextTick(() => {
       throw error;

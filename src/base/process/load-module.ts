@@ -1,6 +1,6 @@
 /** Loads a module without the thread pool, through which `import` reads every file. */
 import { existsSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import nodeModule, { createRequire, type RegisterHooksOptions } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { isPreload, joinValues } from './node-flags.js';
 
@@ -19,11 +19,14 @@ export async function loadModule(url: string): Promise<unknown> {
   return await import(url);
 }
 
+/** Adds module hooks to this thread. Bun, which can run a simulation, has none and compiles TypeScript itself. */
+export function registerHooks(hooks: RegisterHooksOptions): void {
+  nodeModule.registerHooks?.(hooks);
+}
+
 function mayRequire(url: string): boolean {
   return (
     process.features.require_module &&
-    // These versions print a warning when `require` loads an ES module.
-    !/^(?:22\.12|23\.[0-4])\./u.test(process.versions.node) &&
     // A preload may have registered hooks that only `import` runs.
     !joinValues(process.execArgv).some(isPreload) &&
     /^file:[^?#]*\.[cm]?js$/u.test(url) &&

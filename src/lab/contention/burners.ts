@@ -11,7 +11,7 @@ import { timesOfThread, timesOfTree } from '../../base/process/process-tree.js';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import type { Cancel } from '../../base/time/event-loop.js';
 import { heldInterval } from '../../base/time/held-timers.js';
-import { checkNotBundled } from '../../base/installation.js';
+import { checkInstallation } from '../../base/installation.js';
 import { maxBurners, maxDurationMs } from '../../base/limits.js';
 import { hasStartedCluster } from '../../cluster/cluster.js';
 import { checkValue } from '../../base/options/option-table.js';
@@ -33,7 +33,7 @@ const run = promisify(execFile);
  * running.
  */
 export async function burnInThreads(count: number, nice: number): Promise<BusyLoad> {
-  checkNotBundled();
+  checkInstallation();
   const entry = new URL('../../../workers/cpu-burner.js', import.meta.url);
   const threads = Array.from(
     { length: count },
@@ -58,7 +58,7 @@ export async function burnInThreads(count: number, nice: number): Promise<BusyLo
       // Load must not keep a script running that has failed before it could end the load.
       worker.unref();
     }
-    // Node.js 20 has no CPU time per thread. Beside busy loops, the other threads add little.
+    // Another thread's CPU time cannot be read synchronously. Beside busy loops, the other threads add little.
     const beforeMs = processCpuMs();
     return { end, count, isLowered: nice > 0, deaths, times, cpuMs: () => processCpuMs() - beforeMs };
   } catch (error) {

@@ -2,7 +2,7 @@
 import { inCpus } from '../../base/text/format.js';
 import type { Machine } from '../../lab/result/format/machine.js';
 
-/** Returns a sentence such as `Node.js v20.19.0, 2 × AMD EPYC, CPU quota 0.4 CPUs, load average 0.3.` */
+/** Returns a sentence such as `Node.js v26.15.1, 2 × AMD EPYC, CPU quota 0.4 CPUs, load average 0.3.` */
 export function describeMachine({
   node,
   cpu,

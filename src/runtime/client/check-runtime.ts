@@ -6,20 +6,20 @@ import { once } from 'node:events';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { ElectorateError } from '../../base/errors.js';
-import { checkNotBundled } from '../../base/installation.js';
+import { checkInstallation } from '../../base/installation.js';
 import { packageFiles } from '../../base/package-files.js';
 
 /** One quick round trip reveals a difference. The first ones also contain the start of the thread. */
 const roundTrips = 20;
 
 /**
- * Checks that no bundler has packed the package, and on Bun and Deno that `process.hrtime` has the same origin in another thread. On Node.js it reads the
- * operating system's monotonic clock, so no start has to wait for a check.
+ * Checks the installation, and on Bun and Deno that `process.hrtime` has the same origin in another thread. On Node.js it
+ * reads the operating system's monotonic clock, so no start has to wait for a check.
  *
  * @throws {ElectorateError} `startFailed`
  */
 export async function checkRuntime(): Promise<void> {
-  checkNotBundled();
+  checkInstallation();
   const { bun, deno } = process.versions;
   if ((bun === undefined && deno === undefined) || (await threadsShareClock())) return;
   throw new ElectorateError(

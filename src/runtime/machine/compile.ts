@@ -81,7 +81,7 @@ function withTypeScript(path: string, format: Format, isStrict: boolean): string
   const ts = installed<TypeScript>(path, [], 'typescript');
   if (ts?.transpileModule === undefined) return null;
   const project = compilerOptionsOf(ts, path);
-  // Every supported Node.js understands ES2022. A lower target stays, because the classes of ES5 behave differently.
+  // ES2022 lowers the syntax that V8 lacks, such as decorators. A lower target stays, because the classes of ES5 behave differently.
   let target = ts.ScriptTarget.ES2022;
   if (project.target !== undefined) target = Math.min(project.target, target ?? Infinity);
   const compilerOptions = {

@@ -1,14 +1,16 @@
 /** Lets a thread that outlives an edit of the state machine, as under a test runner in watch mode, load the new code. */
 import { readFileSync, realpathSync } from 'node:fs';
-import nodeModule, { createRequire } from 'node:module';
+import { createRequire, type ResolveHookSync } from 'node:module';
 import { pathToFileURL } from 'node:url';
-import { packageFiles } from '../../base/package-files.js';
-import { editParameter, resolve } from './edit-hooks.js';
+import { registerHooks } from '../../base/process/load-module.js';
 import { findSource } from './typescript-hooks.js';
 
 /** The text of each file when it was last read, and the number of the edit that last changed it. */
 const files = new Map<string, { readonly text: string; readonly edit: number }>();
 let edits = 0;
+
+/** The query parameter that gives an edited module a URL which Node.js has not cached. */
+const editParameter = 'electorate-edit';
 
 const relativeImport = /\b(?:from|import|require)[\s(]*['"](\.\.?\/[^'"\n]*)['"]/gu;
 
@@ -20,7 +22,7 @@ export function currentUrlOf(module: string): string {
   const sources = new Map<string, string>();
   addSources(module, module, sources);
   const isEdited = [...sources].some(([path, text]) => (files.get(path)?.text ?? text) !== text);
-  if (isEdited && (edits += 1) === 1) addHook();
+  if (isEdited && (edits += 1) === 1) registerHooks({ resolve: resolveEdited });
   let newest = 0;
   for (const [path, text] of sources) {
     const edit = isEdited ? edits : (files.get(path)?.edit ?? 0);
@@ -49,10 +51,9 @@ function addSources(specifier: string, parent: string, sources: Map<string, stri
   }
 }
 
-function addHook(): void {
-  const { registerHooks, register } = nodeModule as typeof nodeModule & {
-    registerHooks?(hooks: object): void;
-  };
-  if (registerHooks === undefined) register(packageFiles.editHooks());
-  else registerHooks({ resolve });
-}
+/** Passes the parameter on to relative imports. */
+const resolveEdited: ResolveHookSync = (specifier, context, next) => {
+  const edit = URL.parse(context.parentURL ?? '')?.searchParams.get(editParameter);
+  const isEdited = edit && /^\.\.?\/[^?#]*$/u.test(specifier);
+  return next(isEdited ? `${specifier}?${editParameter}=${edit}` : specifier, context);
+};

@@ -1,13 +1,12 @@
 /** Loads the user's state machine class, on the state machine's thread or, in a simulation, on the caller's. */
-import nodeModule, { createRequire } from 'node:module';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isMainThread } from 'node:worker_threads';
 import { messageOf } from '../../base/errors.js';
 import { application, restoreEnvironment, type Application } from '../../base/process/launch.js';
-import { loadModule } from '../../base/process/load-module.js';
+import { loadModule, registerHooks } from '../../base/process/load-module.js';
 import { isPreload } from '../../base/process/node-flags.js';
-import { packageFiles } from '../../base/package-files.js';
 import type { MachineInit } from './machine-worker.js';
 import { redirectOutput } from './output.js';
 import type { StateMachine } from './state-machine.js';
@@ -16,7 +15,7 @@ import {
   isTypeScript,
   loadCompiled,
   loadRetried,
-  loadSync,
+  loadUnstripped,
   resolve,
   resolveRetried,
   resolveStripped,
@@ -61,11 +60,6 @@ export async function importClass(module: string, app: Application = application
   return loaded as MachineClass;
 }
 
-// `registerHooks` exists since Node.js 22.15, and later versions deprecate `register`.
-const { registerHooks, register } = nodeModule as typeof nodeModule & {
-  registerHooks?(hooks: object): void;
-};
-
 /** This thread's module hooks, which are registered only once. */
 let hooks: Promise<void> | undefined;
 let hasRetryHooks = false;
@@ -100,7 +94,7 @@ async function importModule(url: string, app: Application): Promise<unknown> {
  */
 async function retryWithCompiler(url: string, error: unknown): Promise<unknown> {
   const isSyntax = codeOf(error).endsWith('_TYPESCRIPT_SYNTAX') || mayComeFromDecorator(url, error);
-  if (!isSyntax || registerHooks === undefined) throw error;
+  if (!isSyntax) throw error;
   if (!hasRetryHooks) registerHooks({ resolve: resolveRetried, load: loadRetried });
   hasRetryHooks = true;
   if (codeOf(error) === 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX')
@@ -129,7 +123,7 @@ function findTsx({ flags }: Application): string | null {
   return null;
 }
 
-/** On Node.js 20, the preload of tsx registers its hooks on the main thread only. */
+/** In older releases of tsx, such as 4.19, the preload registers its hooks on the main thread only. */
 async function registerTsx(from: string): Promise<void> {
   if (isMainThread) return;
   // The CommonJS build of this API does not find its own hooks.
@@ -140,14 +134,10 @@ async function registerTsx(from: string): Promise<void> {
 }
 
 function addHooks({ isCompiledByTool }: Application): void {
-  const stripsTypes = Boolean((process.features as { typescript?: unknown }).typescript);
-  if (registerHooks === undefined) register(packageFiles.typescriptHooks());
-  else if (!stripsTypes) registerHooks({ resolve, load: loadSync });
+  if (!process.features.typescript) registerHooks({ resolve, load: loadUnstripped });
   // Code that a tool compiles may use what type stripping cannot handle, such as enums.
-  else
-    registerHooks(
-      isCompiledByTool ? { resolve: resolveStripped, load: loadCompiled } : { resolve: resolveStripped },
-    );
+  else if (isCompiledByTool) registerHooks({ resolve: resolveStripped, load: loadCompiled });
+  else registerHooks({ resolve: resolveStripped });
 }
 
 /** Returns the file and line of a mistake that type stripping has found, which Node.js puts only into the stack. */
@@ -173,7 +163,7 @@ function remedy(url: string, error: unknown): string {
       : '';
   if (code === 'ERR_MODULE_NOT_FOUND')
     return `. The aliases and plugins of a test runner or bundler do not apply to a state machine: install the package, import by a relative path, ${underTsx}`;
-  if (registerHooks !== undefined && messageOf(error) === 'Invalid or unexpected token')
+  if (messageOf(error) === 'Invalid or unexpected token')
     return `. If the module has a decorator, install esbuild, or TypeScript up to version 6. You can also ${underTsx}`;
   if (error instanceof SyntaxError || error instanceof ReferenceError || code.startsWith('ERR_IMPORT_'))
     return `. If the file is valid TypeScript, write it as an ES module that imports types with \`import type\`, ${underTsx}`;

@@ -13,7 +13,6 @@
  * ```
  */
 import { isDeepStrictEqual } from 'node:util';
-import '../../base/process/linked-coverage.js';
 import type { JsonValue } from '../../base/json-value.js';
 import { checkNames, refuseOption } from '../../base/options/option-table.js';
 import type { StateMachine } from './state-machine.js';

@@ -31,8 +31,7 @@ export class OutputRelay {
     this.env = { [variable]: name };
     this.#onPrinted = onPrinted;
     this.#channel = new BroadcastChannel(name);
-    // oxlint-disable-next-line unicorn/prefer-add-event-listener -- The types of Node.js 20 have only this form.
-    this.#channel.onmessage = (event) => onPrinted((event as { data: Printed }).data);
+    this.#channel.addEventListener('message', (event) => onPrinted(event.data as Printed));
     this.#channel.unref();
     if (relays.size === 0) process.on('exit', closeAll);
     relays.add(this);

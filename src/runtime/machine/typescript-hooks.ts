@@ -1,17 +1,7 @@
-/**
- * Module hooks that let a state machine's thread import TypeScript. `resolve` and `load` are exported under
- * those names for `module.register`, which runs them on a thread of their own.
- */
+/** Module hooks that let a state machine's thread import TypeScript. */
 import { existsSync, readFileSync } from 'node:fs';
-import type { LoadFnOutput, LoadHook } from 'node:module';
-import '../../base/process/linked-coverage.js';
+import type { LoadFnOutput, LoadHookSync, ResolveHookSync } from 'node:module';
 import { compile } from './compile.js';
-
-/** The result of a `resolve` hook. */
-interface Resolved {
-  readonly url: string;
-  readonly format?: string | null | undefined;
-}
 
 /** Whether the URL names a TypeScript file. */
 export function isTypeScript(url: string): boolean {
@@ -28,16 +18,12 @@ export function findSource(specifier: string, parent: string): string {
   return found === undefined ? specifier : found + query;
 }
 
-/** Resolves the relative imports of TypeScript files. It serves as a synchronous and an asynchronous hook. */
-export function resolve<C extends { readonly parentURL?: string | undefined }, R>(
-  specifier: string,
-  context: C,
-  next: (specifier: string, context: C) => R,
-): R {
+/** Resolves the relative imports of TypeScript files. */
+export const resolve: ResolveHookSync = (specifier, context, next) => {
   const { parentURL = '' } = context;
   const isRelative = /^\.\.?(?:\/|$)/u.test(specifier);
   return next(isRelative && isTypeScript(parentURL) ? findSource(specifier, parentURL) : specifier, context);
-}
+};
 
 /** An `import` or `export` that type stripping leaves in place, and that CommonJS cannot have. */
 const moduleSyntax =
@@ -48,17 +34,13 @@ const commonJsExport = /^\s*(?:module\.exports|export)\s*=/mu;
  * {@link resolve} for type stripping. A `.ts` file that is written as an ES module loads as one, whatever the `type` of
  * its package. Node.js would refuse it in a CommonJS package, although compilers accept it there.
  */
-export function resolveStripped<C extends { readonly parentURL?: string | undefined }>(
-  specifier: string,
-  context: C,
-  next: (specifier: string, context: C) => Resolved,
-): Resolved {
+export const resolveStripped: ResolveHookSync = (specifier, context, next) => {
   const resolved = resolve(specifier, context, next);
   const { url, format } = resolved;
   if (!/^file:[^?#]*\.ts(?:[?#]|$)/u.test(url) || (format && format !== 'commonjs-typescript'))
     return resolved;
   return isWrittenAsModule(url) ? { ...resolved, format: 'module-typescript' } : resolved;
-}
+};
 
 function isWrittenAsModule(url: string): boolean {
   const source = readFileSync(new URL(url), 'utf8');
@@ -86,11 +68,7 @@ export function retryUrlOf(module: string, isStrict: boolean): string {
 }
 
 /** Gives the TypeScript imports of a retried module new URLs too. */
-export function resolveRetried<C extends { readonly parentURL?: string | undefined }>(
-  specifier: string,
-  context: C,
-  next: (specifier: string, context: C) => Resolved,
-): Resolved {
+export const resolveRetried: ResolveHookSync = (specifier, context, next) => {
   const resolved = resolve(specifier, context, next);
   const { url } = resolved;
   const isStrict = strictnessOf(context.parentURL);
@@ -99,72 +77,43 @@ export function resolveRetried<C extends { readonly parentURL?: string | undefin
   // A JavaScript file may import TypeScript in turn.
   if (url.startsWith('file:')) retriedPaths.set(new URL(url).pathname, isStrict);
   return resolved;
-}
+};
 
 /** Compiles TypeScript after type stripping has refused it. A CommonJS file stays one, as under type stripping. */
-export function loadRetried<C extends Pick<Resolved, 'format'>>(
-  url: string,
-  context: C,
-  next: (url: string, context: C) => LoadFnOutput,
-): LoadFnOutput {
+export const loadRetried: LoadHookSync = (url, context, next) => {
   const isStrict = strictnessOf(url);
   if (!isTypeScript(url) || isStrict === undefined) return next(url, context);
   const isModule =
     !new URL(url).pathname.endsWith('.cts') &&
     (context.format?.startsWith('module') || isWrittenAsModule(url));
   return compiled(url, isModule ? 'module' : 'commonjs', isStrict) ?? next(url, context);
-}
-
-/** Compiles the TypeScript files that the application's own loaders do not. */
-export const load: LoadHook = async (url, context, next) => {
-  if (!isTypeScript(url)) return await next(url, context);
-  return orCompiled(url, await Promise.resolve(next(url, context)).catch(ignoreExtension));
 };
 
 /**
- * A synchronous hook that compiles every TypeScript file if it can. Asking Node.js first would fail in a package
+ * Compiles every TypeScript file if it can. Asking Node.js first would fail in a package
  * without a `type`, where it strips the types to detect the format.
  */
-export function loadCompiled<C>(
-  url: string,
-  context: C,
-  next: (url: string, context: C) => LoadFnOutput,
-): LoadFnOutput {
-  return (isTypeScript(url) ? compiled(url) : null) ?? next(url, context);
-}
+export const loadCompiled: LoadHookSync = (url, context, next) =>
+  (isTypeScript(url) ? compiled(url) : null) ?? next(url, context);
 
-/** {@link load} for `module.registerHooks`. */
-export function loadSync<C>(
-  url: string,
-  context: C,
-  next: (url: string, context: C) => LoadFnOutput,
-): LoadFnOutput {
+/** Without type stripping, compiles the TypeScript files that the application's own loaders do not. */
+export const loadUnstripped: LoadHookSync = (url, context, next) => {
   if (!isTypeScript(url)) return next(url, context);
-  let loaded: LoadFnOutput | null;
+  let loaded: LoadFnOutput | null = null;
   try {
     loaded = next(url, context);
   } catch (error) {
-    loaded = ignoreExtension(error);
+    if ((error as NodeJS.ErrnoException).code !== 'ERR_UNKNOWN_FILE_EXTENSION') throw error;
   }
-  return orCompiled(url, loaded);
-}
-
-function ignoreExtension(error: unknown): null {
-  if ((error as NodeJS.ErrnoException).code === 'ERR_UNKNOWN_FILE_EXTENSION') return null;
-  throw error;
-}
-
-function orCompiled(url: string, loaded: LoadFnOutput | null): LoadFnOutput {
   // The formats of Node.js's own type stripping end in `typescript`.
   if (loaded?.format && !loaded.format.endsWith('typescript')) return loaded;
   const result = compiled(url) ?? loaded;
   if (result?.format) return result;
   throw new Error(
-    `Node.js ${process.versions.node} does not run TypeScript as it was started, and the project has no compiler ` +
-      'that electorate can use. Install tsx, use Node.js 22.18 or later with type stripping, or compile the ' +
-      'state machine and pass its .js file',
+    'Type stripping is off, and the project has no compiler that electorate can use. Install tsx, start Node.js ' +
+      'without `--no-strip-types`, or compile the state machine and pass its .js file',
   );
-}
+};
 
 function compiled(
   url: string,

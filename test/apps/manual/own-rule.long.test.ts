@@ -13,7 +13,7 @@ testRequiring('posix')('the rule of the page builds, and `compare` prints what t
   for (const name of readdirSync(root).filter((each) => !['.git', 'node_modules'].includes(each)))
     cpSync(join(root, name), join(folder.path, name), { recursive: true, preserveTimestamps: true });
   linkPackages(folder.path);
-  const clone = new Project(folder.path, process.execPath);
+  const clone = new Project(folder.path);
   const run = (line: string): Promise<string> =>
     clone.run(line.replace('npx electorate', 'node dist/src/cli/main.js'));
   const at = blocks.findIndex(({ name }) => name === 'own rule');

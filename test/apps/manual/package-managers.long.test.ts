@@ -9,7 +9,7 @@ import { testRequiring } from '../../support/requirements.js';
 import { packageRoot as root } from '../program.js';
 import { Project } from '../project.js';
 import { codeBlock } from '../readme.js';
-import { newestNode, nodeBinary, toolsFolder } from '../tools.js';
+import { toolsFolder } from '../tools.js';
 import { linesMatching } from './shell-lines.js';
 
 const test = testRequiring('posix').serial;
@@ -30,7 +30,7 @@ async function projectWith(
   mkdirSync(path);
   for (const [name, text] of Object.entries({ 'package.json': '{}', ...files }))
     writeFileSync(join(path, name), text.replaceAll('git+URL', gitUrl));
-  const project = new Project(path, await nodeBinary(newestNode));
+  const project = new Project(path);
   const env = {
     ...registryTrust(),
     BIN: join(await toolsFolder(manager), 'node_modules/.bin'),

@@ -54,7 +54,7 @@ async function install(): Promise<void> {
 
 function shell(cwd: string, script: string): Promise<string> {
   const npm = { npm_config_prefer_offline: 'true', npm_config_audit: 'false', ...registryTrust() };
-  return new Project(cwd, process.execPath).run('sh -ec "$SCRIPT"', { ...npm, SCRIPT: script });
+  return new Project(cwd).run('sh -ec "$SCRIPT"', { ...npm, SCRIPT: script });
 }
 
 /** Returns a function that replaces the addresses of the three replicas by free loopback ports. */

@@ -65,7 +65,7 @@ export class Modules {
       },
       importModuleDynamically: (specifier) => this.#import(specifier, name),
     }) as SourceTextModule & { createCachedData(): Buffer };
-    // In Node.js 20, a module from the cache cannot call `import()`.
+    // A module from the cache cannot call `import()`.
     if (cachedData === undefined && !source.includes('import('))
       codeCache.set(source, module.createCachedData());
     return module;

@@ -10,7 +10,7 @@ import type { Cell } from '../../model/cell.js';
 
 /** The machine on which an experiment ran. */
 export interface Machine {
-  /** The Node.js version, such as `v20.19.0`. */
+  /** The Node.js version, such as `v26.15.1`. */
   readonly node: string;
   /** The operating system and architecture, such as `linux x64`. */
   readonly platform: string;

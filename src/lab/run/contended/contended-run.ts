@@ -58,7 +58,7 @@ export interface ContendedTask {
   readonly seed: number;
   /** The number of elections to measure in this run, if the case counts them. */
   readonly elections: number;
-  /** The command's CPU count, which `2x` refers to. From Node.js 22 on, a quota would lower the child's own count. */
+  /** The command's CPU count, which `2x` refers to. A quota would lower the child's own count. */
   readonly cores: number;
 }
 

@@ -27,8 +27,7 @@ interface Listener {
 }
 
 export class Transport {
-  /** The type declarations of Node.js 20 lack `hasRef`. */
-  readonly #port: MessagePort & { hasRef(): boolean };
+  readonly #port: MessagePort;
   readonly #init: NodeInit;
   readonly #platform: Platform;
   readonly #counters: SharedCounters;
@@ -40,7 +39,7 @@ export class Transport {
   constructor(init: NodeInit, platform: Platform = workerPlatform) {
     this.#platform = platform;
     this.#init = init;
-    this.#port = init.raftPort as MessagePort & { hasRef(): boolean };
+    this.#port = init.raftPort;
     this.#counters = new SharedCounters(init.counters);
     this.#window = new SendWindow(init, 'to');
     this.#port.once('close', () => this.#listener?.onClose());

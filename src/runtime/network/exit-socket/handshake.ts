@@ -57,8 +57,8 @@ export function machineId(): string {
 /** Returns the address of a local socket, and the folder that it needs on a system where it is a file. */
 export function localAddress(name: string): { readonly path: string; readonly folder: string | null } {
   if (process.platform === 'win32') return { path: `\\\\.\\pipe\\electorate-${name}`, folder: null };
-  // An abstract socket has no file. Node.js 20 pads its name to 108 bytes and later versions do not, so only a
-  // name of that length means the same to all.
+  // An abstract socket has no file. Some versions of Node.js pad its name to 108 bytes, and a peer of the previous
+  // release may run on one, so only a name of that length means the same to all.
   if (process.platform === 'linux') return { path: `\0electorate-${name}`.padEnd(108, '-'), folder: null };
   // `os.tmpdir()` may differ between the two processes, and may be too long for a socket's path.
   const folder = `/tmp/electorate-${name}`;

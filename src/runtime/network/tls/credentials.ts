@@ -54,9 +54,6 @@ export function checkCredentials(
   }
   if (Date.parse(certificate.validTo) < realDateNow())
     refuseOption(optionOf('cert'), certificate.validTo, 'to be valid: it has expired, renew it');
-  // In Node.js 20, calling `toLegacyObject` before `node:tls` is loaded breaks TLS for the whole thread,
-  // including the service's own connections.
-  process.getBuiltinModule('node:tls');
   return nameIn(certificate.toLegacyObject());
 }
 
