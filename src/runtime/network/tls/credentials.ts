@@ -54,6 +54,9 @@ export function checkCredentials(
   }
   if (Date.parse(certificate.validTo) < realDateNow())
     refuseOption(optionOf('cert'), certificate.validTo, 'to be valid: it has expired, renew it');
+  // Calling `toLegacyObject` before `node:tls` is loaded breaks TLS for the whole thread, including the service's own
+  // connections.
+  process.getBuiltinModule('node:tls');
   return nameIn(certificate.toLegacyObject());
 }
 
