@@ -42,8 +42,8 @@ interface Task {
 interface Runner {
   readonly chain: (...values: unknown[]) => unknown;
   runTest(task: Task, context: unknown): Promise<boolean>;
-  on(event: 'stateChange', listener: (change: Task & { type: string; err: unknown }) => void): void;
-  once(event: 'finish' | 'error'): Promise<unknown>;
+  on(event: 'stateChange', listener: (event: { data: { type: string; err: unknown } }) => void): void;
+  once(event: 'finish' | 'error'): Promise<{ data: unknown }>;
 }
 
 const idleLimitMs = 2_000;
@@ -86,7 +86,7 @@ async function run({ file, isVirtual, mutant, only, except, limit }: Request): P
     times.set(task.title, { cpuMs: end.cpuMs - start.cpuMs, wallMs: end.wallMs - start.wallMs });
     return passed;
   };
-  runner.on('stateChange', ({ type, err }) => {
+  runner.on('stateChange', ({ data: { type, err } }) => {
     if (type === 'test-failed' || type === 'hook-failed') fail(err);
   });
   // As in AVA, a test may handle a rejection late.
@@ -96,7 +96,7 @@ async function run({ file, isVirtual, mutant, only, except, limit }: Request): P
   process.on('rejectionHandled', (promise) => unhandled.delete(promise));
   process.removeAllListeners('uncaughtException').on('uncaughtException', fail);
 
-  const finished = Promise.race([runner.once('finish'), runner.once('error').then(fail)]);
+  const finished = Promise.race([runner.once('finish'), runner.once('error').then(({ data }) => fail(data))]);
   allow(loadLimit);
   try {
     await modulesOf(mutant).run(`${dist}test/${file}`);
