@@ -27,8 +27,7 @@ export async function announceSkippedLoads(
     const nearest = unavailable?.nearest ?? onEveryLeader(text);
     working.set(canonicalText(nearest), nearest);
     if (unavailable?.caveat) caveats.add(unavailable.caveat);
-    if (unavailable !== null)
-      skippedByReason.set(unavailable.reason, [...(skippedByReason.get(unavailable.reason) ?? []), text]);
+    if (unavailable !== null) skippedByReason.getOrInsert(unavailable.reason, []).push(text);
   }
   if (skippedByReason.size === 0) return [];
   for (const [reason, texts] of skippedByReason)

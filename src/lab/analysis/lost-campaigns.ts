@@ -111,17 +111,7 @@ export function lostCampaigns(
     const lostMs = nextMs - openedMs - paused.waitBetween(openedMs, nextMs).ms;
     return { campaign, position, lostMs, ...(split ?? reasonOf(campaign, winner)) };
   });
-  return [...grouped(losses, ({ reason }) => reason).values()].map(mergeLosses);
-}
-
-function grouped<K, T>(items: readonly T[], keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
+  return [...Map.groupBy(losses, ({ reason }) => reason).values()].map(mergeLosses);
 }
 
 function mergeLosses(losses: readonly LostCampaign[]): Clause {
@@ -142,7 +132,7 @@ type Reason = Pick<LostCampaign, 'reason' | 'text' | 'isClause'>;
 function splitVotes(campaigns: readonly Campaign[], { leaders }: Timeline): Map<Term, Reason> {
   const elected = new Set(leaders.map(({ term }) => term));
   const undecided = campaigns.filter(({ term, last }) => last.phase === 'vote' && !elected.has(term));
-  const byTerm = [...grouped(undecided, ({ term }) => term)].filter(([, rivals]) => rivals.length > 1);
+  const byTerm = [...Map.groupBy(undecided, ({ term }) => term)].filter(([, rivals]) => rivals.length > 1);
   return new Map(
     byTerm.map(([term, rivals]) => {
       // Each candidate also votes for itself.

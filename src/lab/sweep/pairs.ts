@@ -180,7 +180,7 @@ function groupsOf(
   for (const measured of cells) {
     const reference = referenceOf(measured);
     if (reference === undefined || option.valueIn(reference) === option.valueIn(measured)) continue;
-    if (isComparable(measured)) groups.set(reference, [...(groups.get(reference) ?? []), measured]);
+    if (isComparable(measured)) groups.getOrInsert(reference, []).push(measured);
   }
   return [...groups].filter(([reference]) => isComparable(reference));
 }

@@ -70,14 +70,8 @@ export function stableAmong(settings: readonly Setting[]): Setting[] {
 
 /** Groups items by a key of plain data, in the order in which the keys first occur. */
 export function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): [Item, ...Item[]][] {
-  const groups = new Map<string, [Item, ...Item[]]>();
-  for (const item of items) {
-    const key = JSON.stringify(keyOf(item));
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
+  const groups = Map.groupBy(items, (item) => JSON.stringify(keyOf(item)));
+  return [...groups.values()] as [Item, ...Item[]][];
 }
 
 /** Whether an option is the timeout, or has one value for each timeout, as a heartbeat of a tenth of it does. */

@@ -45,7 +45,7 @@ export function overviewTable({ cells, tables }: Comparison): Block {
     for (const figure of shownOf(each)) {
       const label = labelOf(figure, each, unit);
       const row = [each.b.cell.name || each.a.cell.name, ...valuesOf(figure, tables[at] as Table, unit)];
-      groups.set(label, [...(groups.get(label) ?? []), row]);
+      groups.getOrInsert(label, []).push(row);
     }
   return {
     type: 'table',

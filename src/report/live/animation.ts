@@ -36,7 +36,7 @@ export function animateElection(timeline: ClusterTimeline): string | null {
       `<text x="20" y="${height + 24}" class="time">${time}</text>`,
       `<text x="110" y="${height + 24}">${escapeMarkup(caption)}${more === undefined ? '' : ' …'}</text>`,
     ];
-    for (const part of new Set(drawn)) parts.set(part, [...(parts.get(part) ?? []), frame]);
+    for (const part of new Set(drawn)) parts.getOrInsert(part, []).push(frame);
   }
   return svgFile({
     title: text,

@@ -24,7 +24,7 @@ export function describeRanges(cells: readonly CellResult[]): string[] {
     const fixed = fixedRange(own);
     if (fixed === null) namesT = true;
     const range = fixed ?? relativeRange(own);
-    byRange.set(range, [...(byRange.get(range) ?? []), design]);
+    byRange.getOrInsert(range, []).push(design);
   }
   const ranges = [...byRange]
     .map(([range, names]) => `from ${range}${byRange.size > 1 ? ` with ${listed(names)}` : ''}`)

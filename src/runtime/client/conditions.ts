@@ -143,7 +143,7 @@ export class Conditions {
         .filter((layer) => !isPerfect(layer))
         .map(describePolicy)
         .join(' plus ');
-      peers.set(faults, [...(peers.get(faults) ?? []), to]);
+      peers.getOrInsert(faults, []).push(to);
     }
     return [...peers].map(([faults, ids]) => `injected ${faults} towards ${named(ids)}`);
   }

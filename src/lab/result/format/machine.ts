@@ -98,7 +98,7 @@ export async function observeMachine(cells: readonly Cell[] = []): Promise<Machi
   const othersMs = after.busyMs - before.busyMs - (user + system) / 1000;
   const busy = allMs > 0 ? Math.min(1, Math.max(0, othersMs / allMs)) : 0;
   const timerResolutionMs = measuredMs ?? (await learnTimerResolution(heldEventLoop));
-  const memoryLimit = process.constrainedMemory() ?? 0;
+  const memoryLimit = process.constrainedMemory();
   const writing = cells.find(writesLocalLogs);
   const fileSystem = writing && fileSystemOf(writing.cluster.dataDir ?? tmpdir());
   return {
@@ -107,7 +107,7 @@ export async function observeMachine(cells: readonly Cell[] = []): Promise<Machi
     ...(timerResolutionMs === undefined ? {} : { timerResolutionMs }),
     mayRaisePriority: getPriority() > raisedNiceness && priorityRefusal(raisedNiceness) === null,
     ...(fileSystem === undefined ? {} : { fileSystem }),
-    // Without a limit, the value is 0 or a huge number, depending on the version of Node.js.
+    // Without a limit, the value is 0 or a huge number, depending on the system.
     memoryLimitBytes: memoryLimit > 0 && memoryLimit < machine.memoryBytes ? memoryLimit : null,
     niceness: getPriority(),
   };
