@@ -4,8 +4,6 @@
  * as many empty workers as the cluster has threads, or Node.js with an empty ES module.
  *
  * `node dist/bench/startup.js [FOLDER]` also measures FOLDER, a built checkout.
- *
- * The children run without `NODE_EXTRA_CA_CERTS`, which slows any start of Node.js.
  */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -78,7 +76,5 @@ function compare(what: string, floor: string, sides: readonly (readonly number[]
 }
 
 function node(...words: readonly string[]): string {
-  // With this variable, any Node.js process spends tens of milliseconds on parsing certificates.
-  const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
-  return execFileSync(process.execPath, words, { encoding: 'utf8', env });
+  return execFileSync(process.execPath, words, { encoding: 'utf8' });
 }

@@ -112,7 +112,5 @@ async function measureFloor(...args: string[]): Promise<Samples> {
 }
 
 function fork(...args: string[]): Service {
-  // With this variable, any Node.js process spends tens of milliseconds on parsing certificates.
-  const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
-  return new ForkedReplica(new URL('../support/replica-cost-service.js', import.meta.url), args, { env });
+  return new ForkedReplica(new URL('../support/replica-cost-service.js', import.meta.url), args);
 }

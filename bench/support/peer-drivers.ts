@@ -60,7 +60,7 @@ export function buildJavaDriver(): Command {
   const folder = temporaryFolder();
   const list = join(folder, 'class-path');
   const options = { cwd: javaSource, encoding: 'utf8', stdio: 'pipe' } as const;
-  const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath';
+  const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath';
   execFileSync('mvn', ['-q', '-B', goal, `-Dmdep.outputFile=${list}`], options);
   const classPath = [folder, javaSource, readFileSync(list, 'utf8')].join(delimiter);
   const sources = readdirSync(javaSource).filter((name) => name.endsWith('.java'));

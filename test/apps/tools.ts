@@ -10,7 +10,6 @@ import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { registryTrust } from '../runner/environment.js';
 
 /** The pinned package of each tool. A tool is installed as `node_modules/<key>`. */
 const packages = {
@@ -77,7 +76,6 @@ async function install(dependencies: Readonly<Record<string, string>>): Promise<
       ['install', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'],
       {
         cwd: draft,
-        env: { ...process.env, ...registryTrust() },
         timeout: 280_000,
         // On Windows, npm is a batch file.
         shell: process.platform === 'win32',

@@ -79,16 +79,14 @@ export class Lane {
   }
 
   #start({ isVirtual }: Request): ChildProcess {
-    // No test here needs other certificates, and Node.js would parse them at each start.
-    const { NODE_EXTRA_CA_CERTS: _, ...environment } = testEnvironment(process.env);
     return fork(new URL('host/main.js', import.meta.url), {
       cwd: this.#folder,
-      env: { ...environment, ALL_SEEDS: 'true' },
+      env: { ...testEnvironment(process.env), ALL_SEEDS: 'true' },
       execArgv: [
         '--experimental-vm-modules',
         '--max-semi-space-size=64',
         // A simulated cluster would load its state machine with `require`, which does not share the modules of the test.
-        ...(isVirtual ? ['--no-experimental-require-module'] : []),
+        ...(isVirtual ? ['--no-require-module'] : []),
       ],
       detached: true,
       serialization: 'advanced',

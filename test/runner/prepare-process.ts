@@ -1,6 +1,5 @@
 /** AVA loads this module before each test file. */
 import test from 'ava';
-import { registryTrust } from './environment.js';
 import { forbidRealResources } from './guard.js';
 import { reportDuration } from './report.js';
 import { tierOf } from './tiers.js';
@@ -8,9 +7,6 @@ import { tierOf } from './tiers.js';
 // Threads and child processes would inherit the flags that AVA passes. With source maps, each would parse the map of
 // its bundle and do without the code cache, which costs a quarter of their CPU time.
 process.execArgv = [];
-
-// The tests of users' projects run package managers.
-if (test.meta.file.includes('/dist/test/apps/')) Object.assign(process.env, registryTrust());
 
 reportDuration(test.meta.file);
 if (tierOf(test.meta.file) === 'quick') forbidRealResources();

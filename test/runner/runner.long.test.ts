@@ -131,7 +131,7 @@ test('a word that names no tier and no test is refused', async (t) => {
   t.regex(output, /Expected a tier \(quick, smoke.*got "smok"/u);
 });
 
-test("the user's flags, colors, locale, time zone and proxy do not reach the tests, and extra CAs only those of apps", async (t) => {
+test("the user's flags, colors, locale, time zone and proxy do not reach the tests, but extra CAs do", async (t) => {
   const env = {
     NODE_OPTIONS: '--max-old-space-size=4096',
     NODE_NO_WARNINGS: '1',
@@ -140,7 +140,6 @@ test("the user's flags, colors, locale, time zone and proxy do not reach the tes
     LC_ALL: 'de_DE.UTF-8',
     TZ: 'Asia/Kolkata',
     no_proxy: '',
-    NODE_EXTRA_CA_CERTS: devNull,
   };
   const a = `test('plain', (t) => {
     for (const [name, value] of ${JSON.stringify(Object.entries(env))}) t.not(process.env[name], value, name);
@@ -148,7 +147,10 @@ test("the user's flags, colors, locale, time zone and proxy do not reach the tes
     console.log('  ✔ a line that looks like a passed test');
   });`;
   const installs = `test('trusts', (t) => t.is(process.env.NODE_EXTRA_CA_CERTS, ${JSON.stringify(devNull)}));`;
-  const { code, output } = await runWith({ a, 'apps/b.smoke': installs }, [], env);
+  const { code, output } = await runWith({ a, 'b.smoke': installs }, [], {
+    ...env,
+    NODE_EXTRA_CA_CERTS: devNull,
+  });
   t.is(code, 0, output);
   t.true(output.endsWith('\n2 passed, 0 failed, 0 skipped\n'));
 });

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { ExecutionContext } from 'ava';
 import { temporaryFolder } from '../../cluster/support.js';
-import { registryTrust } from '../../runner/environment.js';
 import { testRequiring } from '../../support/requirements.js';
 import { packageRoot as root } from '../program.js';
 import { Project } from '../project.js';
@@ -32,7 +31,6 @@ async function projectWith(
     writeFileSync(join(path, name), text.replaceAll('git+URL', gitUrl));
   const project = new Project(path);
   const env = {
-    ...registryTrust(),
     BIN: join(await toolsFolder(manager), 'node_modules/.bin'),
     npm_config_prefer_offline: 'true',
     npm_config_audit: 'false',

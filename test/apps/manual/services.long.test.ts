@@ -11,7 +11,6 @@ import ava, { type ExecutionContext } from 'ava';
 import { ReplicaProcess } from '../../../bench/support/replica-process.js';
 import { docs } from '../../../tools/docs.js';
 import { temporaryFolder } from '../../cluster/support.js';
-import { registryTrust } from '../../runner/environment.js';
 import { freePorts } from '../../runtime/network/support.js';
 import { packagePath } from '../../support/packages.js';
 import { testRequiring } from '../../support/requirements.js';
@@ -53,7 +52,7 @@ async function install(): Promise<void> {
 }
 
 function shell(cwd: string, script: string): Promise<string> {
-  const npm = { npm_config_prefer_offline: 'true', npm_config_audit: 'false', ...registryTrust() };
+  const npm = { npm_config_prefer_offline: 'true', npm_config_audit: 'false' };
   return new Project(cwd).run('sh -ec "$SCRIPT"', { ...npm, SCRIPT: script });
 }
 

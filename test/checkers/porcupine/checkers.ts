@@ -19,14 +19,21 @@ export type Outcome = 'passed' | 'failed' | 'undecided' | 'too few replies';
 /** A history needs at least this many completed reads, writes and compare-and-sets each to pass. */
 const minReplies = 5;
 
+/** Without the variable, Go would download the version of `go.mod` by itself. */
+const inModule = {
+  cwd: fileURLToPath(new URL('../../../../test/checkers/porcupine/', import.meta.url)),
+  env: { ...process.env, GOTOOLCHAIN: 'local' },
+};
+
+/** Whether Go is installed, and as new as `go.mod` requires. */
 function hasGo(): boolean {
-  return spawnSync('go', ['version']).status === 0;
+  return spawnSync('go', ['list', '-m', 'go'], inModule).status === 0;
 }
 
-/** If Go is missing, prints a message and exits the process, with a failure in CI. */
+/** If Go is missing or too old, prints a message and exits the process, with a failure in CI. */
 export function exitWithoutGo(): void {
   if (hasGo()) return;
-  console.error('Nothing was judged: Porcupine needs Go 1.27 or later, and `go` is not on the PATH.');
+  console.error('Nothing was judged: Porcupine needs Go 1.27 or later on the PATH.');
   process.exit(process.env['CI'] === 'true' ? 1 : 0);
 }
 
@@ -36,8 +43,7 @@ export class Checkers {
   /** Compiles `main.go` into that folder. */
   constructor(folder: string) {
     this.#program = join(folder, 'porcupine');
-    const cwd = fileURLToPath(new URL('../../../../test/checkers/porcupine/', import.meta.url));
-    execFileSync('go', ['build', '-buildvcs=false', '-o', this.#program, '.'], { cwd });
+    execFileSync('go', ['build', '-buildvcs=false', '-o', this.#program, '.'], inModule);
   }
 
   judge(operations: readonly Operation[], limitMs = 20_000): Verdicts {
