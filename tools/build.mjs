@@ -3,12 +3,13 @@
  * that runs `dist` passes, first installs missing dependencies. The set-up is JavaScript because it runs before the
  * compiler, and this file keeps to the syntax of Node.js 12 so that it can name the required version there.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 const installs = process.argv.includes('--install');
-const oldestMajor = Number(/\d+/u.exec(JSON.parse(readFileSync('package.json', 'utf8')).engines.node));
+/** The lower bound of `engines` in package.json. */
+const oldestMajor = 26;
 
 if (Number.parseInt(process.versions.node, 10) < oldestMajor)
   fail(new Error(`error: electorate needs Node.js ${oldestMajor} or later, got ${process.versions.node}`));
