@@ -24,8 +24,8 @@ export function replaceFile(from, to) {
  * @param {string} path
  */
 export function removePath(path) {
-  // A deleted file stays in its folder until its last reader has closed it.
-  retry(() => rmSync(path, { recursive: true, force: true }), [...heldCodes, 'ENOTEMPTY']);
+  // A deleted file stays in its folder until its last reader has closed it. `rmSync` reports `EBUSY` with an empty code.
+  retry(() => rmSync(path, { recursive: true, force: true }), [...heldCodes, 'ENOTEMPTY', '']);
 }
 
 /**

@@ -4,16 +4,19 @@ import {
   existsSync,
   fsyncSync,
   linkSync,
+  lstatSync,
   mkdirSync,
   openSync,
+  readdirSync,
   renameSync,
-  rmSync,
+  rmdirSync,
   statSync,
+  unlinkSync,
   writeFileSync,
   writeSync,
 } from 'node:fs';
 import { open, rename, rm, writeFile } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { randomId } from '../real-random.js';
 
@@ -151,7 +154,16 @@ export function replaceFile(from: string, to: string): void {
 /** Deletes a file or a whole folder, if it exists. Blocks and retries while it is held. */
 export function removePath(path: string): void {
   // A deleted file stays in its folder until its last reader has closed it.
-  retryWhileHeld(() => rmSync(path, { recursive: true, force: true }), [...heldFileCodes, 'ENOTEMPTY']);
+  retryWhileHeld(() => removeTree(path), [...heldFileCodes, 'ENOTEMPTY']);
+}
+
+/** `rmSync` would report most failures without their code, such as `EBUSY`, `EROFS` and `ENAMETOOLONG`. */
+function removeTree(path: string): void {
+  ignoreErrors(['ENOENT'], () => {
+    if (!lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) return unlinkSync(path);
+    for (const name of readdirSync(path)) removeTree(join(path, name));
+    rmdirSync(path);
+  });
 }
 
 function retryWhileHeld(act: () => void, codes: readonly string[] = heldFileCodes): void {

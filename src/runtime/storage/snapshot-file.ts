@@ -11,13 +11,12 @@ import {
   fstatSync,
   openSync,
   readSync,
-  rmSync,
   statfsSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { ElectorateError, messageOf } from '../../base/errors.js';
-import { flushFolder, replaceFile, writeAllAt } from '../../base/files/files.js';
+import { flushFolder, removePath, replaceFile, writeAllAt } from '../../base/files/files.js';
 import { isRecord } from '../../base/guards.js';
 import { snapshotPartBytes } from '../../base/limits.js';
 import type { Snapshot } from '../../raft/log.js';
@@ -127,7 +126,7 @@ export class SnapshotFile {
     const draft = this.#draft;
     this.#draft = null;
     if (draft !== null) closeSync(draft.file);
-    rmSync(`${this.#path}.new`, { force: true });
+    removePath(`${this.#path}.new`);
   }
 
   /**

@@ -42,9 +42,25 @@ test.serial(
     t.is(readFileSync(path, 'utf8'), 'second');
 
     mkdirSync(join(folder, 'inner'));
-    refuse(t, fs, 'rmSync', ['EBUSY', 'ENOTEMPTY']);
+    refuse(t, fs, 'rmdirSync', ['EBUSY', 'ENOTEMPTY']);
     removePath(join(folder, 'inner'));
     t.deepEqual(readdirSync(folder), ['file']);
+  },
+);
+
+testRequiring('posix').serial('regression: a failed deletion has the code of the system', (t) => {
+  t.throws(() => removePath(join(freshFolder(t), 'a'.repeat(300))), { code: 'ENAMETOOLONG' });
+});
+
+testRequiring('posix').serial(
+  'a folder is deleted with its content, but not with the targets of its links',
+  (t) => {
+    const folder = freshFolder(t);
+    for (const path of ['kept/inner', 'gone/inner']) makeFolder(join(folder, path));
+    putFile(join(folder, 'gone/inner/file'), ['text']);
+    fs.symlinkSync(join(folder, 'kept'), join(folder, 'gone/link'));
+    for (const name of ['gone', 'missing']) removePath(join(folder, name));
+    t.deepEqual(readdirSync(folder, { recursive: true }), ['kept', 'kept/inner']);
   },
 );
 

@@ -32,8 +32,8 @@ export class SimulatedDisk {
   /** Runs a synchronous function on this disk, until it ends or throws the fault. Returns whether the fault occurred. */
   run(act: () => void, fault: Fault | null = null): boolean {
     [this.#fault, this.#steps] = [fault, 0];
-    const { openSync, closeSync, writeSync, fdatasyncSync, fsyncSync, renameSync, rmSync } = fs;
-    const real = { openSync, closeSync, writeSync, fdatasyncSync, fsyncSync, renameSync, rmSync };
+    const { openSync, closeSync, writeSync, fdatasyncSync, fsyncSync, renameSync, unlinkSync } = fs;
+    const real = { openSync, closeSync, writeSync, fdatasyncSync, fsyncSync, renameSync, unlinkSync };
     const restore = replace(fs, this.#replacements(real));
     try {
       act();
@@ -54,8 +54,12 @@ export class SimulatedDisk {
   }
 
   #replacements(
-    real: Pick<typeof fs, 'openSync' | 'closeSync' | 'writeSync' | 'renameSync' | 'rmSync'>,
+    real: Pick<typeof fs, 'openSync' | 'closeSync' | 'writeSync' | 'renameSync' | 'unlinkSync'>,
   ): object {
+    const remove = (path: string): void => {
+      this.#step();
+      if (this.#names.delete(basename(path))) real.unlinkSync(path);
+    };
     return {
       openSync: (path: string, flags: string) => {
         if (flags === 'w') this.#step();
@@ -96,10 +100,8 @@ export class SimulatedDisk {
         this.#names.delete(basename(from));
         if (file !== undefined) this.#names.set(basename(to), file);
       },
-      rmSync: (path: string) => {
-        this.#step();
-        if (this.#names.delete(basename(path))) fs.unlinkSync(path);
-      },
+      rmSync: remove,
+      unlinkSync: remove,
     };
   }
 
