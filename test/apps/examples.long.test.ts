@@ -97,7 +97,7 @@ test.serial(
     t.true((script + machine).trimEnd().split('\n').length <= 20);
     for (const [forgotten, output] of [
       ['', /pass 1/u],
-      ['next: this.state.next, ', /this\.state\.next[^]*fail 1/u],
+      ['next: this.state.next, ', /fail 1[^]*this\.state\.next/u],
     ] as const) {
       const folder = writeProgram(t, {
         'package.json': '{ "type": "module" }',
