@@ -1,7 +1,7 @@
 /** Finds the system's error behind a thrown value. */
 import { constants } from 'node:os';
 
-/** LevelDB and `dlopen` report the system's error only as its description, at the end of their message. */
+/** LevelDB, `dlopen` and the module loader report the system's error only as its description, at the end of their message. */
 const descriptions: Readonly<Record<string, RegExp>> = {
   ENOSPC: /(?:no space left on device|not enough space on the disk\.?)\s*$/iu,
   EDQUOT: /quota exceeded$/iu,
@@ -54,5 +54,6 @@ function ownErrno({ code, errno, message }: Readonly<Record<string, unknown>>): 
   if (typeof code !== 'string' || typeof message !== 'string') return undefined;
   // `Worker` has no field for the name either.
   if (code === 'ERR_WORKER_INIT_FAILED') return message.split(/\W/u).find(isErrno);
+  if (code === 'ERR_INVALID_PACKAGE_CONFIG') return errnoDescribedBy(message.replace(/\.$/u, ''));
   return code.startsWith('LEVEL_') || code === 'ERR_DLOPEN_FAILED' ? errnoDescribedBy(message) : undefined;
 }

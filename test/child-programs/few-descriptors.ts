@@ -24,7 +24,7 @@ for (let free = 0, code = ''; code !== 'opened'; free += 1) {
   code = await openDiskStore(path, owner, { founded: true }).then(
     (store) => store.close().then(() => 'opened'),
     (error) =>
-      `${error.code}${/EMFILE|Too many open files/u.test(error.message) ? '' : `: ${error.message}`}`,
+      `${error.code}${/EMFILE|too many open files/iu.test(error.message) ? '' : `: ${error.message}`}`,
   );
   for (const descriptor of held) closeSync(descriptor);
   const store = await openDiskStore(path, owner, { founded: true });
