@@ -240,7 +240,6 @@ async function openWire(pair: Pair): Promise<{ readonly wire: Socket; readonly s
   return { wire, secure };
 }
 
-// libuv reports a reset that arrives together with data as an orderly end.
 for (const [cause, sent] of Object.entries({
   'a reset': '',
   'a reset after a part of a TLS record': '\u0017',
@@ -255,6 +254,16 @@ for (const [cause, sent] of Object.entries({
     t.deepEqual(pair.exits, []);
     t.not(pair.requests[1]?.secret, pair.requests[0]?.secret);
   });
+
+// Some versions of libuv, though not 1.52, report a reset that arrives together with data in this way.
+test.serial('an orderly end after which a write fails reports no exit', async (t) => {
+  await using pair = await Pair.watch(peers.tcp);
+  const [[watched], { wire }] = await Promise.all([once(pair.events, 'socket'), openWire(pair)]);
+  watched.write = (_: string, done: (error: Error) => void) => done(new Error('write EPIPE'));
+  wire.end();
+  await Promise.race([pair.nextRequest(), once(pair.events, 'exit')]);
+  t.deepEqual(pair.exits, []);
+});
 
 for (const through of ['wire', 'secure'] as const)
   test.serial(`an orderly end after further data on the ${through} connection reports no exit`, async (t) => {
