@@ -277,7 +277,7 @@ function isDocumented(error: unknown): boolean {
 }
 
 test('under any well-formed messages, timers and clocks, a node keeps its invariants and throws only its one documented error', async (t) => {
-  await fc.assert(
+  const checked = fc.assert(
     fc.property(setups, fc.array(moves, { maxLength: 60 }), (setup, list) => {
       const state = stateOf(setup);
       let { currentTerm, commitIndex } = state;
@@ -298,7 +298,7 @@ test('under any well-formed messages, timers and clocks, a node keeps its invari
     }),
     seeded(1500),
   );
-  t.pass();
+  await t.notThrowsAsync(checked);
 });
 
 test('a seed and a list of inputs replay a node exactly: same effects, same state, also from a copy half-way', async (t) => {

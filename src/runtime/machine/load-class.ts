@@ -1,8 +1,6 @@
 /** Loads the user's state machine class, on the state machine's thread or, in a simulation, on the caller's. */
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { isMainThread } from 'node:worker_threads';
+import { fileURLToPath } from 'node:url';
 import { messageOf } from '../../base/errors.js';
 import { application, restoreEnvironment, type Application } from '../../base/process/launch.js';
 import { loadModule, registerHooks } from '../../base/process/load-module.js';
@@ -60,15 +58,13 @@ export async function importClass(module: string, app: Application = application
   return loaded as MachineClass;
 }
 
-/** This thread's module hooks, which are registered only once. */
-let hooks: Promise<void> | undefined;
+/** This thread's module hooks are registered only once. */
+let hasHooks = false;
 let hasRetryHooks = false;
 
 async function importModule(url: string, app: Application): Promise<unknown> {
-  const tsx = findTsx(app);
   const require = createRequire(import.meta.url);
-  if (tsx !== null) await (hooks ??= registerTsx(tsx));
-  else if (isTypeScript(url)) {
+  if (isTypeScript(url) && !runsUnderTsx(app)) {
     // A preload such as `ts-node/register` teaches only `require` to compile.
     const hasRequireHook =
       Symbol.for('ts-node.register.instance') in process ||
@@ -79,7 +75,8 @@ async function importModule(url: string, app: Application): Promise<unknown> {
       } catch (error) {
         if (codeOf(error) !== 'ERR_REQUIRE_ESM') throw error;
       }
-    hooks ??= Promise.resolve(addHooks(app));
+    if (!hasHooks) addHooks(app);
+    hasHooks = true;
   }
   try {
     return await loadModule(url);
@@ -113,24 +110,9 @@ function mayComeFromDecorator(url: string, error: unknown): boolean {
   );
 }
 
-/** Returns a place from which the application's tsx can be required, or null if it does not run under tsx. */
-function findTsx({ flags }: Application): string | null {
-  for (const flag of flags.filter(isPreload)) {
-    const preload = flag.slice(flag.indexOf('=') + 1);
-    if (/^tsx(?:\/|$)/u.test(preload)) return join(process.cwd(), 'index.js');
-    if (/[/\\]tsx[/\\]dist[/\\]/u.test(preload)) return preload;
-  }
-  return null;
-}
-
-/** In older releases of tsx, such as 4.19, the preload registers its hooks on the main thread only. */
-async function registerTsx(from: string): Promise<void> {
-  if (isMainThread) return;
-  // The CommonJS build of this API does not find its own hooks.
-  const api = createRequire(from)
-    .resolve('tsx/esm/api')
-    .replace(/\.cjs$/u, '.mjs');
-  ((await import(pathToFileURL(api).href)) as { register(): void }).register();
+/** Whether the application runs under tsx, whose preload registers its own hooks on every thread. */
+function runsUnderTsx({ flags }: Application): boolean {
+  return flags.some((flag) => isPreload(flag) && /^[^=]*=tsx(?:\/|$)|[/\\]tsx[/\\]dist[/\\]/u.test(flag));
 }
 
 function addHooks({ isCompiledByTool }: Application): void {
