@@ -1,8 +1,11 @@
 /** Records all that three replicas of a build hear from each other: `node --require ./record.cjs record.cjs`, with BUILD and OUT set. */
+const { once } = require('node:events');
 const { appendFileSync, mkdtempSync, rmSync } = require('node:fs');
+const { get } = require('node:http');
 const { syncBuiltinESMExports } = require('node:module');
 const { tmpdir } = require('node:os');
 const { join } = require('node:path');
+const { text: textOf } = require('node:stream/consumers');
 const { pathToFileURL } = require('node:url');
 const threads = require('node:worker_threads');
 
@@ -53,8 +56,12 @@ async function record() {
   await follower.read({ get: 'key-1' });
   const added = await start('c', members);
   await follower.changeMembers(members);
-  for (const [from, address] of Object.entries(members))
-    write({ kind: 'introduction', from, text: await (await fetch(`http://${address}/`)).text() });
+  const { secretOptions } = await import(join(build, 'dist/src/runtime/network/secret/challenge.js'));
+  for (const [from, address] of Object.entries(members)) {
+    const request = get(`http://${address}/`, secretOptions(AbortSignal.timeout(10_000)));
+    const [response] = await once(request, 'response');
+    write({ kind: 'introduction', from, text: await textOf(response) });
+  }
   await leader.stop();
   await added.propose({ delete: 'key-1' });
   await added.read({ list: '' });
