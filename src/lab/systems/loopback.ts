@@ -15,6 +15,9 @@ const host = '127.0.0.1';
 const firstPort = 20_000;
 const ports = 12_000;
 
+/** The ports of all groups of this process. A member may not listen yet when another group looks for its own. */
+const reserved = new Set<number>();
+
 /** The ports and HTTP connections of one group. */
 export class Loopback implements Disposable {
   /** The open connections, by port. */
@@ -24,7 +27,8 @@ export class Loopback implements Disposable {
   async freePort(): Promise<number> {
     for (let tries = 0; tries < 100; tries += 1) {
       const port = firstPort + randomInt(ports);
-      if (this.#given.has(port)) continue;
+      if (reserved.has(port)) continue;
+      reserved.add(port);
       this.#given.add(port);
       const server = createServer().listen(port, host);
       if ((await once(server, 'listening').catch(() => null)) === null) continue;
@@ -49,6 +53,8 @@ export class Loopback implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    for (const port of this.#given) reserved.delete(port);
+    this.#given.clear();
     for (const open of this.#connections.values()) for (const connection of open) connection.close();
   }
 

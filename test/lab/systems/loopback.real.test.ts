@@ -80,3 +80,12 @@ test('an aborted request rejects with the reason and closes its connection', asy
   caller.abort(reason);
   await Promise.all([rejected, closed]);
 });
+
+test('regression: two groups that start at the same time share no port', async (t) => {
+  using first = new Loopback();
+  using second = new Loopback();
+  const ports: number[] = [];
+  for (const group of [first, second])
+    for (let member = 0; member < 400; member += 1) ports.push(await group.freePort());
+  t.is(new Set(ports).size, ports.length);
+});
