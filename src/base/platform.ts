@@ -30,14 +30,6 @@ export interface Thread {
   unref(): void;
 }
 
-/** The time between two batches of concurrent requests. Both values are 0 unless a CPU quota throttles. */
-export interface BatchIntervals {
-  /** How long to collect requests, unless the callers of the last batch come back sooner. */
-  readonly usualMs: number;
-  /** How long to wait in any case. */
-  readonly minMs: number;
-}
-
 /** What the code on one thread may ask of the machine. */
 export interface Platform extends EventLoop {
   /** Like `after`, but a stall of the process, which also stops the awaited thread, does not count. */
@@ -47,8 +39,6 @@ export interface Platform extends EventLoop {
   /** Returns the operating system's id of this thread, or null if it has none. */
   osThreadId(): number | null;
   cpus(): number;
-  /** Only in a replica's service: returns the time between two batches of requests (`runtime/client/batch-pace.ts`). */
-  readonly batchIntervals?: () => BatchIntervals;
   /** A `'script'` channel carries events or control calls. In virtual time it has no delay. */
   createChannel(purpose?: 'script'): MessageChannel;
   /** Takes the next message of a port without waiting for the event loop, like `receiveMessageOnPort`. */

@@ -146,6 +146,7 @@ export function becomeLeader(turn: Turn): void {
     stuck: null,
     pending: [],
     commitMs: 0,
+    lastAppend: null,
     refusedMs: Infinity,
     plannedTransfer: null,
     change: null,

@@ -162,6 +162,8 @@ export interface Leadership {
   readonly pending: PendingProposal[];
   /** How long the latest commit of a proposal took. */
   commitMs: number;
+  /** A replica's latest batch of proposals (`entry-stream.ts`), on the `now` clock. */
+  lastAppend: { readonly atMs: number; readonly isInStream: boolean } | null;
   /** When this leader began to refuse proposals as unconfirmed, on the `now` clock, or infinity. */
   refusedMs: number;
   /** The transfer that this replica has decided on. It stays set until the leadership ends. */
@@ -331,6 +333,8 @@ export interface RaftState {
   readonly options: CoreOptions;
   /** Whether the node belongs to a `Replica`, whose service relies on leases, and not to a `Cluster`. */
   readonly isReplica: boolean;
+  /** Whether the node's thread gets too little CPU time. The driver sets it before a turn, and only for a replica. */
+  isStarved: boolean;
 
   /** The store that received the vote. It is not persisted, so a restarted replica refuses a repeated request. */
   votedForStore: string | undefined;
@@ -446,7 +450,7 @@ export interface RaftState {
   transfer: Transfer | null;
   /** The message that completed this node's transfer, which it repeats until the next campaign begins. */
   timeoutNow: TimeoutNow | null;
-  /** Proposals that are held while this node is a candidate or is transferring leadership. */
+  /** Proposals that are held by a candidate, during a leadership transfer, or for a starved leader's next batch. */
   waiting: readonly ProposalRequest[];
 
   readonly timers: Record<TimerName, TimerState>;
@@ -478,6 +482,7 @@ export function createState(init: StateInit): RaftState {
     incarnation: init.incarnation,
     options: init.options,
     isReplica: init.isReplica === true,
+    isStarved: false,
     votedForStore: undefined,
     snapshot: init.snapshot ?? null,
     receipt: null,

@@ -78,7 +78,7 @@ import {
   handleVoteTimeout,
 } from './election.js';
 import { handleHeartbeatWhileWriting, handleAppendEntries } from './replication/follower.js';
-import type { Input } from './inputs.js';
+import type { Input, ProposalRequest } from './inputs.js';
 import { invariant, unreachable } from './invariant.js';
 import {
   sendHeartbeatsWhileWriting,
@@ -92,6 +92,7 @@ import {
 import { advanceChange, handleChangeMembers } from './membership.js';
 import { markLeaseDurable, persistLeaseDuration } from './extensions/stored-lease.js';
 import { handleResendTimeout, stopResendingIfDone } from './extensions/resend.js';
+import { collectsProposals } from './extensions/starvation.js';
 import { handleProbe } from './extensions/survey.js';
 import { reportLateSilence } from './extensions/unfit-events.js';
 import { handleMissingEntries } from './extensions/voter-entries.js';
@@ -132,7 +133,7 @@ export function step(state: RaftState, input: Input, time: Time): Effect[] {
     if (state.transfer !== null) continueTransfer(turn, state.transfer);
     const hasLeaderLeaseEnded = state.currentTerm <= state.service.endedTerm;
     if (hasLeaderLeaseEnded) stepDownAfterLeaderLease(turn);
-    const mayReleaseProposals = state.waiting.length > 0 && !mustHold(state);
+    const mayReleaseProposals = state.waiting.length > 0 && !mustHold(state) && !collectsProposals(state);
     if (mayReleaseProposals) releaseProposals(turn);
     const isResending = state.timers.resend.armed || state.timeoutNow !== null;
     if (isResending) stopResendingIfDone(turn);
@@ -212,8 +213,10 @@ function dispatchInput(turn: Turn, input: Input): void {
     case 'timer':
       return dispatchTimer(turn, input);
     case 'propose':
-      return mustHold(state) ? holdProposals(turn, input.requests) : handlePropose(turn, input.requests);
+      return dispatchProposals(turn, input.requests);
     case 'transfer':
+      // A leader that shuts down must first commit the proposals that it has collected.
+      if (state.waiting.length > 0 && !mustHold(state)) releaseProposals(turn);
       return handleTransfer(turn, input);
     case 'campaign':
       return handleCampaign(turn, input.requestId);
@@ -244,6 +247,15 @@ function dispatchInput(turn: Turn, input: Input): void {
     default:
       return unreachable(input);
   }
+}
+
+function dispatchProposals(turn: Turn, requests: readonly ProposalRequest[]): void {
+  const { state } = turn;
+  if (mustHold(state)) holdProposals(turn, requests);
+  // A proposal must not overtake those that wait. If their wait is over, the end of this turn releases all of them.
+  else if (state.waiting.length > 0 || collectsProposals(state))
+    state.waiting = [...state.waiting, ...requests];
+  else handlePropose(turn, requests);
 }
 
 /**

@@ -34,9 +34,10 @@ export function send(turn: Turn, toStore: string | undefined, message: Message):
   turn.effects.push({ type: 'send', message: sent });
 }
 
-/** Adds `toStore` only if it is defined, so that other messages are not copied. */
+/** Adds `toStore`, if it is defined, to a message that the caller has just created. A copy would cost more than its turn. */
 export function addressTo<M extends Envelope>(toStore: string | undefined, message: M): M {
-  return toStore === undefined ? message : { toStore, ...message };
+  if (toStore !== undefined) (message as { toStore?: string }).toStore = toStore;
+  return message;
 }
 
 export function reply(turn: Turn, requestId: number, outcome: Outcome): void {

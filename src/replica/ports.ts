@@ -1,18 +1,17 @@
 /**
  * Connects services to nodes through message ports. The local service gets ports to every node of the group,
- * local or remote, and the services of other replicas use the ports of the local node.
+ * local or remote, and the services of other replicas reach the local node through their connections.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import type { BatchIntervals } from '../base/platform.js';
 import type { NodeEvents } from '../runtime/actor/node-events.js';
+import { eventSinkOf } from '../runtime/actor/port-host.js';
 import type { NodeStatus } from '../runtime/actor/node-status.js';
-import { drain } from '../runtime/supervision/drain.js';
 import { leaderEvents } from '../runtime/supervision/leader-view.js';
-import type { NodeIncarnation } from '../runtime/supervision/node-thread.js';
 import type { InboundConnection } from '../runtime/network/peer-server.js';
 import type { Frame, PortName } from '../runtime/network/frames.js';
 import type { NodeId } from '../raft/brands.js';
 import { checkReply, checkRequest } from './foreign-data.js';
+import type { LocalNode } from './local-node.js';
 import type { FromReplica } from './supervisor-messages.js';
 import { RequestMultiplexer, type Client } from './request-multiplexer.js';
 
@@ -23,8 +22,6 @@ interface PortsDeps {
   readonly isMonitored: boolean;
   /** The capacity of the data lane in the node's mailbox. */
   readonly laneSize: number;
-  /** Returns the time between two batches of requests to the node. */
-  readonly batchIntervals: () => BatchIntervals;
   /** Sends a frame to a peer. Returns false if the peer is not connected. */
   ask(id: NodeId, frame: PortFrame): boolean;
   /** Posts to the service's thread. */
@@ -35,7 +32,7 @@ interface PortsDeps {
 
 export class Ports {
   readonly #deps: PortsDeps;
-  /** Shares the ports of the node's current incarnation. Null while the node is not running. */
+  /** Shares the node's current incarnation. Null while the node is not running. */
   #multiplexer: RequestMultiplexer | null = null;
   readonly #remoteClients = new Map<InboundConnection, Client>();
   /** The events that made this node the leader, for processes that connect later. */
@@ -47,40 +44,42 @@ export class Ports {
     this.#deps = deps;
   }
 
-  /** Makes the ports of a new incarnation of the local node available to the local service and to peers. */
-  handOut(thread: NodeIncarnation): void {
-    const { id, incarnation, controlPort, requestPort, eventPort } = thread;
+  /** Makes a new incarnation of the local node available to the local service and to peers. */
+  handOut(node: LocalNode): void {
     const control = new MessageChannel();
     const requests = new MessageChannel();
     const events = new MessageChannel();
-    const publish = (batch: NodeEvents): void => {
-      events.port2.postMessage(batch);
-      this.#deps.observe(batch);
-      this.#notifyRemoteClients(batch);
-    };
-    eventPort.on('message', publish);
-    if (!this.#deps.isMonitored)
-      events.port2.once('message', (listeners) => eventPort.postMessage(listeners));
-    // Deliver pending events before replies. A client may send its next request at once, and must know the
-    // current leader by then.
-    requestPort.on('message', () => drain(eventPort, publish));
-    const multiplexer = new RequestMultiplexer(
-      { controlPort, requestPort },
-      this.#deps.laneSize,
-      this.#deps.batchIntervals,
-    );
+    const multiplexer = new RequestMultiplexer(node, this.#deps.laneSize);
     this.#multiplexer = multiplexer;
     this.#leading = [];
     const ports = { control: control.port2, requests: requests.port2 };
     const service: Client = { reply: (port, data) => ports[port].postMessage(data) };
     for (const port of ['control', 'requests'] as const)
       ports[port].on('message', (data: unknown) => multiplexer.ask(service, port, data));
-    controlPort.once('close', () => {
-      if (this.#multiplexer === multiplexer) this.#multiplexer = null;
-      for (const port of Object.values(ports)) port.close();
+    const toService = eventSinkOf(events.port2);
+    const { isMonitored } = this.#deps;
+    node.serve({
+      events: {
+        get hasListeners() {
+          return isMonitored || toService.hasListeners;
+        },
+        post: (batch) => {
+          if (this.#multiplexer !== multiplexer) return;
+          toService.post(batch);
+          this.#deps.observe(batch);
+          this.#notifyRemoteClients(batch);
+        },
+      },
+      reply: (replies) => multiplexer.reply(replies),
+      close: () => {
+        this.#multiplexer = null;
+        requests.port2.close();
+        events.port2.close();
+      },
     });
-    eventPort.once('close', () => events.port2.close());
-    this.#postPorts(id, incarnation, [control.port1, requests.port1, events.port1]);
+    // The replies to the node's last calls precede this event.
+    node.controlPort.once('close', () => control.port2.close());
+    this.#postPorts(node.id, node.incarnation, [control.port1, requests.port1, events.port1]);
   }
 
   /** Returns the status of the local node, or null if it is not running. */

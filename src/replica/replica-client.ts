@@ -2,7 +2,7 @@
 import { absolutePaths, type AbsolutePaths } from '../base/options/paths.js';
 import { callerEventLoop } from '../base/time/clock.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
-import { isCpuScarce, watchBatchInterval } from '../base/cpu/scarce-cpu.js';
+import { oldGenerationMb } from '../base/limits.js';
 import { callerPlatform } from '../base/platform.js';
 import { warn } from '../base/warn.js';
 import { nodeDown } from '../runtime/client/call-errors.js';
@@ -19,7 +19,6 @@ import type { NodeId, Term } from '../raft/brands.js';
 import { unreachable } from '../raft/invariant.js';
 import { longestTimeout } from '../raft/options.js';
 import { ServiceLease } from '../runtime/lease/service-lease.js';
-import { yieldingToRenewals } from './renewals-first.js';
 import { atExit } from './exit.js';
 import { machineClocks } from '../runtime/lease/suspension.js';
 import { LeaderWork } from './leader-work.js';
@@ -33,7 +32,7 @@ import { SharedLease } from '../runtime/lease/shared-lease.js';
 /** The maximum time that an exiting process waits for its supervisor thread to notify the peers, in ms. */
 const longestExitMs = 1_000;
 
-/** The maximum time that a graceful shutdown under a small CPU quota waits for pending requests, in ms. */
+/** The maximum time that the graceful shutdown of a starved replica waits for pending requests, in ms. */
 const longestDrainMs = 1_000;
 
 /** The state behind one `Replica`. */
@@ -90,15 +89,11 @@ export class ReplicaClient {
           this.#exitSockets.close();
         },
       },
+      callerPlatform,
+      // The node runs on that thread, whose heap therefore holds its log.
+      { maxOldGenerationSizeMb: oldGenerationMb },
     );
-    const intervalMs = watchBatchInterval();
-    // A replica that shuts down holds no request, which would only make it more likely to fail.
-    const untilStopped = (): number => (this.#stopped === null ? intervalMs() : 0);
-    const platform = {
-      ...callerPlatform,
-      batchIntervals: yieldingToRenewals(untilStopped, new SharedLease(lease)),
-    };
-    this.nodes = new Nodes(options.node, this.thread.keepAlive, options.id, platform);
+    this.nodes = new Nodes(options.node, this.thread.keepAlive, options.id);
     this.#forgetExit = atExit((isLast) => this.#endByExit(isLast));
   }
 
@@ -170,11 +165,11 @@ export class ReplicaClient {
     } catch {
       // Stop even if the transfer fails. The peers will detect that this replica is gone.
     }
-    // Requests that were held for a batch must not fail because of that delay.
-    if (isCpuScarce())
-      await this.nodes
-        .race(() => this.nodes.toLeader.idle(), { signal: timeLimit(longestDrainMs) })
-        .catch(() => {});
+    // No job may start during the wait below.
+    this.work.close();
+    await this.nodes
+      .race(() => this.#drainIfStarved(), { signal: timeLimit(longestDrainMs) })
+      .catch(() => {});
     this.#end(new ElectorateError('clusterStopped', 'The replica was stopped'));
     // The supervisor now notifies the peers itself and soon stops taking calls, so the exit hook is no longer
     // needed.
@@ -182,6 +177,11 @@ export class ReplicaClient {
     await this.thread.stop();
     this.nodes.close();
     this.#forgetSignals?.();
+  }
+
+  /** Waits for the pending calls of a starved replica, which must not fail only because they wait for a batch. */
+  async #drainIfStarved(): Promise<void> {
+    if (await this.thread.call((supervisor) => supervisor.isStarved())) await this.nodes.toLeader.idle();
   }
 
   /**

@@ -35,7 +35,7 @@ interface Caller {
 
 /**
  * One replica of a service that runs in several processes and elects a leader among them. The Raft node runs
- * in its own thread, so the service can block its event loop for seconds without losing leadership.
+ * on a worker thread, so the service can block its event loop for seconds without losing leadership.
  *
  * @typeParam M The class of the `stateMachine` option, which types `propose` and `read`.
  * @example
@@ -130,14 +130,14 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * still runs.
    *
    * @throws {ElectorateError} `stateMachineFailed`, `nodeDown` or the code of another cause, if this replica's node
-   * or a majority of the voters has failed and will not be restarted.
+   * or a majority of the voters has failed and will not be restarted. `clusterFailed` if the replica's thread has died,
+   * for example because it ran out of memory. The replica is then gone, so exit or start a new one.
    */
   async lead(work: Work): Promise<void> {
     checkListener('work', work);
     for await (const mandate of this.#terms({}, { kind: 'lead', body: null }))
       await this.#client.work.work(mandate, work);
     await retryPause(this);
-    this.#client.checkNotFailed();
   }
 
   /**
@@ -145,7 +145,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * is stopped. A voluntary transfer waits up to `windUpMs` for the body of a `for await` loop, which has ended when
    * the loop asks for the next mandate or exits. Nothing waits for a caller of `next()`.
    * `timeoutMs` limits the wait for each term. Once its last loop has ended, by `break`, an error, a timeout or
-   * `signal`, the replica leaves leadership to its peers.
+   * `signal`, the replica leaves leadership to its peers. The loop throws the same errors of the replica as {@link Replica.lead}.
    *
    * @example
    * ```js
@@ -194,7 +194,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
         `${this.id} had not become the leader.`,
       );
       const mandate = await thread.keepAlive.during(next);
-      if (mandate === null) return;
+      if (mandate === null) return this.#client.checkNotFailed();
       ({ term } = mandate);
       // A loop body that only waits for the signal would not keep the process alive.
       const release = caller.kind === 'next' ? () => {} : thread.keepAlive.acquire();
@@ -363,7 +363,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   /**
    * Stops the replica gracefully. It aborts the leadership signal, waits up to `windUpMs` for the `lead`
    * callback or loop body, transfers leadership, and closes the connections and the store. It is safe to call twice, and
-   * from within the job. Under a CPU limit below half a core, it also waits up to a second for pending
+   * from within the job. A replica that is starved of CPU time also waits up to a second for pending
    * writes and reads.
    */
   stop(): Promise<void> {

@@ -6,7 +6,7 @@ import type { Leader } from '../runtime/supervision/leader-view.js';
 import { describeStatus } from '../runtime/client/conditions.js';
 import { peekMs } from '../runtime/client/nodes.js';
 import type { SupervisedNode } from '../runtime/supervision/supervised.js';
-import type { LinkStatus } from '../runtime/network/peer.js';
+import type { LinkStatus } from '../runtime/network/link-status.js';
 import type { NodeId } from '../raft/brands.js';
 import type { CertificateStatus } from './renewal.js';
 import type { ReplicaClient } from './replica-client.js';
@@ -34,7 +34,7 @@ export interface ReplicaStatus {
   readonly otherGroup?: string;
   /** The status of the replica's Raft node, or null if the node is not running. */
   readonly node: NodeStatus | null;
-  /** The supervisor's view of the node's thread, including its lifecycle state and any failure. */
+  /** The supervisor's view of the node, including its lifecycle state and any failure. */
   readonly supervised: SupervisedNode;
   /** The state of the connection to each peer. */
   readonly links: readonly LinkStatus[];

@@ -4,7 +4,7 @@ import type { NodeFailure } from '../runtime/supervision/node-health.js';
 import type { FromSupervisor, SupervisedNode } from '../runtime/supervision/supervised.js';
 import type { ExitSocketOrder } from '../runtime/network/exit-socket/holder.js';
 import type { ExitSocketKind } from '../runtime/network/exit-socket/handshake.js';
-import type { LinkStatus } from '../runtime/network/peer.js';
+import type { LinkStatus } from '../runtime/network/link-status.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { ResolvedReplicaOptions } from './options.js';
 import type { CertificateStatus } from './renewal.js';

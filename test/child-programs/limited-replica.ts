@@ -1,10 +1,6 @@
-/**
- * A replica process for `replica/cpu-limit.system.test.ts`: `limited-replica.js OPTIONS`. It must be started with the
- * preload that counts the batches of proposals of each thread.
- */
+/** A replica process for `replica/cpu-limit.system.test.ts`: `limited-replica.js OPTIONS`. */
 import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
-import { getEnvironmentData } from 'node:worker_threads';
 import { sendReport, serveCalls } from '../../bench/support/replica-child.js';
 import type { JobReport } from '../../bench/support/replica-group.js';
 import { sharedNowMs } from '../../src/base/time/clock.js';
@@ -16,12 +12,9 @@ export interface Calls {
   burn(cpuMs: number): void;
   /** Proposes in each of `count` event loop iterations, and resolves with the error codes. */
   write(count: number, thenStop: boolean): Promise<string[]>;
-  /** Returns how many batches of proposals the service and the supervisor have posted since the last call. */
-  takeBatches(): { service: number; supervisor: number };
 }
 
 const replica = await Replica.start(JSON.parse(process.argv[2] ?? '') as ReplicaOptions);
-const batches = getEnvironmentData('batches') as Int32Array;
 
 function burn(cpuMs: number): void {
   for (const before = process.cpuUsage(); ;) {
@@ -47,10 +40,6 @@ serveCalls({
     if (thenStop) await replica.stop();
     return (await Promise.all(writes)).flat();
   },
-  takeBatches: () => ({
-    service: Atomics.exchange(batches, 0, 0),
-    supervisor: Atomics.exchange(batches, 1, 0),
-  }),
 } satisfies Calls);
 await replica.lead(async ({ signal }) => {
   sendReport<JobReport>({ type: 'leads', atMs: sharedNowMs() });

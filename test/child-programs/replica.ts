@@ -8,7 +8,8 @@
  *
  * It reads commands from stdin: `block MS` blocks the main thread, `status` prints `status JSON`, `members JSON` changes
  * the membership and prints `changed`, `calendar MS` sets the wall clock forward, `fail` makes the `lead` callback
- * throw, `stop` shuts down gracefully, and `end HOW` exits without stopping the replica.
+ * throw, `thread FAULT` harms the supervisor's thread, `flood MS` proposes as fast as it can, `stop` shuts down
+ * gracefully, and `end HOW` exits without stopping the replica.
  */
 import { EventEmitter, once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
@@ -19,6 +20,7 @@ import type { Worker } from 'node:worker_threads';
 import { sharedNowMs } from '../../src/base/time/clock.js';
 import { ElectorateError, Replica, type Mandate, type ReplicaOptions } from '../../src/index.js';
 import type InOrder from '../state-machines/in-order.js';
+import { runInSupervisor, threadFaults } from './in-supervisor.js';
 
 const {
   counts = false,
@@ -75,7 +77,7 @@ async function work(mandate: Mandate): Promise<void> {
 async function lead(): Promise<void> {
   if (onlyVotes) return;
   if (shutdownMs === undefined) for await (const mandate of replica.leadership()) report(mandate);
-  else await replica.lead(work).catch(({ message }: Error) => say('failed', message));
+  else await replica.lead(work);
 }
 
 /** Exits like a service that has its own exit listener and exits when its signal aborts. */
@@ -110,6 +112,27 @@ async function count(): Promise<void> {
   }
 }
 
+/** Proposes more than the leader accepts until the time is over, and prints how many proposals were committed. */
+async function flood(forMs: number): Promise<void> {
+  const endMs = sharedNowMs() + forMs;
+  let committed = 0;
+  const write = async (caller: number): Promise<void> => {
+    const client = `${replica.id}.flood${caller}`;
+    for (let number = 1; sharedNowMs() < endMs;) {
+      try {
+        await replica.propose({ client, number });
+        number += 1;
+        committed += 1;
+      } catch (error) {
+        if ((error as ElectorateError).code !== 'mailboxFull') throw error;
+        await setTimeout(10);
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: 5_000 }, (_, caller) => write(caller)));
+  say('flooded', committed);
+}
+
 function block(forMs: number): void {
   const endMs = sharedNowMs() + forMs;
   while (sharedNowMs() < endMs);
@@ -140,13 +163,15 @@ async function listen(): Promise<void> {
     else if (word === 'lose-supervisor') {
       void (await supervisor)[0].terminate();
       block(Number(value));
-    } else if (word === 'exhaust') exhaustDescriptors();
+    } else if (word === 'thread') runInSupervisor(threadFaults[value as keyof typeof threadFaults]);
+    else if (word === 'exhaust') exhaustDescriptors();
     else if (word === 'release') for (const descriptor of descriptors.splice(0)) closeSync(descriptor);
     else if (word === 'status') say('status', JSON.stringify(await replica.status()));
     else if (word === 'count') say('counted', JSON.stringify(await replica.read(null)));
     else if (word === 'members') void changeMembers(JSON.parse(value) as Record<string, string>);
     else if (word === 'long')
       say('committed', (await replica.propose({ client: 'x'.repeat(Number(value)), number: 1 })).term);
+    else if (word === 'flood') void flood(Number(value));
     else if (word === 'calendar') aheadMs += Number(value);
     else if (word === 'fail') orders.emit('error', new Error('the work has failed'));
     else if (word === 'end') end(value);
@@ -156,5 +181,9 @@ async function listen(): Promise<void> {
 }
 
 const ending = listen();
-await Promise.all([lead(), count().catch((error: ElectorateError) => say('failed', error.code)), ending]);
+await Promise.all([
+  lead().catch(({ message }: Error) => say('failed', message)),
+  count().catch((error: ElectorateError) => say('failed', error.code)),
+  ending,
+]);
 process.exit();

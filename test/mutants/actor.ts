@@ -252,12 +252,12 @@ export const actor: MutantsByFile = {
   'runtime/actor/actor.ts': [
     [
       'pitfall 1: an expiry goes before what waits in the port',
-      'if (needsDrain(expiry.timer)) this.#drain();',
-      '',
+      'if (needsDrain(expiry.timer))',
+      'if (false)',
     ],
     ['what comes before the beginning is heard', 'if (!this.#mailboxLoop.hasBegun) return;', ''],
     ['the end does not wait for the write under way', 'await lastWrite;', 'void lastWrite;'],
-    ['the store is left open', '      await this.#resources.store.close();\n', ''],
+    ['the store is left open', 'await closeNode(this.#resources);', ''],
     ['status stays as it was in the beginning', 'this.#lastTurn = lastTurnOf(this.#state);\n    if', 'if'],
     ['backpressure: no mail is stale', 'message.term < this.#state.currentTerm', 'false'],
     ["backpressure: a sender's drops are not counted", 'this.#mailbox.countDropped(lane, drops[lane]);', ''],
@@ -266,7 +266,7 @@ export const actor: MutantsByFile = {
     ['a full lane is no drop', 'nowMs);\n    return isQueued;', 'nowMs);\n    return true;'],
     [
       'identity rule 8: a node reports its configuration only when it has begun',
-      '      actor.reportStoredMembers();\n',
+      'if (members.configuration.places !== undefined) host.reportMembers(members);',
       '',
     ],
   ],

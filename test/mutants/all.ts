@@ -25,6 +25,7 @@ import { raftRoles } from './raft-roles.js';
 import { raftStep } from './raft-step.js';
 import { raftTimeouts } from './raft-timeouts.js';
 import { replica } from './replica.js';
+import { starvation } from './starvation.js';
 import { storage } from './storage.js';
 import { timeoutAdvice } from './timeout-advice.js';
 
@@ -51,6 +52,7 @@ export const mutants: MutantsByFile = merge([
   raftStep,
   raftTimeouts,
   replica,
+  starvation,
   storage,
   timeoutAdvice,
 ]);

@@ -511,7 +511,7 @@ export const raftReplication: MutantsByFile = {
     ['entries on a slow link are sent again', ' || contact.nowMs <= oldest.sentMs', ''],
     ['entries on a slow disk are sent again', '> lateMs', '>= 0'],
     ['a long value on a slow link is sent again', ' + oldest.bytes / slowestBytesPerMs', ''],
-    ['slow link: a backlog makes entries count as lost', ' + peer.linkPatienceMs', ''],
+    ['slow link: a backlog makes entries count as lost', 'peer.linkPatienceMs + ', ''],
     ['long values pile up on the way', ' && bytes < maxBytesInFlight', ''],
     ['the first entries on a slow link are sent again', ', ...samplesOf(turn.state, peer.id)', ''],
     [

@@ -86,7 +86,7 @@ export const raftStep: MutantsByFile = {
       '!matchesStore(newest, id, storeName)',
       'false',
     ],
-    ['identity rule 3: messages name no store', 'toStore === undefined ?', 'true ?'],
+    ['identity rule 3: messages name no store', 'if (toStore !== undefined)', 'if (false)'],
   ],
   'raft/messages.ts': [
     ['pitfall 12: heartbeats queue behind bulk', 'message.entries.length === 0', 'false'],

@@ -2,15 +2,8 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const replica: MutantsByFile = {
-  'replica/request-multiplexer.ts': [
-    ["a reply does not shorten the wait of a leader's held batch", 'this.#pace.settled(number);', ''],
-  ],
   'replica/supervisor.ts': [
-    [
-      'identity rule 4: a sender names its own store',
-      '{ ...message, fromStore: store }',
-      '{ fromStore: store, ...message }',
-    ],
+    ['identity rule 4: a sender names its own store', '.fromStore = store', '.fromStore ??= store'],
     ['identity rule 4: a goodbye names no store', 'incarnation, term, fromStore)', 'incarnation, term)'],
   ],
   'replica/joining/applicant.ts': [

@@ -30,6 +30,14 @@ export class SlowLinks implements AsyncDisposable {
     return [...this.#sockets].reduce((sum, { bytesRead }) => sum + bytesRead, 0);
   }
 
+  /** How many connections have been opened, and how many are open now. Each has a socket at both of its ends. */
+  get sockets(): { readonly opened: number; readonly open: number } {
+    return {
+      opened: this.#sockets.size,
+      open: [...this.#sockets].filter(({ destroyed }) => !destroyed).length,
+    };
+  }
+
   static async open(ids: readonly string[], slowness: Slowness): Promise<SlowLinks> {
     const ports = await freePorts(3);
     const places: Record<string, Place> = {};

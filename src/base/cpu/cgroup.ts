@@ -32,25 +32,13 @@ export type Controller = 'cpu' | 'freezer';
  * controller.
  */
 export function ownCgroup(controller: Controller): Cgroup | null {
-  return followOwnCgroup(controller)();
-}
-
-/** Like {@link ownCgroup}, for repeated calls. It parses the mounts again only if the process was moved. */
-export function followOwnCgroup(controller: Controller): () => Cgroup | null {
-  let known: { readonly text: string; readonly cgroup: Cgroup | null } | undefined;
-  return () => {
-    if (process.platform !== 'linux') return null;
-    try {
-      const text = readFileSync('/proc/self/cgroup', 'utf8');
-      if (text !== known?.text) {
-        const mountinfo = readFileSync('/proc/self/mountinfo', 'utf8');
-        known = { text, cgroup: findCgroup(controller, { mountinfo, cgroup: text }) };
-      }
-      return known.cgroup;
-    } catch {
-      return null;
-    }
-  };
+  if (process.platform !== 'linux') return null;
+  try {
+    const cgroup = readFileSync('/proc/self/cgroup', 'utf8');
+    return findCgroup(controller, { mountinfo: readFileSync('/proc/self/mountinfo', 'utf8'), cgroup });
+  } catch {
+    return null;
+  }
 }
 
 /**

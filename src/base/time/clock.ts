@@ -111,6 +111,11 @@ export class NodeClock {
     this.#lastMs = loop.nowMs();
   }
 
+  /** The time of the last reading, on the shared clock. */
+  get lastReadMs(): number {
+    return this.#lastMs;
+  }
+
   /** The total time of all stalls, each without its first tick. It is 0 if the running clock excludes none. */
   get lostMs(): number {
     return this.#lostMs;

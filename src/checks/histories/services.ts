@@ -93,6 +93,8 @@ export abstract class Services implements Interceptor {
     const { serviceLease, service, supervisor } = process;
     switch (fault.type) {
       case 'freeze':
+        // A frozen process stays starved, so that the histories also check what a starved leader leaves out.
+        node.state.isStarved = true;
         for (const thread of [service, supervisor]) thread.stall(fault.forMs);
         return this.#world.stall(id, fault.forMs);
       case 'sleep':

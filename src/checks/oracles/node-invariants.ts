@@ -5,6 +5,7 @@ import { configurationInForce, lastIndexOf } from '../../raft/log.js';
 import { timerNames } from '../../raft/inputs.js';
 import { longestTimeout } from '../../raft/options.js';
 import type { Leadership, RaftState } from '../../raft/state.js';
+import { collectsProposals } from '../../raft/extensions/starvation.js';
 import { mustHold } from '../../raft/transfer.js';
 
 /** Returns a description of each invariant that a started node violates, or an empty array if all hold. */
@@ -46,8 +47,8 @@ function brokenRoleInvariants(state: RaftState): string[] {
   );
   expect(state.transfer === null || state.role === 'leader', 'only a leader transfers leadership');
   expect(
-    state.waiting.length === 0 || mustHold(state),
-    'proposals are held only during a candidacy or a transfer',
+    state.waiting.length === 0 || mustHold(state) || collectsProposals(state),
+    'proposals are held only during a candidacy or a transfer, or for the next batch',
   );
   expect(state.role !== 'leader' || state.leaderId === state.id, 'a leader follows itself');
   expect(state.role !== 'candidate' || state.leaderId === null, 'a candidate follows nobody');

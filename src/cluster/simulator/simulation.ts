@@ -2,7 +2,7 @@
  * The cluster simulator, behind a cluster's `engine: 'simulation'`. It runs the real supervisor, nodes and state
  * machines on virtual threads. The main functions here take the place of the entry points in `workers/`.
  */
-import { runActor } from '../../runtime/actor/actor.js';
+import { runActor } from '../../runtime/actor/port-host.js';
 import { createBurdens } from '../../runtime/actor/burdens/burdens.js';
 import type { NodeInit } from '../../runtime/actor/node-ports.js';
 import type { NodeStatus } from '../../runtime/actor/node-status.js';

@@ -24,14 +24,15 @@ const maxFollowers = 16;
  * Counts a round of heartbeats, and returns the followers that these ask to probe. An empty list asks only for the
  * reports, and null for nothing.
  */
-export function advanceSurvey({ leadership, options }: RaftState): readonly NodeId[] | null {
+export function advanceSurvey({ isStarved, leadership, options }: RaftState): readonly NodeId[] | null {
   if (leadership === null) return null;
   leadership.surveyAge += 1;
   const followers = leadership.peers.filter(({ distance }) => distance !== null);
   if (followers.length < 2 || followers.length > maxFollowers) return null;
   const isOver = leadership.surveyAge > surveyLength(followers, options);
-  if (isOver && (leadership.surveyAge > surveyInterval || followers.some((peer) => hasMoved(peer, options))))
-    leadership.surveyAge = 1;
+  const isDue = leadership.surveyAge > surveyInterval || followers.some((peer) => hasMoved(peer, options));
+  // On a starved machine every link seems to move, and the probes would add to the load.
+  if (isOver && isDue && !isStarved) leadership.surveyAge = 1;
   if (leadership.surveyAge <= probesPerSurvey)
     return followers.filter(({ survey }) => survey !== null).map(({ id }) => id);
   return isOver && followers.every(({ survey }) => survey?.isComplete) ? null : [];

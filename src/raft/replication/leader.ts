@@ -5,6 +5,7 @@
 import { adaptTimeout, recordGapReport } from '../extensions/adaptive-timeout.js';
 import { asLogIndex, type LogIndex } from '../brands.js';
 import { quorumWriteTimeoutMs } from '../extensions/disks.js';
+import { heartbeatsReplacedUntilMs, recordAppend } from '../extensions/entry-stream.js';
 import { recordQuorumGap, recordLateReply } from '../extensions/gaps.js';
 import type { ProposalOutcome } from '../effects.js';
 import type { ProposalRequest } from '../inputs.js';
@@ -32,6 +33,7 @@ import { isInstalling } from './snapshots.js';
 import type { Leadership, RaftState } from '../state.js';
 import { rankSuccessors } from '../extensions/succession.js';
 import { heartbeatSamples, sampleRoundTrip } from '../extensions/round-trips.js';
+import { skipsHeartbeat } from '../extensions/starvation.js';
 import { advanceSurvey, recordSurvey } from '../extensions/survey.js';
 import { laterOf } from '../time.js';
 import { armTimerAt, reply, type Turn } from '../turn.js';
@@ -44,17 +46,22 @@ import { armPlainQuorumCheck, patienceEndMs } from '../extensions/plain-quorum-c
 /** Sends a heartbeat to all peers at once. */
 export function handleHeartbeatTimeout(turn: Turn): void {
   const { state, time } = turn;
-  armNextHeartbeat(turn);
+  const isDue = armNextHeartbeat(turn);
   rankSuccessors(state, time);
   adaptTimeout(turn);
-  sendHeartbeats(turn, state.commitIndex);
+  reviewRound(turn);
+  if (isDue) sendHeartbeats(turn, state.commitIndex);
+}
+
+function reviewRound(turn: Turn): void {
+  if (turn.state.leadership !== null) reviewLeadership(turn, turn.state.leadership);
+  if (turn.state.unfit !== null) fadeRecord(turn, turn.state.unfit);
 }
 
 function sendHeartbeats(turn: Turn, commitIndex: LogIndex): void {
-  if (turn.state.leadership !== null) reviewLeadership(turn, turn.state.leadership);
-  if (turn.state.unfit !== null) fadeRecord(turn, turn.state.unfit);
   const survey = advanceSurvey(turn.state);
-  for (const peer of turn.state.leadership?.peers ?? []) sendHeartbeat(turn, peer, commitIndex, survey);
+  for (const peer of turn.state.leadership?.peers ?? [])
+    if (!skipsHeartbeat(turn, peer)) sendHeartbeat(turn, peer, commitIndex, survey);
 }
 
 /**
@@ -62,10 +69,11 @@ function sendHeartbeats(turn: Turn, commitIndex: LogIndex): void {
  * leader's own unflushed copy.
  */
 export function sendHeartbeatsWhileWriting(turn: Turn): boolean {
-  armNextHeartbeat(turn);
+  const isDue = armNextHeartbeat(turn);
   // A busy leader is nearly always writing, and its ranks would otherwise go stale.
   rankSuccessors(turn.state, turn.time);
-  sendHeartbeats(turn, asLogIndex(0));
+  reviewRound(turn);
+  if (isDue) sendHeartbeats(turn, asLogIndex(0));
   return true;
 }
 
@@ -93,14 +101,16 @@ function isOutdated({ added }: Progress, { sent }: AppendEntriesReply): boolean 
 
 /**
  * Schedules the next heartbeat at a fixed rate. If this one is more than a full interval late, the schedule
- * restarts from now.
+ * restarts from now. Returns whether this one is due, which it is not if entries have taken its place.
  */
-function armNextHeartbeat(turn: Turn): void {
+function armNextHeartbeat(turn: Turn): boolean {
   const { state, time } = turn;
   const heartbeatMs = heartbeatMsOf(state);
   const onBeatMs = state.timers.heartbeat.deadlineMs + heartbeatMs;
   const nextMs = onBeatMs > time.nowMs ? onBeatMs : time.nowMs + heartbeatMs;
-  armTimerAt(turn, 'heartbeat', nextMs, heartbeatMs, 'now');
+  const replacedUntilMs = heartbeatsReplacedUntilMs(state, time.nowMs);
+  armTimerAt(turn, 'heartbeat', replacedUntilMs ?? nextMs, heartbeatMs, 'now');
+  return replacedUntilMs === null;
 }
 
 /**
@@ -303,6 +313,7 @@ export function handlePropose(turn: Turn, requests: readonly ProposalRequest[]):
     for (const { requestId } of requests) reply(turn, requestId, outcome);
     return;
   }
+  recordAppend(turn, leadership);
   replicateAndPersist(turn, leadership, appendProposals(turn, leadership, requests));
 }
 

@@ -23,6 +23,7 @@ import { findVoter, type Progress } from './progress.js';
 import type { Leadership } from '../state.js';
 import { quorumMsOf } from '../extensions/distances.js';
 import { samplesOf } from '../extensions/round-trips.js';
+import { extraResendWaitMs } from '../extensions/starvation.js';
 import { addressTo, observe, persistLog, reply, send, type Turn } from '../turn.js';
 
 /**
@@ -181,7 +182,8 @@ export function resendIfLost(turn: Turn, peer: Progress): void {
   const writesMs = writeMsOf(turn.state, peer.id) + writeMsOf(turn.state, turn.state.id);
   const disksMs = Math.min(writesMs, 2 * quorumWriteTimeoutMs(turn.state) + 10 * timeoutMs);
   const lateMs = 2 * Math.max(typicalMs, disksMs) + oldest.bytes / slowestBytesPerMs;
-  if (turn.time.nowMs - oldest.sentMs > lateMs + peer.linkPatienceMs) resume(turn, peer);
+  const extraMs = peer.linkPatienceMs + extraResendWaitMs(turn.state);
+  if (turn.time.nowMs - oldest.sentMs > lateMs + extraMs) resume(turn, peer);
 }
 
 /** Resends from the oldest unacknowledged batch, and stops waiting for the earlier copies. */
@@ -245,6 +247,7 @@ function sendAppendEntries(
   survey: readonly NodeId[] | null = null,
 ): void {
   const { state, time } = turn;
+  if (state.isStarved) peer.starvedSendMs = time.nowMs;
   const prevLogIndex = asLogIndex(prevIndex);
   const message: AppendEntries = {
     type: 'appendEntries',

@@ -16,7 +16,7 @@ import type { ProcessStatus } from '../supervisor-messages.js';
 import { linksDown } from './reachability.js';
 import type { CertificateStatus } from '../renewal.js';
 
-/** How long to wait for the node's status, in ms. The node's thread may be stalled. */
+/** How long to wait for the node's status, in ms. A node that is starting or stopping may not reply. */
 const nodeTimeoutMs = 1_000;
 
 /**

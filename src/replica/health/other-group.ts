@@ -6,7 +6,7 @@
 import { maxNodes, refusedRedialMs } from '../../base/limits.js';
 import { areSeparateGroups } from '../../runtime/network/admission.js';
 import type { Hello } from '../../runtime/network/hello.js';
-import type { LinkStatus } from '../../runtime/network/peer.js';
+import type { LinkStatus } from '../../runtime/network/link-status.js';
 import type { Refusal } from '../../runtime/network/refusal.js';
 import { isLoopback, parseAddress } from '../../base/options/address.js';
 import type { NodeId } from '../../raft/brands.js';

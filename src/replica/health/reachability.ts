@@ -1,5 +1,5 @@
 /** Decides whether a running replica is cut off from its group, and says why. Pure. */
-import type { LinkStatus } from '../../runtime/network/peer.js';
+import type { LinkStatus } from '../../runtime/network/link-status.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { quorumValue } from '../../raft/ballot.js';
 import type { NodeId } from '../../raft/brands.js';

@@ -10,6 +10,7 @@ import type { NodeSupervisor } from '../../runtime/supervision/node-supervisor.j
 import { waits } from '../../base/text/waits.js';
 import { findLaterMembers } from './discovery.js';
 import type { EventPort } from '../event-port.js';
+import type { LocalNode } from '../local-node.js';
 import type { MetadataWriter } from '../metadata-writer.js';
 import type { ResolvedReplicaOptions } from '../options.js';
 
@@ -17,7 +18,7 @@ import type { ResolvedReplicaOptions } from '../options.js';
 interface OldCopyDeps {
   readonly options: ResolvedReplicaOptions;
   readonly store: string;
-  readonly node: NodeSupervisor;
+  readonly node: NodeSupervisor<LocalNode>;
   readonly metadata: MetadataWriter;
   readonly events: EventPort;
   /** Aborts when the replica stops. */

@@ -69,6 +69,11 @@ export class Interpreter {
     return firstBatchOf(entriesFrom(this.#flushed, first, limit));
   }
 
+  /** The index of the last entry that is durable. */
+  get flushedIndex(): number {
+    return this.#flushed.base.index + this.#flushed.entries.length;
+  }
+
   /** The duration of the last write, in ms. */
   get lastWriteMs(): number {
     return this.#lastWriteMs;
@@ -170,7 +175,7 @@ export class Interpreter {
       this.#write = null;
     }
     if (hardState !== null) voteLog.flushed(hardState);
-    const lastIndex = this.#flushed.base.index + this.#flushed.entries.length;
+    const lastIndex = this.flushedIndex;
     applyLogWrite(this.#flushed, write);
     const nowMs = loop.nowMs();
     this.#lastWriteMs = nowMs - startMs;

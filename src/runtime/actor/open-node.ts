@@ -1,4 +1,5 @@
 /** Opens a node's vote log, store and state machine, before the node takes part in its group. */
+import type { MessagePort } from 'node:worker_threads';
 import { ElectorateError } from '../../base/errors.js';
 import { FailureError, failureOf, inContext } from '../../base/failure.js';
 import type { Platform } from '../../base/platform.js';
@@ -8,7 +9,7 @@ import { withSiblingThreads } from '../machine/sibling-thread.js';
 import type { Halt, Machine } from '../machine/state-machine.js';
 import type { Store } from '../storage/store.js';
 import { restoreSnapshot } from './apply/applier.js';
-import type { NodeInit } from './node-ports.js';
+import type { NodeSettings } from './node-ports.js';
 import type { Runtime } from './runtime.js';
 import type { VoteLog } from './vote-log.js';
 
@@ -22,19 +23,31 @@ export interface Opened {
 }
 
 /** Returns an expected failure as a value, with nothing left open. Rejects only on a bug. */
-export async function openNode(init: NodeInit, runtime: Runtime): Promise<Opened | ElectorateError> {
+export async function openNode(
+  init: NodeSettings,
+  machinePort: MessagePort | undefined,
+  runtime: Runtime,
+): Promise<Opened | ElectorateError> {
   let voteLog: VoteLog | null = null;
   let store: Store | null = null;
   try {
     voteLog = runtime.openVoteLog(init);
     store = await runtime.openStore(init);
-    return { voteLog, store, ...(await openMachine(init, store, runtime.platform)) };
+    const { platform } = runtime;
+    const threads = machinePort === undefined ? platform : withSiblingThreads(platform, machinePort);
+    return { voteLog, store, ...(await openMachine(init, store, threads)) };
   } catch (error) {
     await store?.close();
     voteLog?.close();
     if (error instanceof ElectorateError) return error;
     throw error;
   }
+}
+
+export async function closeNode({ machine, store, voteLog }: Opened): Promise<void> {
+  await machine.close();
+  await store.close();
+  voteLog.close();
 }
 
 /**
@@ -44,11 +57,10 @@ export async function openNode(init: NodeInit, runtime: Runtime): Promise<Opened
  * snapshot.
  */
 async function openMachine(
-  { id, stateMachine, machinePort }: NodeInit,
+  { id, stateMachine }: NodeSettings,
   store: Store,
-  platform: Platform,
+  threads: Platform,
 ): Promise<Pick<Opened, 'machine' | 'halt'>> {
-  const threads = machinePort === undefined ? platform : withSiblingThreads(platform, machinePort);
   const machine = stateMachine === null ? createLogOnly() : new MachineThread(stateMachine, id, threads);
   try {
     return { machine, halt: await restoreSnapshot(machine, store) };

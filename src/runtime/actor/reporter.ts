@@ -4,11 +4,11 @@
  * CPU with an election, and are dropped if there are no listeners. In virtual time nothing competes for CPU, so
  * each event is posted at once.
  */
-import type { MessagePort } from 'node:worker_threads';
 import type { NodeId } from '../../raft/brands.js';
 import type { CoreEvent } from '../../raft/events.js';
 import type { Cause } from './cause.js';
 import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
+import type { EventSink } from './host.js';
 import type { ActorEvent, NodeEvent } from './node-events.js';
 
 /** How long deferrable events are held back, in ms. Most elections finish sooner once they have started. */
@@ -41,7 +41,7 @@ const onlyForListeners: ReadonlySet<string> = new Set<NodeEvent['type']>([
 ]);
 
 export class Reporter {
-  readonly #port: MessagePort;
+  readonly #sink: EventSink;
   readonly #node: NodeId;
   readonly #incarnation: number;
   readonly #loop: EventLoop;
@@ -52,26 +52,22 @@ export class Reporter {
   #isUrgent = false;
   /** The virtual time of the latest event, until the script has had its turn. */
   #unseenMs: number | null = null;
-  /**
-   * The number of listeners, in memory shared by the receiving thread. While it is null, every event is
-   * posted.
-   */
-  #listeners: Int32Array | null = null;
+  #isClosed = false;
 
-  constructor(loop: EventLoop, port: MessagePort, node: NodeId, incarnation: number, isReplica = false) {
+  constructor(loop: EventLoop, sink: EventSink, node: NodeId, incarnation: number, isReplica = false) {
     this.#isReplica = isReplica;
     this.#loop = loop;
-    this.#port = port;
+    this.#sink = sink;
     this.#node = node;
     this.#incarnation = incarnation;
-    port.once('message', (listeners: Int32Array) => (this.#listeners = listeners));
   }
 
   get hasListeners(): boolean {
-    return this.#listeners === null || Atomics.load(this.#listeners, 0) > 0;
+    return this.#sink.hasListeners;
   }
 
   add(event: CoreEvent | ActorEvent, cause: Cause, atMs: number): void {
+    if (this.#isClosed) return;
     // A trace must not change the run, so a turn takes no id and does not make the node wait for the script.
     const isTurn = event.type === 'turn';
     if (!isTurn) this.#lastId += 1;
@@ -111,10 +107,11 @@ export class Reporter {
     return new Promise((resolve) => void this.#loop.at?.(unseenMs, resolve));
   }
 
+  /** Posts the remaining events. */
   close(): void {
     this.#cancel?.();
     this.#post();
-    this.#port.close();
+    this.#isClosed = true;
   }
 
   /** Posts all buffered events as one {@link NodeEvents} batch. */
@@ -122,7 +119,8 @@ export class Reporter {
     this.#cancel = null;
     this.#isUrgent = false;
     if (this.#waiting.length === 0) return;
-    this.#port.postMessage(this.#waiting);
+    const batch = this.#waiting;
     this.#waiting = [];
+    this.#sink.post(batch);
   }
 }

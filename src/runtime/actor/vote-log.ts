@@ -6,7 +6,7 @@ import { closeSync, openSync, writeSync } from 'node:fs';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import type { HardState } from '../../raft/effects.js';
 import type { Message } from '../../raft/messages.js';
-import type { NodeInit } from './node-ports.js';
+import type { NodeSettings } from './node-ports.js';
 
 export interface VoteLog {
   /** Called after a vote is flushed, and before the messages that depend on it are sent. */
@@ -29,7 +29,7 @@ export interface VoteLog {
  * @throws {ElectorateError} `dataDirUnusable` if the vote log cannot be opened.
  */
 export function openVoteLog(
-  { id, incarnation, voteLog }: Pick<NodeInit, 'id' | 'incarnation' | 'voteLog'>,
+  { id, incarnation, voteLog }: Pick<NodeSettings, 'id' | 'incarnation' | 'voteLog'>,
   traceDescriptor: string | undefined = process.env['ELECTORATE_TRACE_FD'],
 ): VoteLog {
   const log = voteLog === null ? null : openLog(voteLog);

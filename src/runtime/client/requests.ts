@@ -20,7 +20,6 @@ import type { MachineResult } from '../machine/state-machine.js';
 import type { LogIndex, Term } from '../../raft/brands.js';
 import type { ProposalOutcome, ReadOutcome } from '../../raft/effects.js';
 import { bytesOf, type Proposal } from '../../raft/log.js';
-import { BatchPace } from './batch-pace.js';
 import { drain } from '../supervision/drain.js';
 import type { KeepAlive } from './keep-alive.js';
 import { onAbort } from '../../base/pending-calls.js';
@@ -62,7 +61,6 @@ export class Requests {
   readonly #platform: Platform;
   #waiting = new Map<number, Waiting>();
   readonly #outboxes: Readonly<Record<Batch['type'], Outbox>>;
-  readonly #pace: BatchPace | undefined;
   #lastId = 0;
   #bytes = 0;
   #release: () => void = () => {};
@@ -71,14 +69,8 @@ export class Requests {
     this.#platform = platform;
     this.#port = port;
     this.#keepAlive = keepAlive;
-    const post = (batch: Batch): void => port.postMessage(batch);
-    const isPending = (id: number): boolean => this.#waiting.has(id);
-    const { batchIntervals: intervals } = platform;
-    const pace = intervals && new BatchPace({ loop: platform, intervals, isPending, post });
-    this.#pace = pace;
-    const send = pace === undefined ? post : (batch: Batch): void => pace.send(batch);
     const outbox = (type: Batch['type']): Outbox =>
-      new Outbox(platform, (rows) => send({ type, rows, fetchesSlices: true }));
+      new Outbox(platform, (rows) => port.postMessage({ type, rows, fetchesSlices: true } satisfies Batch));
     this.#outboxes = {
       propose: outbox('propose'),
       readIndex: outbox('readIndex'),
@@ -145,11 +137,6 @@ export class Requests {
         this.#take(id)?.({ type: 'outcomeUnknown' });
   }
 
-  /** Sends the requests that a throttled replica holds for its next batch. */
-  flush(): void {
-    this.#pace?.flush();
-  }
-
   #wait(bytes: number, kind: Kind, signal: AbortSignal | undefined): Promise<NodeReply> {
     this.#lastId += 1;
     const id = this.#lastId;
@@ -181,7 +168,6 @@ export class Requests {
     // Under sustained load the map is never replaced, and its discarded tables would keep the whole call alive.
     waiting.settle = null;
     this.#waiting.delete(id);
-    this.#pace?.settled(id);
     this.#bytes -= waiting.bytes;
     if (this.#waiting.size > 0) return settle;
     this.#release();

@@ -1,5 +1,5 @@
 /** The client side of the supervisor thread: starts it, calls it, and receives its messages. */
-import type { MessagePort } from 'node:worker_threads';
+import type { MessagePort, ResourceLimits } from 'node:worker_threads';
 import type { Remote } from 'comlink';
 import { callsTo } from '../actor/remote-calls.js';
 import { ElectorateError, messageOf } from '../../base/errors.js';
@@ -7,6 +7,7 @@ import { ownThreadOptions } from '../../base/process/launch.js';
 import { supervisorStopMs } from '../../base/limits.js';
 import { OutputRelay } from '../machine/output.js';
 import { callerPlatform, type Platform, type Thread } from '../../base/platform.js';
+import { heapRemedy } from '../../base/text/exit-reasons.js';
 import { drain } from '../supervision/drain.js';
 import { KeepAlive } from './keep-alive.js';
 import { PendingCalls } from '../../base/pending-calls.js';
@@ -50,6 +51,7 @@ export class SupervisorThread<S extends { stop(): Promise<void> }, M, I extends 
     entry: string | null,
     listener: Listener<M>,
     platform: Platform = callerPlatform,
+    resourceLimits: ResourceLimits = {},
   ) {
     this.#platform = platform;
     const control = platform.createChannel('script');
@@ -60,6 +62,7 @@ export class SupervisorThread<S extends { stop(): Promise<void> }, M, I extends 
       name: 'supervisor',
       workerData,
       transferList: [control.port2, events.port2],
+      resourceLimits,
       execArgv,
       env: { ...env, ...this.#output.env },
     };
@@ -117,8 +120,9 @@ export class SupervisorThread<S extends { stop(): Promise<void> }, M, I extends 
     return new Promise((resolve) => {
       let reason: string | null = null;
       // An `error` event without a listener would crash the whole process.
-      this.#worker.on('error', (error) => {
-        reason = messageOf(error);
+      this.#worker.on('error', (error: NodeJS.ErrnoException) => {
+        reason =
+          error.code === 'ERR_WORKER_OUT_OF_MEMORY' ? `${error.message}. ${heapRemedy}` : messageOf(error);
       });
       this.#worker.once('exit', (exitCode) => {
         this.#drain();

@@ -140,7 +140,7 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
   /** Inspects a peer's messages for follower leases, before the node receives them. */
   observeIncoming(from: NodeId, messages: readonly { readonly message: M }[]): void {
     if (this.#led === null) return;
-    const { followerLeases, term } = this.#led;
+    const { followerLeases, quorumUntilMs, term } = this.#led;
     const before = followerLeases.get(from);
     for (const { message } of messages) {
       if (message.type !== 'appendEntriesReply' || message.requestTerm !== term || message.term !== term)
@@ -153,11 +153,13 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
       if (untilMs > (followerLeases.get(from)?.untilMs ?? 0))
         followerLeases.set(from, { untilMs, lengthMs, store });
     }
-    if (followerLeases.get(from) !== before) this.#evaluate();
+    // A follower lease that ends no later than the quorum's cannot extend the leader lease.
+    const granted = followerLeases.get(from);
+    if (granted !== before && (granted?.untilMs ?? 0) > quorumUntilMs) this.#evaluate();
   }
 
   /**
-   * Handles the events that show whether the node is the leader. They arrive on a separate port, so they are
+   * Handles the events that show whether the node is the leader. The node posts them in batches, so they are
    * unordered relative to the node's messages and configuration updates.
    */
   observe(event: Extract<CoreEvent, { type: 'ready' | 'transferPlanned' | 'steppedDown' }>): void {
@@ -175,7 +177,7 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
   }
 
   /**
-   * Handles the exit of the node's thread. Calls `notify` once the service has stopped acting, because peers
+   * Handles the exit of the node. Calls `notify` once the service has stopped acting, because peers
    * must not learn of the exit earlier.
    */
   ended(notify: () => void = () => {}): void {

@@ -116,6 +116,10 @@ export class MachineThread implements Machine {
     });
   }
 
+  drain(): void {
+    if (this.#sent.length > 0) this.#worker.drain();
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#watch?.close();

@@ -37,6 +37,8 @@ interface Listener<M> {
 export class MachineWorker<M extends object> {
   /** The port for requests. They are queued while the user's module loads. */
   readonly port: MessagePort;
+  /** Passes the messages that wait in the port to the listener. */
+  readonly drain: () => void;
   readonly #worker: Thread;
   #isStopped = false;
 
@@ -58,13 +60,16 @@ export class MachineWorker<M extends object> {
       else listener.onMessage(message);
     };
     port1.on('message', receive);
+    this.drain = () => {
+      for (let next; (next = platform.receive(port1)) !== undefined;) receive(next.message as M);
+    };
     let thrown: Error | null = null;
     this.#worker.on('error', (error) => {
       thrown ??= asError(error);
     });
     this.#worker.once('exit', (code) => {
       // The thread's last messages may still be waiting in the port.
-      for (let next; (next = platform.receive(port1)) !== undefined;) receive(next.message as M);
+      this.drain();
       port1.close();
       const error = thrown ?? new Error(`the state machine thread exited with code ${code}`);
       const why = this.#isStopped ? error.message : explain(error, module, options.execArgv);

@@ -25,9 +25,12 @@ function startSibling(platform: Platform, parentPort: MessagePort, options: Work
   parentPort.postMessage({ options, port } satisfies ThreadRequest, [...(options.transferList ?? []), port]);
   const thread = new EventEmitter();
   const exited = new Promise((resolve) => thread.once('exit', resolve));
-  port1.on('message', (notice: ThreadNotice) => {
-    if (notice.type === 'exit') thread.emit('exit', notice.exitCode);
-    else thread.emit('error', Object.assign(new Error(), notice.fields));
+  // A parent that has closed drops the request, and with it the other end of this channel.
+  const onDropped = (): void => void thread.emit('exit', 1);
+  port1.once('close', onDropped).on('message', (notice: ThreadNotice) => {
+    if (notice.type === 'error') return void thread.emit('error', Object.assign(new Error(), notice.fields));
+    port1.off('close', onDropped);
+    thread.emit('exit', notice.exitCode);
   });
   return Object.assign(thread, {
     ref: () => port1.ref(),

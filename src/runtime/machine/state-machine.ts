@@ -159,5 +159,7 @@ export interface Machine {
   readonly progress?: number;
   /** Starts to watch for calls that run longer than `timeoutMs`. Absent if no user code runs. */
   watch?(timeoutMs: number, listener: StuckListener): void;
+  /** Takes the replies that wait in the port of the machine's thread, without waiting for the event loop. */
+  drain?(): void;
   close(): Promise<void>;
 }

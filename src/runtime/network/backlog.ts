@@ -21,6 +21,7 @@ export class Backlog {
 
   /** The longest delay of any recent or in-flight frame, in whole ms. */
   longestMs(nowMs: number): number {
+    if (this.#frames.length === 0) return 0;
     this.#forget(nowMs);
     let longestMs = 0;
     for (const { sentMs, arrivedMs } of this.#frames)

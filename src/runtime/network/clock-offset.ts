@@ -2,6 +2,8 @@
 
 /** The number of samples kept. The one with the shortest round trip is used. */
 const maxSamples = 20;
+/** Clocks drift, and a busy connection is pinged rarely, so an older sample is dropped however accurate it was. */
+const maxAgeMs = 30_000;
 
 interface Sample {
   readonly offsetMs: number;
@@ -10,7 +12,8 @@ interface Sample {
 }
 
 export class ClockOffset {
-  readonly #samples: Sample[] = [];
+  #samples: readonly { readonly atMs: number; readonly sample: Sample }[] = [];
+  #best: Sample | null = null;
 
   /**
    * Records a ping round trip.
@@ -18,8 +21,11 @@ export class ClockOffset {
    * @param peerMs When the peer sent the pong, on its own clock.
    */
   learn(pingMs: number, peerMs: number, nowMs: number): void {
-    this.#samples.push({ offsetMs: peerMs - (pingMs + nowMs) / 2, boundMs: (nowMs - pingMs) / 2 });
-    if (this.#samples.length > maxSamples) this.#samples.shift();
+    const sample = { offsetMs: peerMs - (pingMs + nowMs) / 2, boundMs: (nowMs - pingMs) / 2 };
+    const recent = this.#samples.filter(({ atMs }) => nowMs - atMs <= maxAgeMs);
+    this.#samples = [...recent.slice(1 - maxSamples), { atMs: nowMs, sample }];
+    const best = this.#samples.map((each) => each.sample).reduce((a, b) => (b.boundMs < a.boundMs ? b : a));
+    this.#best = Math.abs(best.offsetMs) <= best.boundMs ? { offsetMs: 0, boundMs: 0 } : best;
   }
 
   /**
@@ -27,9 +33,6 @@ export class ClockOffset {
    * 0, since processes on one machine share a clock.
    */
   get best(): Sample | null {
-    const [first, ...rest] = this.#samples;
-    if (first === undefined) return null;
-    const best = rest.reduce((a, b) => (b.boundMs < a.boundMs ? b : a), first);
-    return Math.abs(best.offsetMs) <= best.boundMs ? { offsetMs: 0, boundMs: 0 } : best;
+    return this.#best;
   }
 }

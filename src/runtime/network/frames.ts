@@ -7,8 +7,11 @@ import { isCount, isRecord } from '../../base/guards.js';
 import { isExitSocketRequest, type ExitSocketRequest } from './exit-socket/handshake.js';
 
 export type Frame =
-  /** Raft messages. */
-  | { readonly type: 'deliver'; readonly messages: readonly Delivery[] }
+  /**
+   * Raft messages. `acks` has a bit for each of the receiver's connections on which the sender has received a frame
+   * since it last set that bit: 1 for `control`, and 2 for `bulk`.
+   */
+  | { readonly type: 'deliver'; readonly messages: readonly Delivery[]; readonly acks?: number }
   /** A liveness check and clock probe. The pong echoes `atMs`. */
   | { readonly type: 'ping'; readonly atMs: number }
   | { readonly type: 'pong'; readonly atMs: number; readonly peerMs: number }
@@ -26,7 +29,7 @@ export type Frame =
 export type PortName = 'control' | 'requests' | 'events';
 
 export function writeFrame(frame: Frame): string {
-  if (frame.type !== 'deliver') return JSON.stringify(frame);
+  if (frame.type !== 'deliver' || !frame.messages.some(isSnapshotPart)) return JSON.stringify(frame);
   const messages = frame.messages.map(({ message, sentMs }) => ({ message: packed(message), sentMs }));
   return JSON.stringify({ ...frame, messages });
 }
@@ -56,12 +59,15 @@ export function parseUntrustedJson(text: string): unknown {
 }
 
 function frameOf(value: Readonly<Record<string, unknown>>): Frame | null {
-  const { type, messages, atMs, peerMs, incarnation, term, request, port, data } = value;
+  const { type, messages, acks, atMs, peerMs, incarnation, term, request, port, data } = value;
   switch (type) {
     case 'deliver':
-      return Array.isArray(messages) && messages.every(isDelivery)
-        ? { type, messages: messages.map(({ message, sentMs }) => ({ message: unpacked(message), sentMs })) }
-        : null;
+      if (!Array.isArray(messages) || !messages.every(isDelivery)) return null;
+      return {
+        type,
+        messages: messages.some(isSnapshotPart) ? messages.map(withBytes) : messages,
+        acks: isCount(acks) ? acks : 0,
+      };
     case 'ping':
       return isTime(atMs) ? { type, atMs } : null;
     case 'pong':
@@ -113,6 +119,14 @@ function isNestedWithin(value: unknown, levels: number): boolean {
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null;
+}
+
+function isSnapshotPart({ message }: Delivery): boolean {
+  return message.type === 'snapshotPart';
+}
+
+function withBytes({ message, sentMs }: Delivery): Delivery {
+  return { message: unpacked(message), sentMs };
 }
 
 /** Encodes the bytes of a snapshot part as base64, because JSON has no binary type. */

@@ -4,6 +4,9 @@
  * frame may take any time. Sent bytes prove nothing, because the kernel accepts them even if the peer is
  * dead.
  *
+ * A connection that carries Raft's messages needs no pings. The peer's own messages travel on the connection that it
+ * has opened, and they acknowledge those that it has received.
+ *
  * A paused peer is silent too, and keeps its connection for the whole timeout, which may be long. A repaired network
  * need not wait for that timeout: if the peer answers a new connection while the old one stays silent, the old one is
  * broken.
@@ -26,10 +29,17 @@ export type Keepalive =
    */
   | { sendKeepalive(): void };
 
+/** The watch over one end of a connection. */
+export interface Liveness {
+  /**
+   * Records a frame whose arrival is acknowledged on another connection. A client calls this when it gets the
+   * acknowledgement, and a server when it gets the frame.
+   */
+  noteAck(): void;
+}
+
 /** More bytes in one tick than heartbeats cause. They may be the start of a large frame. */
 const busyBytes = 4 * 1024;
-/** A client starts to probe after this much silence, unless that is its whole timeout. */
-const probeAfterMs = peerPings.timeoutMs;
 
 /**
  * Watches the connection until it closes.
@@ -43,26 +53,38 @@ export function watchLiveness(
   keepalive: Keepalive,
   pings: () => PingTimes,
   ticker: Ticker = threadTicker,
-): void {
+): Liveness {
   let { bytesRead, bytesWritten } = wire;
   let silentMs = 0;
   /** When the client last sent a ping, or the server last sent anything other than a keepalive. */
   let sentMs = Number.NEGATIVE_INFINITY;
-  /** Whether the client has sent anything since its last ping. */
-  let isUsed = false;
-  /** Whether the client has received anything since its last ping. */
-  let hasReply = false;
+  /** The earliest time at which the client can have sent its last frame or ping. */
+  let writtenMs = Number.NEGATIVE_INFINITY;
+  /** Whether the client has heard nothing since its last frame or ping. */
+  let isWaiting = true;
+  let hasNewAck = false;
   let cancelProbe: Cancel | undefined;
   const closeIfSilent = (): void => {
-    if (wire.bytesRead === bytesRead) socket.terminate();
+    if (wire.bytesRead === bytesRead && !hasNewAck) socket.terminate();
   };
   const cancel = ticker.onTick((countedMs, nowMs) => {
-    const { everyMs, timeoutMs, idleEveryMs = everyMs } = pings();
+    const {
+      everyMs,
+      timeoutMs,
+      idleEveryMs = everyMs,
+      busyEveryMs = idleEveryMs,
+      probeAfterMs = peerPings.timeoutMs,
+    } = pings();
     // The server cannot tell whether its client has anything to send.
     const limitMs = 'ping' in keepalive ? timeoutMs : timeoutMs + idleEveryMs - everyMs;
     const receivedBytes = wire.bytesRead - bytesRead;
     const writtenBytes = wire.bytesWritten - bytesWritten;
-    if (receivedBytes > 0) {
+    bytesRead += receivedBytes;
+    bytesWritten += writtenBytes;
+    const isAcknowledged = hasNewAck;
+    hasNewAck = false;
+    const isHeard = receivedBytes > 0 || isAcknowledged;
+    if (isHeard) {
       silentMs = 0;
       cancelProbe?.();
       cancelProbe = undefined;
@@ -71,23 +93,26 @@ export function watchLiveness(
     if (silentMs >= probeAfterMs && 'ping' in keepalive) cancelProbe ??= keepalive.probe?.(closeIfSilent);
     silentMs += countedMs;
     // Round to whole ticks, because a timer may fire slightly early.
-    const sinceSentMs = nowMs - sentMs + tickMs / 2;
+    const roundedMs = nowMs + tickMs / 2;
     if ('ping' in keepalive) {
-      isUsed ||= writtenBytes > 0;
-      hasReply ||= receivedBytes > 0;
-      const isIdle = hasReply && !isUsed;
-      // An idle client expects nothing, so its next ping gets the whole timeout.
-      if (isIdle) silentMs = 0;
-      if (sinceSentMs > (isIdle ? idleEveryMs : everyMs)) {
-        [sentMs, isUsed, hasReply] = [nowMs, false, false];
-        keepalive.ping();
-      }
+      if (writtenBytes > 0) writtenMs = nowMs - tickMs;
+      isWaiting = writtenBytes > 0 || (isWaiting && !isHeard);
+      // An idle client expects nothing, so its next frame or ping gets the whole timeout.
+      if (!isWaiting) silentMs = 0;
+      const isOverdue = silentMs >= everyMs && roundedMs > sentMs + everyMs;
+      if (!isOverdue && roundedMs <= Math.min(writtenMs + idleEveryMs, sentMs + busyEveryMs)) return;
+      [sentMs, writtenMs, isWaiting] = [nowMs, nowMs, true];
+      keepalive.ping();
+      ({ bytesWritten } = wire);
     } else if (writtenBytes > 0) sentMs = nowMs;
-    else if (receivedBytes > (sinceSentMs > everyMs ? 0 : busyBytes)) keepalive.sendKeepalive();
-    ({ bytesRead, bytesWritten } = wire);
+    else if (receivedBytes > (roundedMs > sentMs + everyMs && !isAcknowledged ? 0 : busyBytes)) {
+      keepalive.sendKeepalive();
+      ({ bytesWritten } = wire);
+    }
   });
   socket.once('close', () => {
     cancel();
     cancelProbe?.();
   });
+  return { noteAck: () => void (hasNewAck = true) };
 }

@@ -12,7 +12,9 @@ import { ClockOffset } from './clock-offset.js';
 import { isControlMessage } from '../../raft/messages.js';
 import type { Frame } from './frames.js';
 import { helloHeader, protocol, writeHello, type Hello } from './hello.js';
-import { PeerConnection } from './peer-connection.js';
+import { PeerConnection, type ConnectionListener } from './peer-connection.js';
+import type { InboundConnection } from './peer-server.js';
+import type { LinkStatus } from './link-status.js';
 import { lookup } from './addresses/lookup.js';
 import { AddressSearch } from './addresses/address-search.js';
 import type { Refusal } from './refusal.js';
@@ -26,7 +28,10 @@ import { clientOptions } from './tls/tls.js';
  */
 type ConnectionName = 'control' | 'bulk';
 
-interface PeerListener {
+/** The bits of a frame's `acks`. */
+const ackBits = { control: 1, bulk: 2 } as const;
+
+interface PeerListener extends Pick<ConnectionListener, 'isStarved' | 'isDispensable'> {
   /** Returns why the server's hello is refused, or null if it is the expected peer. */
   validate(hello: Hello): Refusal | null;
   /** Called with the peer's hello whenever one of the two connections opens. */
@@ -40,30 +45,13 @@ interface PeerListener {
   onRefused(refusal: Refusal, isByPeer: boolean): void;
 }
 
-/** The state of the connection to one peer. */
-export interface LinkStatus {
-  /** The id of the peer. */
-  readonly id: NodeId;
-  /** The address that is connected, or that is being tried. */
-  readonly address: string;
-  /** Whether both connections to the peer, for heartbeats and for entries, are open. */
-  readonly connected: boolean;
-  /** The number of messages dropped because the connection was down or its send buffer was full. */
-  readonly lost: number;
-  /**
-   * How far the peer's clock is ahead of the local one, with the error bound, in ms. Null before the first
-   * measurement.
-   */
-  readonly clock: { readonly offsetMs: number; readonly boundMs: number } | null;
-  /** Why the connection is down, with the remedy. Null if no problem is known. */
-  readonly problem: string | null;
-}
-
 export class Peer {
   readonly id: NodeId;
   readonly #search: AddressSearch;
   readonly #connections: Readonly<Record<ConnectionName, PeerConnection>>;
   readonly #clock = new ClockOffset();
+  /** The `acks` of the next frame to the peer. */
+  #acks = 0;
   #lost = 0;
   /** The address that `bulk` tried last. */
   #bulkAddress = '';
@@ -112,6 +100,8 @@ export class Peer {
           },
           onLost: (why) => this.#lose(name, why, listener),
           onFailed: () => this.#tryNextAddress(name),
+          isStarved: listener.isStarved,
+          isDispensable: listener.isDispensable,
           onRefused: (refusal, isByPeer = false) => {
             if (name === 'bulk') return;
             this.#search.noteProblem(refusal.detail);
@@ -148,16 +138,25 @@ export class Peer {
     };
   }
 
-  /** Converts a time on the peer's clock to the local clock. */
-  toOwnMs(peerMs: number): number {
-    return peerMs - (this.#clock.best?.offsetMs ?? 0);
+  /** Records the arrival of a frame from the peer, which may acknowledge frames of this process. */
+  noteFrame({ hello, isBulk }: InboundConnection, frame: Frame): void {
+    if (hello.acks !== true) return;
+    this.#acks |= isBulk === true ? ackBits.bulk : ackBits.control;
+    const acks = frame.type === 'deliver' ? (frame.acks ?? 0) : 0;
+    if ((acks & ackBits.control) !== 0) this.#connections.control.noteAck();
+    if ((acks & ackBits.bulk) !== 0) this.#connections.bulk.noteAck();
+  }
+
+  /** Converts a delivery from the peer to the local clock, and adds this link's delay to it. */
+  localize({ message, sentMs }: Delivery): Delivery {
+    return { message: this.#addBacklog(message), sentMs: sentMs - (this.#clock.best?.offsetMs ?? 0) };
   }
 
   /**
    * Adds this link's delivery delay to a heartbeat reply. Both ends do so, because entries queue at the
    * leader and their acknowledgements queue at the follower. The message may be unvalidated.
    */
-  addBacklog(message: FlatMessage): FlatMessage {
+  #addBacklog(message: FlatMessage): FlatMessage {
     if (message.type !== 'appendEntriesReply' || message.entryCount !== 0) return message;
     const { backlogMs: reportedMs = 0 } = message;
     const { backlogMs } = this.#connections.bulk;
@@ -168,17 +167,18 @@ export class Peer {
 
   /** Sends Raft messages. Those that cannot be sent now are dropped, which Raft tolerates. */
   deliver(messages: readonly Delivery[]): void {
-    const control = messages
-      .filter(({ message }) => isControlMessage(message))
-      .map(({ message, sentMs }) => ({ message: this.addBacklog(message), sentMs }));
-    const bulk =
-      control.length === messages.length ? [] : messages.filter(({ message }) => !isControlMessage(message));
+    const control: Delivery[] = [];
+    const replies: Delivery[] = [];
+    const large: Delivery[] = [];
+    for (const { message, sentMs } of messages) {
+      if (isControlMessage(message)) control.push({ message: this.#addBacklog(message), sentMs });
+      else (message.type === 'appendEntriesReply' ? replies : large).push({ message, sentMs });
+    }
     if (control.length > 0) this.#deliver('control', control);
     // Replies are small, so they share a frame. Other messages get one each, because the receiver cannot
     // handle a heartbeat while it parses a large frame.
-    const replies = bulk.filter(({ message }) => message.type === 'appendEntriesReply');
     if (replies.length > 0) this.#deliver('bulk', replies);
-    for (const each of bulk) if (each.message.type !== 'appendEntriesReply') this.#deliver('bulk', [each]);
+    for (const each of large) this.#deliver('bulk', [each]);
   }
 
   /** Sends a frame even if the send buffer is full. Returns false if the connection is down. */
@@ -227,6 +227,7 @@ export class Peer {
   }
 
   #deliver(connection: ConnectionName, messages: readonly Delivery[]): void {
-    if (!this.#connections[connection].send({ type: 'deliver', messages })) this.#lost += messages.length;
+    if (this.#connections[connection].send({ type: 'deliver', messages, acks: this.#acks })) this.#acks = 0;
+    else this.#lost += messages.length;
   }
 }

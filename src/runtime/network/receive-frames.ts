@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { RawData, WebSocket } from 'ws';
 import { messageOf } from '../../base/errors.js';
 import type { PingTimes } from '../../base/limits.js';
-import { watchLiveness, type Keepalive } from './liveness.js';
+import { watchLiveness, type Keepalive, type Liveness } from './liveness.js';
 import { ReadLimiter } from './read-limiter.js';
 
 interface Listener<F> {
@@ -26,8 +26,8 @@ export function receiveFrames<F>(
   wire: Socket,
   read: (text: string) => F,
   listener: Listener<F> & Keepalive,
-): void {
-  watchLiveness(socket, wire, listener, listener.pings);
+): Liveness {
+  const liveness = watchLiveness(socket, wire, listener, listener.pings);
   const limiter = new ReadLimiter(socket);
   let isOver = false;
   const end = (error: unknown): void => {
@@ -48,4 +48,5 @@ export function receiveFrames<F>(
       end(error);
     }
   });
+  return liveness;
 }

@@ -1,6 +1,6 @@
 /** Remembers the disk faults and the load that were injected into a node, because they survive its restarts. */
 import type { Burden, WriteDelay } from '../actor/burden.js';
-import type { NodeIncarnation } from './node-thread.js';
+import type { SupervisedIncarnation } from './incarnation.js';
 
 /** A node has at most one fault of each of these types. */
 export type NodeFaultType = 'stallDisk' | 'slowDisk' | Burden['type'];
@@ -21,7 +21,7 @@ export class NodeFaults {
   }
 
   /** Ends one fault, also in the incarnation that has received the faults, if there is one. */
-  end(type: NodeFaultType, thread: NodeIncarnation | undefined): void {
+  end(type: NodeFaultType, thread: SupervisedIncarnation | undefined): void {
     if (type === 'stallDisk') {
       this.stalledUntilMs = null;
       thread?.stallDisk(null);
@@ -36,7 +36,7 @@ export class NodeFaults {
   }
 
   /** Injects the faults into an incarnation that is about to participate. */
-  applyTo(thread: NodeIncarnation): void {
+  applyTo(thread: SupervisedIncarnation): void {
     if (this.stalledUntilMs !== null) thread.stallDisk(this.stalledUntilMs);
     if (this.writeDelay !== null) thread.slowDisk(this.writeDelay);
     for (const burden of this.burdens.values()) thread.burden(burden);

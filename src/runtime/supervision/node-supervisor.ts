@@ -3,6 +3,7 @@
  * exit. All time comes from its event loop, and all threads from `createIncarnation`.
  */
 import type { Burden, WriteDelay } from '../actor/burden.js';
+import type { NodeSettings } from '../actor/node-ports.js';
 import { nodeEventLoop } from '../../base/time/clock.js';
 import { ElectorateError } from '../../base/errors.js';
 import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
@@ -14,25 +15,28 @@ import { invariant } from '../../raft/invariant.js';
 import type { ConfigurationInForce } from '../../raft/log.js';
 import { noOlderCopy } from '../storage/store.js';
 import type { SupervisorObservation } from './events.js';
+import type { SupervisedIncarnation } from './incarnation.js';
 import { NodeFaults, type NodeFaultType } from './node-faults.js';
 import { eventFields, NodeHealth, type NodeFailure } from './node-health.js';
 import type { CurrentIncarnation, Exit, NodeState } from './node-state.js';
-import type { NodeIncarnation, NodeSettings, NodeThreadListener } from './node-thread.js';
+import type { NodeIncarnation, NodeThreadListener } from './node-thread.js';
 import { RestartPlanner, type Plan } from './restart-planner.js';
-import type { Router } from './routing/router.js';
 import type { SupervisedNode } from './supervised.js';
 
 /** The services that a cluster's or a replica's supervisor provides to this class. */
-interface NodeSupervisorDeps {
+interface NodeSupervisorDeps<I> {
   /** The number of earlier incarnations, for example of a node that was removed and is added again. */
   readonly previousIncarnations: number;
-  readonly router: Pick<Router<NodeIncarnation>, 'disconnect' | 'route'> & {
+  readonly router: {
     /** Connects an incarnation. `term` is the term that it read from its store. */
-    connect(node: NodeIncarnation, term: Term): void;
+    connect(node: I, term: Term): void;
+    /** Returns false if this incarnation was not connected. */
+    disconnect(id: NodeId, incarnation: number): boolean;
+    route(sender: NodeId, incarnation: number, messages: readonly unknown[], sentMs: number): void;
   };
   readonly restart: RestartLimits | null;
   readonly exitNotice: boolean;
-  createIncarnation(settings: NodeSettings, listener: NodeThreadListener): NodeIncarnation;
+  createIncarnation(settings: NodeSettings, listener: NodeThreadListener): I;
   settingsOf(incarnation: number): NodeSettings;
   /** Receives the current members and their addresses. Only networked groups provide it. */
   learnMembers?(members: ConfigurationInForce): void;
@@ -49,7 +53,7 @@ interface NodeSupervisorDeps {
     about: { readonly incarnation: number; readonly cause?: number | null; readonly atMs?: number },
   ): number;
   /** Transfers the client ports of a new incarnation to the main thread. */
-  publishPorts(thread: NodeIncarnation): void;
+  publishPorts(thread: I): void;
   /** Notifies all other nodes that this node's thread has exited. */
   notifyExit(incarnation: number, term: Term): void;
   /** Tells the callers not to wait for the exit of a node that has closed. Only a `Cluster` with a state machine provides it. */
@@ -59,15 +63,19 @@ interface NodeSupervisorDeps {
 /** An exit that takes longer than this, in ms, probably waits for a call of the state machine. */
 const slowExitMs = 20;
 
-/** The supervisor of one node. Its fault methods throw `nodeDown` if the node is not running. */
-export class NodeSupervisor {
+/**
+ * The supervisor of one node. Its fault methods throw `nodeDown` if the node is not running.
+ *
+ * @typeParam I The type of its incarnations. Only those with a thread or process of their own can crash and hang.
+ */
+export class NodeSupervisor<I extends SupervisedIncarnation = NodeIncarnation> {
   readonly id: NodeId;
-  readonly #deps: NodeSupervisorDeps;
+  readonly #deps: NodeSupervisorDeps<I>;
   readonly #loop: EventLoop;
   readonly #planner: RestartPlanner;
   readonly #health: NodeHealth;
   #faults = new NodeFaults();
-  #state: NodeState = { name: 'down' };
+  #state: NodeState<I> = { name: 'down' };
   #incarnation: number;
   /** The term of the last incarnation that has exited. */
   #endedTerm = 0;
@@ -75,7 +83,7 @@ export class NodeSupervisor {
   #cancelTimer: Cancel | null = null;
   #cancelSlowExit: Cancel | undefined;
 
-  constructor(id: NodeId, deps: NodeSupervisorDeps, loop: EventLoop = nodeEventLoop) {
+  constructor(id: NodeId, deps: NodeSupervisorDeps<I>, loop: EventLoop = nodeEventLoop) {
     this.id = id;
     this.#deps = deps;
     this.#loop = loop;
@@ -136,7 +144,7 @@ export class NodeSupervisor {
    * Disconnects the node before taking the timestamp and terminating it, so that no message sent after `atMs`
    * is delivered.
    */
-  crash(): { readonly atMs: number } {
+  crash(this: NodeSupervisor): { readonly atMs: number } {
     const current = this.#running();
     this.#disconnect(current);
     const atMs = this.#loop.nowMs();
@@ -147,7 +155,7 @@ export class NodeSupervisor {
   }
 
   /** Keeps the running thread for the next incarnation, if it is reusable. */
-  keepThread(): void {
+  keepThread(this: NodeSupervisor): void {
     this.#running().thread.keep?.();
   }
 
@@ -166,7 +174,7 @@ export class NodeSupervisor {
   }
 
   /** Freezes the node, and returns the time of the request. Does nothing else if the node is already hung. */
-  hang(): { readonly atMs: number } {
+  hang(this: NodeSupervisor): { readonly atMs: number } {
     const current = this.#running();
     const atMs = this.#loop.nowMs();
     if (this.#state.name === 'hung') return { atMs };
@@ -176,7 +184,7 @@ export class NodeSupervisor {
     return { atMs };
   }
 
-  resume(): void {
+  resume(this: NodeSupervisor): void {
     const current = this.#running();
     if (this.#state.name !== 'hung') return;
     this.#state = { name: 'up', current };
@@ -303,19 +311,19 @@ export class NodeSupervisor {
   }
 
   /** Marks the coming exit as planned. The first call that has planned it remains its cause. */
-  #planExit(current: CurrentIncarnation, cause: number | null): void {
+  #planExit(current: CurrentIncarnation<I>, cause: number | null): void {
     if (this.#state.name === 'exiting' && this.#state.exit.type === 'planned') return;
     this.#beginExit(current, { type: 'planned', cause });
   }
 
-  #beginExit(current: CurrentIncarnation, exit: Exit): void {
+  #beginExit(current: CurrentIncarnation<I>, exit: Exit): void {
     this.#cancelTimer?.();
     this.#health.cancelProbation();
     this.#state = { name: 'exiting', current, exit };
   }
 
   /** Stops an incarnation gracefully, unless its disk is stalled: it would then finish the blocked write. */
-  #end({ thread }: CurrentIncarnation, reason: string): Promise<void> {
+  #end({ thread }: CurrentIncarnation<I>, reason: string): Promise<void> {
     return this.#faults.isStalledAt(this.#loop.nowMs()) ? thread.terminate(reason) : thread.stop(reason);
   }
 
@@ -357,7 +365,7 @@ export class NodeSupervisor {
   async #launch(cause: number | null): Promise<() => void> {
     this.#incarnation += 1;
     const incarnation = this.#incarnation;
-    const current: CurrentIncarnation = this.#createIncarnation(cause, {
+    const current: CurrentIncarnation<I> = this.#createIncarnation(cause, {
       onOutgoing: (messages, sentMs) => this.#deps.router.route(this.id, incarnation, messages, sentMs),
       onMembers: (members) => this.#deps.learnMembers?.(members),
       onStoreFailed: (failure) => this.#storeFailed(current, failure),
@@ -380,7 +388,7 @@ export class NodeSupervisor {
    * @throws {ElectorateError} `startFailed` if the system cannot create it, or the disk is too full to record
    * the incarnation.
    */
-  #createIncarnation(cause: number | null, listener: NodeThreadListener): CurrentIncarnation {
+  #createIncarnation(cause: number | null, listener: NodeThreadListener): CurrentIncarnation<I> {
     const launchedMs = this.#loop.nowMs();
     try {
       const settings = this.#deps.settingsOf(this.#incarnation);
@@ -402,8 +410,8 @@ export class NodeSupervisor {
   }
 
   #connect(
-    current: CurrentIncarnation,
-    opened: Awaited<NodeIncarnation['opened']>,
+    current: CurrentIncarnation<I>,
+    opened: Awaited<SupervisedIncarnation['opened']>,
     cause: number | null,
   ): void {
     if (this.#state.name !== 'starting' || this.#state.current !== current) {
@@ -428,7 +436,7 @@ export class NodeSupervisor {
    * Replaces an incarnation whose failed write may pass, after a delay in which it can reply to its clients. Only a
    * new incarnation can find out what the store contains.
    */
-  #storeFailed(current: CurrentIncarnation, failure: Failure): void {
+  #storeFailed(current: CurrentIncarnation<I>, failure: Failure): void {
     // The last message of a process can arrive after its exit.
     if (this.#state.current !== current) return;
     this.#health.setFailure(inContext(`Node ${this.id} has stopped participating`, failure));
@@ -442,12 +450,12 @@ export class NodeSupervisor {
     this.#schedule(fullDiskRetryMs, replace);
   }
 
-  #replace(current: CurrentIncarnation, failure: Failure, plan: Plan): Promise<void> {
+  #replace(current: CurrentIncarnation<I>, failure: Failure, plan: Plan): Promise<void> {
     this.#beginExit(current, { type: 'replaced', failure, plan });
     return current.thread.stop(failure.reason);
   }
 
-  #closed(current: CurrentIncarnation): NonNullable<CurrentIncarnation['closed']> {
+  #closed(current: CurrentIncarnation<I>): NonNullable<CurrentIncarnation<I>['closed']> {
     if (current.closed !== null) return current.closed;
     const noticed = current.begun !== null && this.#deps.exitNotice && this.#planner.phase !== 'stopped';
     current.closed = { atMs: this.#loop.nowMs(), noticed };
@@ -461,7 +469,7 @@ export class NodeSupervisor {
     return current.closed;
   }
 
-  #exited(current: CurrentIncarnation, failure: Failure, refused: Failure | null): void {
+  #exited(current: CurrentIncarnation<I>, failure: Failure, refused: Failure | null): void {
     const { atMs: closedAtMs, noticed } = this.#closed(current);
     this.#cancelSlowExit?.();
     invariant(this.#state.name === 'exiting', 'an incarnation whose port has closed is exiting');
@@ -516,13 +524,13 @@ export class NodeSupervisor {
     this.#cancelTimer = this.#loop.after(delayMs, run);
   }
 
-  #disconnect(current: CurrentIncarnation): void {
+  #disconnect(current: CurrentIncarnation<I>): void {
     const { counters, incarnation } = current.thread;
     if (!this.#deps.router.disconnect(this.id, incarnation)) return;
     current.lastTerm = asTerm(Math.max(current.begun?.term ?? 0, counters.highestSentTerm));
   }
 
-  #running(): CurrentIncarnation {
+  #running(): CurrentIncarnation<I> {
     if (this.#state.name === 'up' || this.#state.name === 'hung') return this.#state.current;
     throw this.#down(`it is ${this.status.lifecycle}`);
   }

@@ -39,7 +39,7 @@ export interface SupervisedNode {
   readonly restarts: number;
   /**
    * The operating system's id of the node's thread. It is null while the node is not running, and on systems
-   * other than Linux.
+   * other than Linux. A replica's node keeps its thread through a restart.
    */
   readonly threadId: number | null;
   /**

@@ -1,6 +1,6 @@
 /** A node whose first incarnation cannot write a command, and whose second finds its store locked. */
 import { workerData } from 'node:worker_threads';
-import { runActor } from '../../../src/runtime/actor/actor.js';
+import { runActor } from '../../../src/runtime/actor/port-host.js';
 import { openStore } from '../../../src/runtime/actor/open-store.js';
 import type { NodeInit } from '../../../src/runtime/actor/node-ports.js';
 import { ElectorateError } from '../../../src/base/errors.js';

@@ -1,6 +1,6 @@
 /** A node whose first store fails when it writes a value whose `poison` field names this node or all nodes. */
 import { workerData } from 'node:worker_threads';
-import { runActor } from '../../../src/runtime/actor/actor.js';
+import { runActor } from '../../../src/runtime/actor/port-host.js';
 import type { NodeInit } from '../../../src/runtime/actor/node-ports.js';
 import { openMemoryStore } from '../../../src/runtime/storage/memory-store.js';
 import { ownerOf } from '../../../src/runtime/storage/store.js';

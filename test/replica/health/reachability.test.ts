@@ -1,6 +1,6 @@
 /** What a replica reports in `waitsFor`, `/ready`, its metrics and `electorate status` when it is cut off. */
 import test from 'ava';
-import type { LinkStatus } from '../../../src/runtime/network/peer.js';
+import type { LinkStatus } from '../../../src/runtime/network/link-status.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import type { Configuration } from '../../../src/raft/configuration.js';
 import { waitsForGroup } from '../../../src/replica/health/reachability.js';

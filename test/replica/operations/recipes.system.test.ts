@@ -39,23 +39,47 @@ export async function sendInvoices() {
 }
 `;
 
-test('retry.mjs runs the job again after it has thrown, and ends when the replica stops', async (t) => {
+/** Runs a recipe as the only replica of its group, with this module in the place of `invoices.mjs`. */
+async function runRecipe(name: string, invoices: string): Promise<{ stdout: string; stderr: string }> {
   await using folder = await temporaryFolder();
   const cwd = folder.path;
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(root, join(cwd, 'node_modules/electorate'));
   writeFileSync(join(cwd, 'replica.mjs'), shownFile('replica.mjs'));
-  writeFileSync(join(cwd, 'invoices.mjs'), failsOnce);
-  writeFileSync(join(cwd, 'retry.mjs'), shownFile('retry.mjs').replace('10_000', '0'));
+  writeFileSync(join(cwd, 'invoices.mjs'), invoices);
+  writeFileSync(join(cwd, name), shownFile(name).replace('10_000', '0'));
   const certificates = ['certificates', '--out', 'tls', '--group', 'billing', 'a'];
   await run(process.execPath, [`${root}dist/src/cli/main.js`, ...certificates], { cwd });
 
   const [port] = await freePorts(1);
   const env = { REPLICA: 'a', MEMBERS: `a=127.0.0.1:${port}` };
-  const { stdout, stderr } = await run(process.execPath, ['retry.mjs'], { cwd, env });
+  return await run(process.execPath, [name], { cwd, env });
+}
+
+test('retry.mjs runs the job again after it has thrown, and ends when the replica stops', async (t) => {
+  const { stdout, stderr } = await runRecipe('retry.mjs', failsOnce);
   t.is(stdout, 'a has started\nsent\n');
   t.regex(stderr, /The bank is down/u);
 });
+
+const endsTheThread = `
+import { setTimeout } from 'node:timers/promises';
+import { runInSupervisor } from '${new URL('../../child-programs/in-supervisor.js', import.meta.url).href}';
+
+let isFirst = true;
+export async function sendInvoices() {
+  if (isFirst) runInSupervisor('throw new Error("a fatal error")');
+  isFirst = false;
+  await setTimeout(1);
+}
+`;
+
+for (const name of ['job.mjs', 'retry.mjs'])
+  test(`${name} exits when the replica's thread has died`, async (t) => {
+    const error = await t.throwsAsync(runRecipe(name, endsTheThread));
+    t.like(error, { code: 1 });
+    t.regex(error.message, /The supervisor thread exited: a fatal error/u);
+  });
 
 /**
  * Runs update.sh in virtual time, and returns what it printed. The stand-in for `kubectl` reports each deletion with

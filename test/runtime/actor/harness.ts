@@ -3,7 +3,7 @@ import { MessageChannel, Worker, type MessagePort } from 'node:worker_threads';
 import type { ExecutionContext } from 'ava';
 import { wrap, type Endpoint, type Remote } from 'comlink';
 import { coreOptions } from '../../../src/base/options/core-options.js';
-import { runActor } from '../../../src/runtime/actor/actor.js';
+import { runActor } from '../../../src/runtime/actor/port-host.js';
 import type { NodeEvent, NodeEvents } from '../../../src/runtime/actor/node-events.js';
 import type { NodeControl } from '../../../src/runtime/actor/node-requests.js';
 import type { Runtime } from '../../../src/runtime/actor/runtime.js';
@@ -11,7 +11,13 @@ import { nodeEventLoop } from '../../../src/base/time/clock.js';
 import { KeepAlive } from '../../../src/runtime/client/keep-alive.js';
 import { Requests, type NodeReply } from '../../../src/runtime/client/requests.js';
 import { flattenMessage, type FlatMessage } from '../../../src/base/flat-entries.js';
-import type { FromNode, ChannelEnd, NodeInit, ToNode } from '../../../src/runtime/actor/node-ports.js';
+import type {
+  FromNode,
+  ChannelEnd,
+  NodeInit,
+  ToNode,
+  NodeSettings,
+} from '../../../src/runtime/actor/node-ports.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import type { Message } from '../../../src/raft/messages.js';
 import { standardRules, type CoreOptions } from '../../../src/raft/options.js';
@@ -21,7 +27,6 @@ import type { Store, StoreBatch, StoredState } from '../../../src/runtime/storag
 import { SharedCounters } from '../../../src/runtime/actor/shared-counters.js';
 import type { EventLoop } from '../../../src/base/time/event-loop.js';
 import { createBurdens } from '../../../src/runtime/actor/burdens/burdens.js';
-import type { NodeSettings } from '../../../src/runtime/supervision/node-thread.js';
 import { nothing } from '../storage/stores.js';
 import { SteppedLoop } from './stepped-loop.js';
 

@@ -4,6 +4,7 @@ import test, { type ExecutionContext } from 'ava';
 import type { EventLoop } from '../../../src/base/time/event-loop.js';
 import type { Cause } from '../../../src/runtime/actor/cause.js';
 import type { NodeEvents } from '../../../src/runtime/actor/node-events.js';
+import { eventSinkOf } from '../../../src/runtime/actor/port-host.js';
 import { Reporter } from '../../../src/runtime/actor/reporter.js';
 import { asNodeId, asTerm } from '../../../src/raft/brands.js';
 import type { CoreEvent } from '../../../src/raft/events.js';
@@ -102,7 +103,7 @@ function prepare(t: ExecutionContext, isReplica = false): Prepared {
     soon: (run) => schedule(run, 'soon'),
   };
   return {
-    reporter: new Reporter(loop, port2, asNodeId('n1'), 1, isReplica),
+    reporter: new Reporter(loop, eventSinkOf(port2), asNodeId('n1'), 1, isReplica),
     share(listeners) {
       port1.postMessage(listeners);
       return once(port2, 'message');

@@ -3,7 +3,6 @@ import { EventEmitter, once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { MessageChannel } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
-import { Control } from '../../../src/runtime/actor/control.js';
 import type { Mail } from '../../../src/runtime/actor/mail.js';
 import type { NodeEvent } from '../../../src/runtime/actor/node-events.js';
 import { KeepAlive } from '../../../src/runtime/client/keep-alive.js';
@@ -13,6 +12,7 @@ import { asLogIndex, asNodeId, asTerm } from '../../../src/raft/brands.js';
 import type { Proposal } from '../../../src/raft/log.js';
 import type { Reply } from '../../../src/runtime/actor/node-requests.js';
 import { SteppedLoop } from '../actor/stepped-loop.js';
+import { controlOn } from '../actor/control-on-ports.js';
 
 interface Received {
   readonly node: string;
@@ -48,7 +48,7 @@ async function withPendingCommand(t: ExecutionContext, localId: string | null, o
       return null;
     };
     const ports = { controlPort: control.port2, requestPort: requests.port2 };
-    const stub = new Control(loop, ports, { enqueue } as ConstructorParameters<typeof Control>[2]);
+    const stub = controlOn(loop, ports, { enqueue } as never);
     const ends = { controlPort: control.port1, requestPort: requests.port1, eventPort: events.port1 };
     nodes.add({ node, incarnation: 1, ...ends }, () => {});
   }

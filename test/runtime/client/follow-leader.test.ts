@@ -2,7 +2,6 @@
 import { EventEmitter, on } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
-import { Control } from '../../../src/runtime/actor/control.js';
 import { Membership } from '../../../src/cluster/membership.js';
 import { transfer } from '../../../src/cluster/transfer.js';
 import { resolveClusterOptions } from '../../../src/base/options/cluster-options.js';
@@ -14,6 +13,7 @@ import { KeepAlive } from '../../../src/runtime/client/keep-alive.js';
 import { Nodes } from '../../../src/runtime/client/nodes.js';
 import type { Reply } from '../../../src/runtime/actor/node-requests.js';
 import { SteppedLoop } from '../actor/stepped-loop.js';
+import { controlOn } from '../actor/control-on-ports.js';
 
 const a = asNodeId('a');
 const b = asNodeId('b');
@@ -51,7 +51,7 @@ function stubbed(t: ExecutionContext) {
     };
     const ports = { controlPort: control.port2, requestPort: requests.port2 };
     const actor = { enqueue, status: () => ({ configuration, strain: null }) };
-    const stub = new Control(loop, ports, actor as never);
+    const stub = controlOn(loop, ports, actor as never);
     const ends = { controlPort: control.port1, requestPort: requests.port1, eventPort: events.port1 };
     nodes.add({ node, incarnation: 1, ...ends }, () => {});
   }

@@ -25,7 +25,7 @@ function surroundingsOf(
   router: Router<NodeIncarnation>,
   seen: SupervisorObservation['type'][],
   journal = createJournal(),
-): ConstructorParameters<typeof NodeSupervisor>[1] {
+): ConstructorParameters<typeof NodeSupervisor<NodeIncarnation>>[1] {
   const options = resolveClusterOptions({ nodes: 1, store: 'memory' });
   return {
     previousIncarnations: 0,
@@ -61,7 +61,7 @@ function surroundingsOf(
 test.serial('crash: the node is disconnected before its exit is timestamped and emitted', async (t) => {
   const router = createRouter(t);
   const seen: SupervisorObservation['type'][] = [];
-  const node = new NodeSupervisor(id, {
+  const node = new NodeSupervisor<NodeIncarnation>(id, {
     ...surroundingsOf(router, seen),
     emit: ({ type }, { incarnation }) => {
       // Disconnecting reports whether the node was still connected when the event was emitted.
@@ -86,7 +86,7 @@ test.serial('a thread that the OS cannot create fails the node, which can be res
   const seen: SupervisorObservation['type'][] = [];
   const around = surroundingsOf(createRouter(t), seen);
   let room = false;
-  const node = new NodeSupervisor(id, {
+  const node = new NodeSupervisor<NodeIncarnation>(id, {
     ...around,
     settingsOf(incarnation) {
       if (!room) throw new Error('no more threads');
@@ -120,7 +120,10 @@ test.serial('a node whose memory store is full fails with the reason, and is not
 
   const seen: SupervisorObservation['type'][] = [];
   const { restart } = resolveClusterOptions({});
-  const node = new NodeSupervisor(id, { ...surroundingsOf(createRouter(t), seen, journal), restart });
+  const node = new NodeSupervisor<NodeIncarnation>(id, {
+    ...surroundingsOf(createRouter(t), seen, journal),
+    restart,
+  });
   await t.throwsAsync(node.restart(), { code: 'storeFailed' });
   t.like(node.status, { lifecycle: 'failed', failure: { code: 'storeFailed' } });
   t.deepEqual(seen, ['exited', 'failed']);
@@ -132,7 +135,7 @@ test.serial(
     for (const restart of [resolveClusterOptions({}).restart, null]) {
       const around = surroundingsOf(createRouter(t), []);
       let isFull = true;
-      const node = new NodeSupervisor(id, {
+      const node = new NodeSupervisor<NodeIncarnation>(id, {
         ...around,
         restart,
         settingsOf(incarnation) {

@@ -3,12 +3,8 @@ import { EventEmitter, once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import test from 'ava';
-import {
-  NodeThread,
-  type NodeSettings,
-  type NodeThreadListener,
-} from '../../../src/runtime/supervision/node-thread.js';
-import type { Delivery } from '../../../src/runtime/actor/node-ports.js';
+import { NodeThread, type NodeThreadListener } from '../../../src/runtime/supervision/node-thread.js';
+import type { Delivery, NodeSettings } from '../../../src/runtime/actor/node-ports.js';
 import type { ToHosted } from '../../../src/cluster/hosts/hosted-messages.js';
 import { NodeProcess } from '../../../src/cluster/hosts/node-process.js';
 import { lowerPriority } from '../../../src/runtime/supervision/priority.js';

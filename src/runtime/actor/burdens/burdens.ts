@@ -14,7 +14,7 @@ import type { Strain } from '../node-status.js';
 import { DiskStall } from './disk-stall.js';
 import { createFlood, type Flood } from './flood.js';
 import { allocate, megabytesOf } from './garbage.js';
-import type { NodeInit } from '../node-ports.js';
+import type { NodeSettings } from '../node-ports.js';
 import { Spans } from '../stalls/spans.js';
 
 const allocationMs = 10;
@@ -29,7 +29,7 @@ type Spin = (loop: EventLoop, untilMs: number) => void;
 /** What the load generator needs of its node. */
 export interface BurdenDeps {
   readonly loop: EventLoop;
-  readonly init: NodeInit;
+  readonly init: NodeSettings;
   readonly peers: ReadonlySet<NodeId>;
   send(messages: readonly Message[]): void;
 }

@@ -13,11 +13,11 @@ import type { Message } from '../../../raft/messages.js';
 import { SharedCounters } from '../shared-counters.js';
 import { DirectChannel } from './direct-channel.js';
 import type { Sent } from './packed.js';
-import type { FromNode, ChannelEnd, NodeInit, ToNode } from '../node-ports.js';
+import type { FromNode, ChannelEnd, NodeInit, NodeInput, ToNode } from '../node-ports.js';
 import { SendWindow } from './send-window.js';
 
 interface Listener {
-  onInput(input: ToNode): void;
+  onInput(input: NodeInput): void;
   /** Called for messages from a direct channel. */
   onDirect(messages: readonly Sent[]): void;
   /** Called after all messages that have arrived so far were passed to the listener. */
@@ -134,8 +134,9 @@ export class Transport {
     if (input.type === 'deliver') this.#counters.toNode.leave(input.messages.length);
     // The messages of a peer precede its exit notice and its next channel, as they do through the router.
     if (input.type === 'peerExited') this.#drainRevoked(input.node);
-    if (input.type === 'join') this.#drainRevoked(input.peer);
-    this.#listener?.onInput(input);
+    if (input.type !== 'join') return this.#listener?.onInput(input);
+    this.#drainRevoked(input.peer);
+    this.join(input);
   }
 
   #drainRevoked(peer: NodeId): void {

@@ -6,12 +6,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { TermWatch } from '../../actor/transport/send-window.js';
 import type { SharedCounters } from '../../actor/shared-counters.js';
 import type { Delivery } from '../../actor/node-ports.js';
-import { describeValue, notAnObject, wrongField } from '../../actor/transport/wrong-field.js';
 import type { FlatMessage } from '../../../base/flat-entries.js';
 import { maxDelayedMessages, maxDelayedStale } from '../../../base/limits.js';
 import type { NodeId } from '../../../raft/brands.js';
-import type { Message } from '../../../raft/messages.js';
 import { createRandom, type RandomState } from '../../../raft/random.js';
+import { checkAddresses } from './addresses.js';
 import { DelayQueue, type SetAlarm } from './delay-queue.js';
 import {
   appliesTo,
@@ -221,21 +220,11 @@ export class Router<
   }
 
   #linkOf(sender: NodeId, incarnation: number, message: unknown): Link | null {
-    if (!isAddressed(message)) return this.#reject(sender, 'malformed', whyNotAddressed(message));
-    if (message.from !== sender || message.incarnation !== incarnation) {
-      const claimed = `${describeValue(message.from)} and ${message.incarnation}`;
-      const detail = `Expected \`from\` and \`incarnation\` of a message to be "${sender}" and ${incarnation}, got ${claimed}`;
-      return this.#reject(sender, 'spoofedSender', detail);
-    }
-    const link = this.#links.get(sender)?.get(message.to);
-    if (link !== undefined) return link;
-    const detail = `Expected \`to\` of a message to be the id of a peer, got ${describeValue(message.to)}`;
-    return this.#reject(sender, 'unknownAddressee', detail);
-  }
-
-  #reject(sender: NodeId, reason: RejectionReason, detail: string): null {
+    const links = this.#links.get(sender);
+    const rejection = checkAddresses(message, sender, incarnation, (to) => links?.has(to) === true);
+    if (rejection === null) return links?.get((message as FlatMessage).to) ?? null;
     this.#meter.dropped.rejected += 1;
-    this.#deps.onRejected(sender, reason, detail);
+    this.#deps.onRejected(sender, rejection.reason, rejection.detail);
     return null;
   }
 
@@ -347,29 +336,4 @@ function delayingLayers(policy: ResolvedLinkPolicy): ResolvedLinkPolicy[] {
 
 function outlivesSender(policy: ResolvedLinkPolicy, kind: MessageKind): boolean {
   return layersOf(policy).some((layer) => layer.outlivesSender === true && appliesTo(layer, kind));
-}
-
-/**
- * Whether the message has address fields. Their types are checked too, because a rejection event prints them.
- */
-function isAddressed(message: unknown): message is Pick<Message, 'from' | 'to' | 'incarnation'> {
-  return (
-    typeof message === 'object' &&
-    message !== null &&
-    'from' in message &&
-    typeof message.from === 'string' &&
-    'incarnation' in message &&
-    typeof message.incarnation === 'number' &&
-    'to' in message &&
-    typeof message.to === 'string'
-  );
-}
-
-/** Describes the field that made {@link isAddressed} fail. */
-function whyNotAddressed(message: unknown): string {
-  if (typeof message !== 'object' || message === null) return notAnObject(message);
-  const { from, incarnation, to }: Partial<Record<keyof Message, unknown>> = message;
-  if (typeof from !== 'string') return wrongField('from', 'a message', from);
-  if (typeof incarnation !== 'number') return wrongField('incarnation', 'a message', incarnation);
-  return wrongField('to', 'a message', to);
 }

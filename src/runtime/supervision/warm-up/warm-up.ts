@@ -4,19 +4,25 @@
  * their leader. They use the real code, with a clock that skips all waiting.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import { runActor } from '../../actor/actor.js';
+import { runActor } from '../../actor/port-host.js';
 import type { EventLoop } from '../../../base/time/event-loop.js';
 import type { NodeEvents } from '../../actor/node-events.js';
 import type { NodeControl, Requests } from '../../actor/node-requests.js';
 import { SharedCounters } from '../../actor/shared-counters.js';
-import type { FromNode, ChannelEnd, NodeInit, StoreInit, ToNode } from '../../actor/node-ports.js';
+import type {
+  FromNode,
+  ChannelEnd,
+  NodeInit,
+  StoreInit,
+  ToNode,
+  NodeSettings,
+} from '../../actor/node-ports.js';
 import { openVoteLog } from '../../actor/vote-log.js';
 import { callsTo } from '../../actor/remote-calls.js';
 import { pushPayload } from '../../../base/flat-entries.js';
 import { asNodeId, type NodeId, type Term } from '../../../raft/brands.js';
 import { createJournal } from '../../storage/memory-store.js';
 import { FastForwardLoop, type Pause } from './fast-forward-loop.js';
-import type { NodeSettings } from '../node-thread.js';
 import { PortChannels } from '../routing/port-channels.js';
 
 const voters = ['n1', 'n2', 'n3'].map(asNodeId);

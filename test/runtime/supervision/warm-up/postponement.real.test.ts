@@ -4,11 +4,13 @@ import timers from 'node:timers/promises';
 import test from 'ava';
 import { stoppedClock } from '../../../support/stopped-clock.js';
 import { asNodeId } from '../../../../src/raft/brands.js';
+import { runActor } from '../../../../src/runtime/actor/port-host.js';
 import { runNode } from '../../../../src/runtime/supervision/run-node.js';
+import { runWithWarmUp } from '../../../../src/runtime/supervision/warm-up/schedule.js';
 import { slow, startLocal } from '../../actor/harness.js';
 import { replace } from '../../../support/replace.js';
 
-test('regression: a busy client postpones the warm-up for 30 s, and no longer', async (t) => {
+test.serial('regression: a busy client postpones the warm-up for 30 s, and no longer', async (t) => {
   const sleeps = new EventEmitter();
   const setTimeout = (_ms: number, _value: unknown, options: { signal: AbortSignal }) =>
     once(sleeps, 'end', options);
@@ -38,5 +40,28 @@ test('regression: a busy client postpones the warm-up for 30 s, and no longer', 
     t.true(sleeps.emit('end'));
     await timers.setImmediate();
     t.is(readings > 0, hasBegun, `after ${ageMs} ms`);
+  }
+});
+
+test.serial('a starved thread postpones the warm-up until it has enough CPU time', async (t) => {
+  const sleeps = new EventEmitter();
+  const setTimeout = (_ms: number, _value: unknown, options: { signal: AbortSignal }) =>
+    once(sleeps, 'end', options);
+  t.teardown(replace(timers, { setTimeout }));
+  let readings = 0;
+  let isStarved = true;
+  const options = { nowMs: () => (readings += 1), isStarved: () => isStarved };
+  const voters = [asNodeId('n1')];
+  const node = await startLocal(
+    t,
+    { roster: voters, configuration: { voters, oldVoters: null, learners: [] } },
+    {},
+    { run: (init) => runWithWarmUp(init, (parts) => runActor(init, parts), options) },
+  );
+  await node.propose('1');
+  for (isStarved of [true, true, false]) {
+    t.true(sleeps.emit('end'));
+    await timers.setImmediate();
+    t.is(readings > 0, !isStarved);
   }
 });

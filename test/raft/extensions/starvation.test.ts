@@ -1,0 +1,161 @@
+/** What a starved leader leaves out, beside a leader with enough CPU time. */
+import test from 'ava';
+import { maxBatchBytes } from '../../../src/raft/log.js';
+import { leader, type TestNode } from '../harness.js';
+import { Outcome } from '../outcome.js';
+import { h, T, type Setup } from '../setup.js';
+
+/** A ready leader of three, whose followers have answered everything. */
+function settled(isStarved: boolean, setup: Setup = {}): TestNode {
+  const node = leader({ isReplica: true, ...setup });
+  node.state.isStarved = isStarved;
+  answer(node, new Outcome(node.effects));
+  return node;
+}
+
+function answer(node: TestNode, outcome: Outcome): Outcome[] {
+  return outcome.all('appendEntries').map((request) => node.peer(request.to).repliesToAppend(request));
+}
+
+const batchesOf = (outcomes: readonly Outcome[]): number[] =>
+  outcomes.flatMap(({ writes }) => writes.map(({ entries }) => entries.length));
+
+for (const [isStarved, before, after] of [
+  [true, [1], [2]],
+  [false, [1, 1, 1], []],
+] as const)
+  test(`a ${isStarved ? 'starved' : 'healthy'} leader writes three proposals in batches of ${[...before, ...after].join(', ')}`, (t) => {
+    const node = settled(isStarved);
+    const proposed = [1, 2, 3].map((value) => node.propose(value, value));
+    t.deepEqual(batchesOf(proposed), before);
+    t.deepEqual(batchesOf(answer(node, proposed[0] as Outcome)), after);
+  });
+
+test('a starved leader delays no proposal of a caller that awaits each reply', (t) => {
+  const node = settled(true);
+  for (const value of [1, 2, 3]) {
+    const proposed = node.propose(value);
+    t.deepEqual(batchesOf([proposed]), [1]);
+    answer(node, proposed);
+  }
+});
+
+for (const [cause, end] of [
+  ['the batch is full', (node) => node.proposeAll(Array.from({ length: 63 }, () => 0))],
+  ['the batch is large', (node) => node.propose('x'.repeat(maxBatchBytes))],
+  ['a transfer is requested', (node) => node.transfer()],
+  [
+    'the starvation ends',
+    (node) => {
+      node.state.isStarved = false;
+      return node.propose('later');
+    },
+  ],
+] satisfies [string, (node: TestNode) => Outcome][])
+  test(`a starved leader appends a collected proposal first when ${cause}`, (t) => {
+    const node = settled(true);
+    node.propose('in progress');
+    node.propose('collected');
+    t.like(end(node).writes[0]?.entries[0]?.payload, { json: '"collected"' });
+  });
+
+test('a starved leader that is deposed refuses its collected proposals, so that they move on', (t) => {
+  const node = settled(true);
+  node.propose('in progress', 1);
+  node.propose('collected', 2);
+  const { replies } = node.peer('n2').appends({ term: node.state.currentTerm + 1 });
+  t.deepEqual(
+    replies.map(({ type }) => type),
+    ['outcomeUnknown', 'notLeader'],
+  );
+});
+
+/** Returns which of the next rounds send n2 a heartbeat, as 1 or 0. `between` runs after each round. */
+function rounds(node: TestNode, count: number, between: (round: Outcome) => void): number[] {
+  return Array.from({ length: count }, () => {
+    const round = node.fire('heartbeat');
+    between(round);
+    return round.all('appendEntries').filter(({ to }) => to === 'n2').length;
+  });
+}
+
+for (const [who, isStarved, isAnswered, hasBatch, expected] of [
+  ['a healthy leader without replies', false, false, true, [1, 1, 1, 1]],
+  ['a starved leader that is idle', true, true, false, [1, 1, 1, 1]],
+  ['a starved leader with a batch in progress', true, true, true, [1, 0, 1, 0]],
+  ['a starved leader without replies', true, false, false, [0, 0, 1, 0]],
+] as const)
+  test(`${who} sends the heartbeats ${expected.join(', ')}`, (t) => {
+    const node = settled(isStarved);
+    if (hasBatch) node.propose(1);
+    const first = rounds(node, 3, (round) => answer(node, round));
+    if (first.at(-1) === 1 && !isAnswered) node.fire('heartbeat');
+    t.deepEqual(
+      rounds(node, 4, (round) => isAnswered && answer(node, round)),
+      expected,
+    );
+  });
+
+test('a starved leader skips no heartbeat if the next one would come too close to the timeout', (t) => {
+  const node = settled(true, { options: { heartbeatMs: 0.4 * T } });
+  t.deepEqual(
+    rounds(node, 3, () => {}),
+    [1, 1, 1],
+  );
+});
+
+test('a stream of entries leaves every fifth heartbeat, which carries the checksums', (t) => {
+  const node = settled(true);
+  let batch = node.propose(0);
+  const sent = rounds(node, 10, (round) => {
+    answer(node, round);
+    answer(node, batch);
+    batch = node.propose(0);
+  });
+  t.deepEqual(sent, [0, 0, 0, 0, 1, 0, 0, 0, 0, 1]);
+});
+
+for (const isStarved of [false, true])
+  test(`a ${isStarved ? 'starved' : 'healthy'} leader resends lost entries ${isStarved ? 'after two timeouts' : 'at the next heartbeat'}`, (t) => {
+    const node = settled(isStarved);
+    node.propose(1);
+    const sentMs = node.nowMs;
+    const resends = (): boolean =>
+      answer(node, node.fire('heartbeat')).some((outcome) => outcome.all('appendEntries').length > 0);
+    while (!resends() && node.nowMs - sentMs < 10 * T);
+    const waitedMs = node.nowMs - sentMs;
+    t.true(isStarved ? waitedMs > 2 * T && waitedMs <= 2 * T + 2 * h : waitedMs <= h, `${waitedMs} ms`);
+  });
+
+/** Runs heartbeats with a round trip of 10 ms, and returns whether any announces long links or asks for probes. */
+function overLongLinks(node: TestNode, count: number): { isLong: boolean; probes: boolean } {
+  const heartbeats = Array.from({ length: count }, () => {
+    const requests = node.fire('heartbeat').all('appendEntries');
+    node.advance(10);
+    for (const request of requests) {
+      const reply = node.peer(request.to).appendReply(request);
+      node.receive(request.survey === undefined ? reply : { ...reply, roundTrips: [] });
+    }
+    return requests;
+  }).flat();
+  return {
+    isLong: heartbeats.at(-1)?.longLinks !== undefined,
+    probes: heartbeats.some(({ survey = [] }) => survey.length > 0),
+  };
+}
+
+test('a starved leader takes slow replies for long links only once it has enough CPU time', (t) => {
+  const node = settled(true);
+  t.deepEqual(overLongLinks(node, 30), { isLong: false, probes: false });
+  node.state.isStarved = false;
+  t.deepEqual(overLongLinks(node, 30), { isLong: true, probes: true });
+});
+
+test('a starved leader keeps the long links that it knows, and repeats no survey', (t) => {
+  const node = settled(false);
+  overLongLinks(node, 30);
+  node.state.isStarved = true;
+  t.deepEqual(overLongLinks(node, 300), { isLong: true, probes: false });
+  node.state.isStarved = false;
+  t.deepEqual(overLongLinks(node, 5), { isLong: true, probes: true });
+});
