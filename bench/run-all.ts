@@ -39,6 +39,7 @@ const alone = new Set([
   'paused-followers.js',
   'peers.js',
   'recorded-pauses.js',
+  'replica-builds.js',
   'replicas.js',
   'slow-leader.js',
   'soak.js',

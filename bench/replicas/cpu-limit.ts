@@ -22,7 +22,7 @@ import { median } from '../../src/lab/result/statistics/statistics.js';
 import { renderText } from '../../src/report/render/text.js';
 import type { Operation } from '../support/cpu-limit-service.js';
 import { figure, isSmoke, ownBuild, printHeader, size } from '../support/harness.js';
-import { ids, startLimitedGroup, type LimitedGroup, type Setup } from '../support/limited-group.js';
+import { ids, startLimitedGroup, type ServiceGroup, type Setup } from '../support/limited-group.js';
 
 type Placement = 'leader' | 'followers';
 
@@ -116,7 +116,7 @@ async function compareThroughput(
 }
 
 async function throughputOf(
-  { replicas }: LimitedGroup,
+  { replicas }: ServiceGroup,
   placement: Placement,
   operation: Operation,
   callers: number,
@@ -170,7 +170,7 @@ async function compareSchedules(
 }
 
 /** Returns the job restarts, the failed writes, and the time from a hang of the leader until the next job begins. */
-async function runSchedule(group: LimitedGroup, perSecond: number): Promise<number[]> {
+async function runSchedule(group: ServiceGroup, perSecond: number): Promise<number[]> {
   const { replicas, jobs } = group;
   const failed = await Promise.all(
     ids.map((id) => replicas.process(id).call('writeOnSchedule', perSecond / ids.length, scheduleMs)),
@@ -185,7 +185,7 @@ async function runSchedule(group: LimitedGroup, perSecond: number): Promise<numb
 async function withGroups(
   setups: readonly Setup[],
   watchdog: Watchdog,
-  use: (groups: readonly LimitedGroup[]) => Promise<void>,
+  use: (groups: readonly ServiceGroup[]) => Promise<void>,
 ): Promise<void> {
   const starts = setups.map((setup) => startLimitedGroup(setup, watchdog));
   try {
@@ -197,7 +197,7 @@ async function withGroups(
 }
 
 /** Lets another group begin in each run. */
-function inOrderOf(run: number, groups: readonly LimitedGroup[]): [number, LimitedGroup][] {
+function inOrderOf(run: number, groups: readonly ServiceGroup[]): [number, ServiceGroup][] {
   const entries = [...groups.entries()];
   return [...entries.slice(run % entries.length), ...entries.slice(0, run % entries.length)];
 }

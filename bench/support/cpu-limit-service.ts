@@ -1,4 +1,4 @@
-/** A replica process of `cpu-limit.ts`: `cpu-limit-service.js LIBRARY OPTIONS`, with the options as JSON. */
+/** A replica process of `limited-group.ts`: `cpu-limit-service.js LIBRARY OPTIONS`, with the options as JSON. */
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sharedNowMs } from '../../src/base/time/clock.js';
@@ -15,6 +15,7 @@ export interface Calls {
   pid(): number;
   /** Starts the replica and its job, and resolves after a first write. The limit must be in place by then. */
   start(): Promise<void>;
+  writeOnce(): Promise<void>;
   /** Lets each caller await one request after another, and resolves with the successful requests per second. */
   awaitEach(operation: Operation, callers: number, forMs: number): Promise<number>;
   /** Writes on a schedule, and resolves with the number of writes that had no result within 5 s. */
@@ -46,6 +47,9 @@ serveCalls({
       if (!signal.aborted) await once(signal, 'abort');
     });
     await replica.propose({ set: 'started', to: true }, { timeoutMs: 180_000 });
+  },
+  async writeOnce() {
+    await replica.propose({ set: 'once', to: true }, { timeoutMs: 60_000 });
   },
   async awaitEach(operation, callers, forMs) {
     const beganMs = performance.now();

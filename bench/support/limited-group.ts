@@ -1,27 +1,30 @@
-/** Three replica processes of one build, each in a cgroup with a CPU limit, for `replicas/cpu-limit.ts`. */
-import { createServer, type Server, type Socket } from 'node:net';
+/** Three replica processes of one build that serve a benchmark's requests, with or without a CPU limit each. */
 import { fileURLToPath } from 'node:url';
 import type { Watchdog } from '../../src/cluster/watchdog.js';
 import { holdInCgroup, type HeldGroup } from '../../src/lab/contention/cgroup/hold-in-cgroup.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { Loopback } from '../../src/lab/systems/loopback.js';
-import { connectOnward } from './connect-onward.js';
 import type { Calls } from './cpu-limit-service.js';
 import { libraryOf } from './harness.js';
+import { LinkProxy } from './link-proxy.js';
 import { ReplicaGroup } from './replica-group.js';
 import { ForkedReplica } from './replica-process.js';
 
-export interface Setup {
+interface ServiceSetup {
   /** The folder of a built checkout. */
   readonly build: string;
-  readonly millicores: number;
   /** The round trip that a proxy adds between any two replicas. With 0, there is no proxy. */
   readonly roundTripMs: number;
   readonly options: Partial<ReplicaOptions>;
 }
 
-export interface LimitedGroup extends AsyncDisposable {
+export interface Setup extends ServiceSetup {
+  readonly millicores: number;
+}
+
+export interface ServiceGroup extends AsyncDisposable {
   readonly replicas: ReplicaGroup<Calls>;
+  readonly proxies: readonly LinkProxy[];
   /** The number of jobs that have begun. */
   readonly jobs: number;
 }
@@ -29,18 +32,34 @@ export interface LimitedGroup extends AsyncDisposable {
 export const ids: readonly string[] = ['a', 'b', 'c'];
 const service = new URL('cpu-limit-service.js', import.meta.url);
 
-/** Resolves when each replica has written once. The limit applies from before `Replica.start`, as in a container. */
-export async function startLimitedGroup(setup: Setup, watchdog: Watchdog): Promise<LimitedGroup> {
-  const { build, millicores, roundTripMs } = setup;
+/** The limit applies from before `Replica.start`, as in a container. */
+export function startLimitedGroup(setup: Setup, watchdog: Watchdog): Promise<ServiceGroup> {
+  return startServiceGroup(setup, async (pid) => {
+    const cgroup = await holdInCgroup({ pid, watchdog }, { controller: 'cpu', isAbove: false });
+    cgroup.group.limit(setup.millicores / 10, 100);
+    return cgroup;
+  });
+}
+
+/**
+ * Resolves when each replica has written once.
+ *
+ * @param limit Puts a process into a cgroup before its replica starts.
+ */
+export async function startServiceGroup(
+  setup: ServiceSetup,
+  limit?: (pid: number) => Promise<HeldGroup>,
+): Promise<ServiceGroup> {
+  const { build, roundTripMs } = setup;
   using loopback = new Loopback();
   const hiddenPorts = await Promise.all(ids.map(() => loopback.freePort()));
   const stateMachine = fileURLToPath(libraryOf(build, 'electorate/map'));
-  const proxies: Server[] = [];
+  const proxies: LinkProxy[] = [];
   const replicas = await ReplicaGroup.start<Calls>(ids, (given) => {
     const options = { ...given, stateMachine, ...setup.options };
     if (roundTripMs > 0) {
       const port = hiddenPorts[ids.indexOf(given.id)] ?? 0;
-      proxies.push(delayingProxy(given.members[given.id] ?? '', port, roundTripMs / 2));
+      proxies.push(new LinkProxy(given.members[given.id] ?? '', port, roundTripMs / 2));
       options.listen = `127.0.0.1:${port}`;
     }
     return new ForkedReplica(service, [libraryOf(build), JSON.stringify(options)]);
@@ -48,6 +67,7 @@ export async function startLimitedGroup(setup: Setup, watchdog: Watchdog): Promi
   const cgroups: HeldGroup[] = [];
   const group = {
     replicas,
+    proxies,
     jobs: 0,
     async [Symbol.asyncDispose](): Promise<void> {
       for (const cgroup of cgroups) cgroup.group.lift();
@@ -58,10 +78,7 @@ export async function startLimitedGroup(setup: Setup, watchdog: Watchdog): Promi
   };
   try {
     for (const id of ids) {
-      const pid = await replicas.process(id).call('pid');
-      const cgroup = await holdInCgroup({ pid, watchdog }, { controller: 'cpu', isAbove: false });
-      cgroups.push(cgroup);
-      cgroup.group.limit(millicores / 10, 100);
+      if (limit !== undefined) cgroups.push(await limit(await replicas.process(id).call('pid')));
       replicas.process(id).onReport(() => (group.jobs += 1));
     }
     await Promise.all(ids.map((id) => replicas.process(id).call('start')));
@@ -71,19 +88,4 @@ export async function startLimitedGroup(setup: Setup, watchdog: Watchdog): Promi
     await group[Symbol.asyncDispose]();
     throw error;
   }
-}
-
-/** Listens at a member's address, and delays the data to and from its real port. */
-function delayingProxy(address: string, port: number, delayMs: number): Server {
-  const forward = (from: Socket, to: Socket): void => {
-    from.setNoDelay().on('error', () => {});
-    from.on('data', (data) => setTimeout(() => to.write(data), delayMs));
-    from.on('close', () => setTimeout(() => to.destroy(), delayMs));
-  };
-  return createServer((caller) =>
-    connectOnward(caller, port, (replica) => {
-      forward(caller, replica);
-      forward(replica, caller);
-    }),
-  ).listen(Number(address.split(':')[1]), '127.0.0.1');
 }
