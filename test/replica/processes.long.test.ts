@@ -74,6 +74,8 @@ test.serial(
   'a peer that sends malformed frames, floods, or uses another name is rejected and causes no election',
   async (t) => {
     await using processes = await Processes.start({ electionTimeoutMs: 2_000, counts: true });
+    // Until all replicas follow the leader, a competing candidate's term may still depose it.
+    await processes.untilAllWatch('local');
     const { leader } = processes;
     const [thief = '', robbed = ''] = processes.followers;
     const ask = async (): Promise<ReplicaStatus> =>
