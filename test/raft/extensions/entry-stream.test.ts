@@ -8,7 +8,7 @@ function longestGapMs(times: number[]): number {
   return Math.max(...times.slice(1).map((atMs, at) => atMs - (times[at] as number)));
 }
 
-/** Proposes every `everyMs` for 40 intervals, and then idles for two. Returns the messages that n2 got meanwhile. */
+/** Proposes every `everyMs` for 37 intervals, and then idles for five. Returns the messages that n2 got meanwhile. */
 function run({ isReplica = true, everyMs = h / 2, roundTripMs = 0, silent = '' }) {
   const node = leader({ isReplica });
   const received: { atMs: number; isHeartbeat: boolean }[] = [];
@@ -24,7 +24,7 @@ function run({ isReplica = true, everyMs = h / 2, roundTripMs = 0, silent = '' }
   received.splice(0, received.length - 1);
   const startMs = node.nowMs;
   for (let nextMs = startMs + 0.3 * h; node.nowMs < startMs + 42 * h;) {
-    if (nextMs > startMs + 40 * h || node.state.timers.heartbeat.deadlineMs <= nextMs)
+    if (nextMs > startMs + 37 * h || node.state.timers.heartbeat.deadlineMs <= nextMs)
       answer(node.fire('heartbeat'), silent);
     else {
       node.advance(Math.max(0, nextMs - node.nowMs));
@@ -34,7 +34,7 @@ function run({ isReplica = true, everyMs = h / 2, roundTripMs = 0, silent = '' }
   }
   const heartbeats = received.filter(({ isHeartbeat }) => isHeartbeat).map(({ atMs }) => atMs);
   return {
-    heartbeatGap: Math.round(longestGapMs(heartbeats) / h),
+    heartbeatGap: Math.ceil(longestGapMs(heartbeats) / h - 1e-6),
     isNeverLate: longestGapMs(received.map(({ atMs }) => atMs)) <= h + 1e-6,
   };
 }
