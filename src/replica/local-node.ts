@@ -31,7 +31,7 @@ import { startError, uncaughtFailure, type NodeThreadListener } from '../runtime
 import { runWithWarmUp } from '../runtime/supervision/warm-up/schedule.js';
 
 /** The clients of a node: the local service, and those of the peers. */
-export interface NodeClients {
+interface NodeClients {
   readonly events: EventSink;
   reply(replies: Replies): void;
   /** Called once, after the node's last reply and event. */

@@ -12,7 +12,7 @@ import type { Replies } from './node-requests.js';
 
 /** The receiver of a node's events. */
 export interface EventSink {
-  /** Whether anybody wants the events that `Cluster` and `Replica` do not need themselves. */
+  /** Whether a listener has subscribed to the events that `Cluster` and `Replica` do not need themselves. */
   readonly hasListeners: boolean;
   post(batch: NodeEvents): void;
 }

@@ -63,14 +63,14 @@ test('retry.mjs runs the job again after it has thrown, and ends when the replic
 });
 
 const endsTheThread = `
-import { setTimeout } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { runInSupervisor } from '${new URL('../../child-programs/in-supervisor.js', import.meta.url).href}';
 
 let isFirst = true;
 export async function sendInvoices() {
   if (isFirst) runInSupervisor('throw new Error("a fatal error")');
   isFirst = false;
-  await setTimeout(1);
+  await setImmediate();
 }
 `;
 

@@ -1,7 +1,7 @@
 /** Tests how long the warm-up waits for a client, on a clock that the test sets. */
 import { EventEmitter, once } from 'node:events';
 import timers from 'node:timers/promises';
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
 import { stoppedClock } from '../../../support/stopped-clock.js';
 import { asNodeId } from '../../../../src/raft/brands.js';
 import { runActor } from '../../../../src/runtime/actor/port-host.js';
@@ -10,11 +10,17 @@ import { runWithWarmUp } from '../../../../src/runtime/supervision/warm-up/sched
 import { slow, startLocal } from '../../actor/harness.js';
 import { replace } from '../../../support/replace.js';
 
-test.serial('regression: a busy client postpones the warm-up for 30 s, and no longer', async (t) => {
+/** Makes every sleep last until the returned emitter emits `end`. */
+function holdSleeps(t: ExecutionContext): EventEmitter {
   const sleeps = new EventEmitter();
   const setTimeout = (_ms: number, _value: unknown, options: { signal: AbortSignal }) =>
     once(sleeps, 'end', options);
   t.teardown(replace(timers, { setTimeout }));
+  return sleeps;
+}
+
+test.serial('regression: a busy client postpones the warm-up for 30 s, and no longer', async (t) => {
+  const sleeps = holdSleeps(t);
   // Only the warm-up reads this clock.
   let readings = 0;
   const warmUpNowMs = (): number => (readings += 1);
@@ -44,10 +50,7 @@ test.serial('regression: a busy client postpones the warm-up for 30 s, and no lo
 });
 
 test.serial('a starved thread postpones the warm-up until it has enough CPU time', async (t) => {
-  const sleeps = new EventEmitter();
-  const setTimeout = (_ms: number, _value: unknown, options: { signal: AbortSignal }) =>
-    once(sleeps, 'end', options);
-  t.teardown(replace(timers, { setTimeout }));
+  const sleeps = holdSleeps(t);
   let readings = 0;
   let isStarved = true;
   const options = { nowMs: () => (readings += 1), isStarved: () => isStarved };
