@@ -3,8 +3,8 @@
  * the length that costs each design half of them, where the share is most sensitive to a difference.
  */
 import { seedOf } from '../src/base/random-streams.js';
-import { startsOf, type DutyCycle } from '../src/cluster/pause-schedule.js';
-import { dutyCycleText } from '../src/lab/contention/level.js';
+import type { DutyCycle } from '../src/base/time/duty-cycle.js';
+import { startsOf } from '../src/cluster/pause-schedule.js';
 import type { CellOptions } from '../src/lab/run/options/cell-options.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { findingsOf } from '../src/lab/verdict/findings.js';
@@ -41,7 +41,7 @@ async function lossesTo(
   periods: number,
   options: CellOptions,
 ): Promise<{ readonly share: number; readonly pauses: number }> {
-  const contention = `hog:${dutyCycleText(cycle)}@current-leader`;
+  const contention = `hog:${cycle.forMs}/${cycle.random ? '~' : ''}${cycle.everyMs}@current-leader`;
   const durationMs = periods * everyMs;
   const result = await runExperiment('bench', [{ ...options, contention, durationMs, clients: 0 }]);
   // The false elections are what is measured, so the verdict of a stress test does not apply.

@@ -10,7 +10,7 @@
 import { availableParallelism } from 'node:os';
 import type { ClusterOptions } from '../src/base/options/cluster-options.js';
 import { burnInProcesses } from '../src/lab/contention/burners.js';
-import { pausesOf } from '../src/lab/contention/loads.js';
+import { pausesOf } from '../src/lab/load/loads.js';
 import { falseElectionsOf } from '../src/lab/result/figures/false-elections.js';
 import type { CellResult } from '../src/lab/result/format/result.js';
 import { summarize, type Summary } from '../src/lab/result/statistics/statistics.js';

@@ -9,8 +9,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Cluster } from '../src/cluster/cluster.js';
 import { Commands } from '../src/lab/client/commands.js';
-import { readContention } from '../src/lab/contention/contentions.js';
 import { startContention } from '../src/lab/contention/start-contention.js';
+import { generatorsOf } from '../src/lab/contention/generators.js';
 import { ElectorateError } from '../src/base/errors.js';
 import { InjectedSettings } from '../src/lab/faults/injected-settings.js';
 import { settle } from '../src/lab/faults/settle.js';
@@ -82,7 +82,7 @@ while (performance.now() - beganMs < durationMs) {
   const ended = new AbortController();
   const writing = write(ended.signal);
   const { id: leader } = await cluster.waitForLeader();
-  const running = await startContention(readContention(contention), cluster, {
+  const running = await startContention(generatorsOf(contention), cluster, {
     commands: new Commands(),
     leader,
     seed: drawUint32(random),

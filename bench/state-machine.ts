@@ -5,7 +5,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import { median } from '../src/lab/result/statistics/statistics.js';
-import { after, callAgain } from '../src/lab/run/threads/throughput.js';
+import { after, callAgain } from '../src/lab/client/call-loops.js';
 import { measureWarmNodes } from '../src/runtime/supervision/warm-up/measured.js';
 import type BusyMachine from './support/busy-machine.js';
 import { figure, inTurns, libraryOf, otherBuild, ownBuild, printHeader, size } from './support/harness.js';

@@ -20,7 +20,7 @@ import { measureWarmNodes } from '../src/runtime/supervision/warm-up/measured.js
 import type { Replica } from '../src/replica/replica.js';
 import { Loopback } from '../src/lab/systems/loopback.js';
 import { median } from '../src/lab/result/statistics/statistics.js';
-import { after, callAgain } from '../src/lab/run/threads/throughput.js';
+import { after, callAgain } from '../src/lab/client/call-loops.js';
 import { checkMedians, faultCases, runTrials } from './support/fault-trials.js';
 import { printHeader, figure, libraryOf, size } from './support/harness.js';
 

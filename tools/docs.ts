@@ -5,8 +5,8 @@
  * - Tables, between `<!-- table:NAME -->` and `<!-- /table:NAME -->`.
  */
 import { readdirSync } from 'node:fs';
-import { contentions } from '../src/lab/contention/kinds.js';
 import type { BlameCause } from '../src/lab/result/format/election.js';
+import { kinds } from '../src/lab/load/kinds.js';
 import { causeWords } from '../src/report/words.js';
 import { remedyTables } from './remedies.js';
 import { folders, layers } from './layers.js';
@@ -51,7 +51,7 @@ export const tables: Readonly<Record<string, string>> = {
   ),
   contentions: markdownTable(
     ['`--contention`', 'Load'],
-    Object.values(contentions).map(({ forms, about }) => [forms.map(code).join(', '), about]),
+    Object.values(kinds).map(({ forms, about }) => [forms.map(code).join(', '), about]),
   ),
   ...Object.fromEntries(
     Object.entries(remedyTables).map(([name, [head = [], ...rows]]) => [name, markdownTable(head, rows)]),

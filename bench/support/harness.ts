@@ -3,8 +3,9 @@ import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { describeMachine, type Machine } from '../../src/lab/result/format/machine.js';
+import type { Machine } from '../../src/lab/result/format/machine.js';
 import type { Result } from '../../src/lab/result/format/result.js';
+import { describeMachine } from '../../src/lab/run/observe-machine.js';
 import { reportOf } from '../../src/report/report.js';
 import { renderText } from '../../src/report/render/text.js';
 

@@ -3,7 +3,8 @@
  * was sent. The best survivor campaigns, nobody competes, and each message waits only until its receiver runs.
  */
 import { seedOf, streamOf } from '../../src/base/random-streams.js';
-import { startsOf, type DutyCycle } from '../../src/cluster/pause-schedule.js';
+import type { DutyCycle } from '../../src/base/time/duty-cycle.js';
+import { startsOf } from '../../src/cluster/pause-schedule.js';
 import { drawBetween } from '../../src/raft/random.js';
 
 interface Setting {

@@ -10,9 +10,9 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { Calls } from '../../src/lab/result/format/result.js';
-import { after, callAgain, callSteadily } from '../../src/lab/run/threads/throughput.js';
 import type { Replica } from '../../src/replica/replica.js';
 import { Loopback } from '../../src/lab/systems/loopback.js';
+import { after, callAgain, callSteadily } from '../../src/lab/client/call-loops.js';
 import { checkTarget, figure, libraryOf, printHeader, size } from '../support/harness.js';
 
 type Library = typeof import('../../src/cluster/cluster.js') & typeof import('../../src/replica/replica.js');

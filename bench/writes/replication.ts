@@ -6,7 +6,7 @@
 import { Cluster } from '../../src/cluster/cluster.js';
 import { fixedDelay } from '../../src/base/options/delay.js';
 import { median } from '../../src/lab/result/statistics/statistics.js';
-import { after, callAgain } from '../../src/lab/run/threads/throughput.js';
+import { after, callAgain } from '../../src/lab/client/call-loops.js';
 import type ReplicatedMap from '../../src/runtime/machine/map.js';
 import type { NodeStatus } from '../../src/runtime/actor/node-status.js';
 import { BareReplication } from '../support/bare-replication.js';

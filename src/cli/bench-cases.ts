@@ -1,9 +1,10 @@
 /** Completes the cases of `bench --contention`, which a script spells out one by one. */
-import { readContention } from '../lab/contention/contentions.js';
-import { refuseBareLevels } from '../lab/contention/scenarios.js';
+import { refuseBareLevels } from '../lab/load/scenarios.js';
+import { checkLoads } from '../lab/load/check.js';
 import { defaultElections, placedFor } from '../lab/run/options/cell.js';
 import type { ClusterOptions } from '../base/options/cluster-options.js';
 import { refuseOption } from '../base/options/option-table.js';
+import { cpuCount } from '../base/process/cpu-lists.js';
 import type { Options } from './command.js';
 
 /**
@@ -14,7 +15,7 @@ export function benchCases(cases: readonly Options[]): readonly Options[] {
   if (!cases.some((each) => 'contention' in each)) return cases;
   const texts = [...new Set(cases.map(({ contention }) => String(contention)))];
   refuseBareLevels('contention', texts);
-  const loads = texts.map((text) => readContention(text));
+  const loads = texts.flatMap((text) => checkLoads(text, cpuCount()));
   return cases.map((each) => {
     const { durationMs, engine, writes, system, cluster = {} } = each;
     if (engine === 'simulation') return each;

@@ -30,7 +30,8 @@ function delayFrom(option: string, word: unknown): Delay {
     /^([a-z-]+):(\d+(?:\.\d+)?):(\d+(?:\.\d+)?)$/u.exec(String(word).toLowerCase()) ?? [];
   const [first = 0, second = 0] = numbers.map(Number);
   if (name === 'uniform') return { type: 'uniform', minMs: first, maxMs: second };
-  if (name === 'long-tailed') return { type: 'longTailed', minMs: first, maxMs: second };
+  if (name === 'long-tailed' || name === 'longtailed')
+    return { type: 'longTailed', minMs: first, maxMs: second };
   if (name === 'lognormal') return { type: 'lognormal', medianMs: first, sigma: second };
   const range = parseRange(String(word));
   if (range !== null)

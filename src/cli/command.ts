@@ -36,8 +36,8 @@ export interface CommandSpec extends HelpSpec {
    * adds to that list. Of any other, the last value counts.
    */
   readonly cumulative?: readonly string[];
-  /** Adds hidden flags that refuse the command line, because another command does what they ask for. */
-  readonly addRefusals?: (command: Command) => void;
+  /** The flags that users may look for here, each with the command that has it. */
+  readonly refusedFlags?: Readonly<Record<string, string>>;
   /**
    * Runs the command. The options are not yet validated and have the shape of the script API, with one object
    * per combination of list values.
@@ -58,7 +58,11 @@ export function addCommand(program: Command, spec: CommandSpec): Command {
     if (first.length > 0 && rankOf(flag) === first.length) flag.helpGroup('More options:');
     command.addOption(flag);
   }
-  spec.addRefusals?.(command);
+  for (const [flag, owner] of Object.entries(spec.refusedFlags ?? {}))
+    command.addOption(new Option(`${flag} [value]`).hideHelp()).on(`option:${flag.slice(2)}`, () => {
+      const message = `Expected \`${flag}\` to be omitted, because only \`electorate ${owner}\` has it`;
+      throw new ElectorateError('invalidOption', message);
+    });
   addHelp(command, spec);
   command.exitOverride((error) => {
     const hint =

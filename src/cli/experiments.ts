@@ -1,5 +1,4 @@
 /** The benchmark commands. Each runs an experiment from `src/lab` and reports its result in the same way. */
-import { contentions } from '../lab/contention/kinds.js';
 import { ablate } from '../lab/experiments/ablate.js';
 import { adviseOptionTable } from '../lab/experiments/advise-options.js';
 import { adviseTimeouts } from '../lab/experiments/advise.js';
@@ -20,7 +19,6 @@ import { clusterOptionTable } from '../base/options/cluster-options.js';
 import { measureSystems } from '../lab/systems/measure.js';
 import { namesSystem, stressSystems } from '../lab/systems/stress/stress.js';
 import { benchCases } from './bench-cases.js';
-import { refuseBenchFlags } from './bench-only-flags.js';
 import { parseCaseFlags } from './case-flags.js';
 import type { CommandSpec, Options } from './command.js';
 import { limitsOption } from './limits-flag.js';
@@ -30,7 +28,8 @@ import { runAndReport } from './run-experiment.js';
 import { announceSkippedLoads } from './skipped-loads.js';
 import { refuseUnconfirmable } from './unconfirmable-limits.js';
 import { withSystemHooks } from './system-hooks.js';
-import { PauseFileReader } from '../lab/contention/pause-file/read.js';
+import { PauseFileReader } from '../lab/pause-file/read.js';
+import { kinds } from '../lab/load/kinds.js';
 
 interface Experiment extends Omit<CommandSpec, 'usage' | 'run'> {
   readonly measure: (
@@ -46,7 +45,7 @@ const faultGlossary = faultNames.map((name) => [name, faults[name].about] as con
 const benchTable = without(cellOptionTable, 'contention', 'recovery');
 const contentionGlossary = {
   'Contention types (+ combines them; ~80 is a random time with a mean of 80 ms)': [
-    ...Object.values(contentions).map(({ forms, about }) => [forms.join(', '), about] as const),
+    ...Object.values(kinds).map(({ forms, about }) => [forms.join(', '), about] as const),
     [
       'hog:pauses.csv@all',
       'in a simulation, hog, stop and disk replay a file that has the start (s or ISO 8601) and the length (ms) of each pause',
@@ -106,6 +105,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'bench --rule pre-vote=off,on --link-delay 10',
       'bench --system electorate,etcd --elections 20',
       'bench --writes --clients 1,64,1024',
+      'bench --writes --contention none,burners:4x --runs 3',
       'bench --writes --rate 5000 --fault crash',
     ],
     shortExamples: 7,
@@ -120,7 +120,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
         type: 'custom',
         default: null,
         flag: '--contention <load>',
-        about: 'CPU, memory or disk load to measure the elections under, e.g. none,burners:4x',
+        about: 'CPU, memory or disk load to measure under, e.g. none,burners:4x',
       },
       rule: ruleOption,
       system: systemOption,
@@ -152,6 +152,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'stress --contention stop:90/100@current-leader',
       'stress --engine simulation --contention stop:6s/~1h@all',
       'stress --engine simulation --contention stop:gc.log@current-leader',
+      'stress --engine simulation --contention hog:300/4000@current-leader --link-delay uniform:10:30 --link-loss 1%',
       'stress --system electorate,etcd --contention quota:100m@all',
       'stress --contention disk:50@leader --rule slowLeaderHandover=off,on',
       'stress --contention burners:4x --fail-above false-elections=0',
@@ -176,7 +177,9 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       '--contention --engine --duration --seed --runs --fault --nodes --design --election-timeout --clients --system --fail-above --json --csv --report'.split(
         ' ',
       ),
-    addRefusals: (command) => refuseBenchFlags(command, experiments.bench.options),
+    refusedFlags: Object.fromEntries(
+      ['--elections', '--writes', '--rate', '--value-bytes', '--page'].map((flag) => [flag, 'bench']),
+    ),
     measure: measureStress,
   },
   advise: {

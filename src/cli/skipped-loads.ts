@@ -1,8 +1,8 @@
 /** Says before a measurement which contentions it will skip, and prints a command that works on this machine. */
 import { basename, delimiter, dirname } from 'node:path';
 import { onEveryLeader, whyUnavailable } from '../lab/contention/availability.js';
-import { canonicalText } from '../lab/contention/scenarios.js';
 import type { Cell } from '../lab/model/cell.js';
+import { canonicalContention } from '../lab/load/loads.js';
 import { listed } from '../base/text/format.js';
 import { shellWord } from '../base/text/shell-word.js';
 import { stderrLine } from './exit.js';
@@ -25,7 +25,7 @@ export async function announceSkippedLoads(
     // Ctrl-C may have killed a process of the trial.
     if (signal?.aborted) return [];
     const nearest = unavailable?.nearest ?? onEveryLeader(text);
-    working.set(canonicalText(nearest), nearest);
+    working.set(canonicalContention({ contention: nearest }), nearest);
     if (unavailable?.caveat) caveats.add(unavailable.caveat);
     if (unavailable !== null) skippedByReason.getOrInsert(unavailable.reason, []).push(text);
   }

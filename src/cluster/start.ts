@@ -24,6 +24,7 @@ import type { ClusterEvent } from '../runtime/supervision/events.js';
 import { checkNiceness } from '../runtime/supervision/priority.js';
 import { ClusterClient, type Internals } from './cluster-client.js';
 import { warnOfIdleOptions } from '../base/options/idle-options.js';
+import { diskTmpdir } from '../base/files/file-system.js';
 import { threadsEngine, type Engine } from './engine.js';
 import { overloadWarning } from './overload-warning.js';
 
@@ -117,7 +118,7 @@ async function startOn(
   if (engine === threadsEngine) {
     await checkRuntime();
     if (options.hosts === null) warn(overloadWarning(options));
-    dataDir = await prepareDataDir({ ...options, ...internals.paths });
+    dataDir = await prepareDataDir({ ...options, ...internals.paths }, internals);
   }
   const used = Object.freeze({ engine: 'threads' as const, ...options, dataDir: dataDir?.path ?? null });
   const client = new ClusterClient(used, engine, dataDir, internals);
@@ -141,9 +142,13 @@ function warn(text: string | null): void {
   if (text !== null) process.emitWarning(text, 'ElectorateWarning');
 }
 
-async function prepareDataDir(options: ResolvedClusterOptions): Promise<DataDir | null> {
+async function prepareDataDir(
+  options: ResolvedClusterOptions,
+  { isMeasured }: Internals,
+): Promise<DataDir | null> {
   if (options.store === 'memory') return null;
-  if (options.dataDir === null) return await makeTemporaryDataDir(options, options.keep);
+  if (options.dataDir === null)
+    return await makeTemporaryDataDir(options, options.keep, isMeasured ? diskTmpdir() : undefined);
   await adoptLastBenchmark(resolve(options.dataDir), options);
   return await openDataDir(options.dataDir, options);
 }

@@ -1,6 +1,6 @@
 /** The rate of false elections in the run without a fault that a simulated case has beside its trials. */
 import { counted, formatDuration, formatRate } from '../base/text/format.js';
-import { replaysFile } from '../lab/contention/loads.js';
+import { replaysFile } from '../lab/load/loads.js';
 import { inObservedTime } from '../lab/result/figures/observed-time.js';
 import type { CellResult } from '../lab/result/format/result.js';
 import { burstyCountInterval } from '../lab/result/figures/bursts.js';

@@ -24,7 +24,7 @@ function lengthsIn(folder: string, name = 'pauses.csv'): number[] {
 }
 
 function fileIn(folder: string, name = 'pauses.csv') {
-  return resolveCell({ engine: 'simulation', contention: `hog:${join(folder, name)}` }).pauseFiles?.[0];
+  return resolveCell({ engine: 'simulation', contention: `hog:${join(folder, name)}@all` }).pauseFiles?.[0];
 }
 
 /** The recorder shortens a pause by at most its tick. A busy machine can lengthen one by any time. */

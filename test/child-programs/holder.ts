@@ -7,9 +7,9 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readContention } from '../../src/lab/contention/contentions.js';
 import type { HeldProcess } from '../../src/lab/contention/cgroup/hold-in-cgroup.js';
 import type { ExternalLoad } from '../../src/lab/contention/load-generator.js';
+import { generatorsOf } from '../../src/lab/contention/generators.js';
 import { Watchdog } from '../../src/cluster/watchdog.js';
 
 /** The child burns CPU, as do its two children, which notice its exit only while they run. */
@@ -42,7 +42,7 @@ const held: HeldProcess = {
   },
 };
 const outside: ExternalLoad[] = [];
-for (const exertion of readContention('quota:50+stop:50000/50001').generators) {
+for (const exertion of generatorsOf('quota:50+stop:50000/50001')) {
   if (!('hold' in exertion) || (await exertion.refusal?.()) !== null) continue;
   outside.push(await exertion.hold(held));
 }

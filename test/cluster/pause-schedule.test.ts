@@ -1,6 +1,7 @@
 import test from 'ava';
 import type { EventLoop } from '../../src/base/time/event-loop.js';
-import { passedOn, schedulePauses, type DutyCycle } from '../../src/cluster/pause-schedule.js';
+import type { DutyCycle } from '../../src/base/time/duty-cycle.js';
+import { passedOn, schedulePauses } from '../../src/cluster/pause-schedule.js';
 
 /**
  * Returns when each pause began, and its target.

@@ -2,16 +2,16 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const gcLogs: MutantsByFile = {
-  'lab/contention/pause-file/stop-timeline.ts': [
+  'lab/pause-file/stop-timeline.ts': [
     ['a stop of a GC log begins at the time of its line', '= endMs - lengthMs', '= endMs'],
     ['the runs in a GC log are overlaid', ' || hasRestarted', ''],
     ['each step back in a GC log is a restart', 'maxStepBackMs = 1000', 'maxStepBackMs = 0'],
     ['one safepoint in a GC log covers every collection', 'Collection = true', 'Collection = false'],
   ],
-  'lab/contention/pause-file/jvm-switches.ts': [
+  'lab/pause-file/jvm-switches.ts': [
     ['each restart in a GC log is another JVM', ' && value > this.#lowest + this.#restartRange', ''],
   ],
-  'lab/contention/pause-file/jvm-line.ts': [
+  'lab/pause-file/jvm-line.ts': [
     [
       'the allocation stalls of a GC log are dropped',
       '(?:Allocation|Relocation) Stall \\(.*',
@@ -21,7 +21,7 @@ export const gcLogs: MutantsByFile = {
   'base/files/text-lines.ts': [
     ['a line of a GC log is lost between two pieces', '(unfinished + piece)', 'piece'],
   ],
-  'lab/contention/pause-file/read.ts': [
+  'lab/pause-file/read.ts': [
     ['a table that quotes a GC log is read as that log', '>= log.lineCount', '> log.lineCount'],
   ],
 };

@@ -1,6 +1,6 @@
 /** Tests the reports and the limits of the election latency under a load, in `bench --contention` and `stress --fault`. */
 import test from 'ava';
-import { intensityScales } from '../../src/lab/contention/intensity.js';
+import { intensityScales } from '../../src/lab/load/intensity.js';
 import { compareCases } from '../../src/lab/comparison/compare.js';
 import type { CellResult, Result } from '../../src/lab/result/format/result.js';
 import type { Run } from '../../src/lab/result/format/run.js';

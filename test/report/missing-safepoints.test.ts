@@ -3,7 +3,7 @@ import test from 'ava';
 import { stress } from '../../src/lab/experiments/stress.js';
 import { parseResult } from '../../src/lab/result/files/read.js';
 import { runExperiment } from '../../src/lab/run/experiment.js';
-import { pauseFile } from '../lab/contention/pause-files.js';
+import { pauseFile } from '../lab/pause-file/pause-files.js';
 import { textOf } from './sweep-cases.js';
 
 const warning = /lacks safepoint lines.* `?-Xlog:gc,safepoint:gc\.log::filesize=0/u;

@@ -3,7 +3,7 @@ import test from 'ava';
 import { stress } from '../../src/lab/experiments/stress.js';
 import { renderSheet } from '../../src/report/render/pictures.js';
 import { reportOf } from '../../src/report/report.js';
-import { pauseFile } from '../lab/contention/pause-files.js';
+import { pauseFile } from '../lab/pause-file/pause-files.js';
 
 test('regression: the replay of a whole file is no run of 0 s', async (t) => {
   const contentions = [`stop:${pauseFile(t, '1,300\n3,300\n')}@current-leader`];

@@ -1,5 +1,4 @@
 /** Builds the cases of a stress test from short sketches, and checks them against limits. */
-import { declaredLoads } from '../../src/lab/contention/loads.js';
 import { withTimeout } from '../../src/lab/result/cases/case-design.js';
 import type { Election } from '../../src/lab/result/format/election.js';
 import type { CellResult } from '../../src/lab/result/format/result.js';
@@ -7,6 +6,8 @@ import type { Run, RunLoad } from '../../src/lab/result/format/run.js';
 import { summarize } from '../../src/lab/result/statistics/statistics.js';
 import { checkLimits } from '../../src/lab/verdict/check-limits.js';
 import { parseLimits } from '../../src/lab/verdict/limits.js';
+import { declareLoad } from '../../src/lab/load/declared-load.js';
+import { parseLoads } from '../../src/lab/load/parse.js';
 import { cellOf, clientsOf, measuredOf, needlessOf, resultOf, runOf, unwon } from './fixture.js';
 
 /** How a case differs from one quiet run. With `runs`, it has one run for each entry. */
@@ -48,7 +49,7 @@ export function led(
   changes: Partial<RunLoad> = {},
 ): Partial<Run> {
   const measured = { exerted: true, nodes: ['n1'], ledMs, othersLedMs, ...changes };
-  return { loads: declaredLoads(contention).map((load) => ({ ...load, ...measured })) };
+  return { loads: parseLoads(contention).map((load) => ({ ...declareLoad(load), ...measured })) };
 }
 
 export function caseOf(

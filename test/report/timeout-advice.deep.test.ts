@@ -4,7 +4,7 @@ import { designNames } from '../../src/base/options/designs.js';
 import { stress } from '../../src/lab/experiments/stress.js';
 import { toleratedShare } from '../../src/lab/result/cases/tolerance.js';
 import { createRandom, drawBetween, type RandomState } from '../../src/raft/random.js';
-import { pauseFile } from '../lab/contention/pause-files.js';
+import { pauseFile } from '../lab/pause-file/pause-files.js';
 import { seeded } from '../support/seeded.js';
 import { textOf } from './sweep-cases.js';
 

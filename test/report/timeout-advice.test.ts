@@ -8,7 +8,7 @@ import { runExperiment } from '../../src/lab/run/experiment.js';
 import { checkLimits } from '../../src/lab/verdict/check-limits.js';
 import { parseLimits } from '../../src/lab/verdict/limits.js';
 import { reportOf } from '../../src/report/report.js';
-import { pauseFile, rowsOf } from '../lab/contention/pause-files.js';
+import { pauseFile, rowsOf } from '../lab/pause-file/pause-files.js';
 import { resultOf } from './fixture.js';
 import { broke, caseOf, sweep } from './stress-cases.js';
 import { pageTextOf, textOf } from './sweep-cases.js';
@@ -122,10 +122,9 @@ test('the timeout is a lower bound with link delays', async (t) => {
   t.regex(textOf(result), /Use a timeout of at least 1,500 ms/u);
 });
 
-for (const target of ['', '@follower'])
-  test(`a file that pauses no leader alone names no timeout: stop:FILE${target}`, async (t) => {
-    t.notRegex(textOf(await replay([`stop:${fileOf(t, 840)}${target}`])), /Use a timeout/u);
-  });
+test('a file that pauses no leader names no timeout', async (t) => {
+  t.notRegex(textOf(await replay([`stop:${fileOf(t, 840)}@follower`])), /Use a timeout/u);
+});
 
 test('if no timeout is stable under pauses of a fixed length, both engines name one', async (t) => {
   const contention = 'hog:400/2000@current-leader';

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { stress } from '../../src/lab/experiments/stress.js';
 import { createRandom, drawBetween } from '../../src/raft/random.js';
-import { pauseFile, rowsOf } from '../lab/contention/pause-files.js';
+import { pauseFile, rowsOf } from '../lab/pause-file/pause-files.js';
 import { seeded } from '../support/seeded.js';
 import { textOf } from './sweep-cases.js';
 

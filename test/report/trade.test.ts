@@ -1,11 +1,12 @@
 /** A simulated case under a load reports its false elections beside its latency. */
 import test from 'ava';
 import type { CellResult, Result } from '../../src/lab/result/format/result.js';
+import { declareLoad } from '../../src/lab/load/declared-load.js';
+import { parseLoads } from '../../src/lab/load/parse.js';
 import { isChart } from '../../src/report/blocks.js';
 import { draw } from '../../src/report/draw/draw.js';
 import { placeLabels } from '../../src/report/draw/point-labels.js';
 import { reportOf } from '../../src/report/report.js';
-import { declaredLoads } from '../../src/lab/contention/loads.js';
 import { cellOf, resultOf } from './fixture.js';
 import { electionsWith, textOf } from './sweep-cases.js';
 
@@ -27,8 +28,8 @@ function caseOf(
     { name, engine: 'simulation', contention, cluster, elections: 21 },
     electionsWith({ detect: p50 - 4 }),
   );
-  const loads = declaredLoads(contention, measured.cell.cluster.voters).map((load) => ({
-    ...load,
+  const loads = parseLoads(contention).map((load) => ({
+    ...declareLoad(load, measured.cell.cluster.voters),
     exerted,
     nodes: measured.cell.cluster.voters,
     ledMs: durationMs,

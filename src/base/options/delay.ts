@@ -1,6 +1,6 @@
 /** Random distributions for the delay of a message or a disk write. */
 import { checkNames, checkValue, refuseOption } from './option-table.js';
-import { drawBetween, type RandomState } from '../../raft/random.js';
+import { drawBetween, createRandom, type RandomState } from '../../raft/random.js';
 
 /** A distribution of delays. All times are in milliseconds. */
 export type Delay =
@@ -79,6 +79,13 @@ export function medianDelayMs(delay: Delay): number {
     case 'sampled':
       return delay.ms.toSorted((a, b) => a - b)[Math.floor(delay.ms.length / 2)] ?? 0;
   }
+}
+
+/** Returns a delay that is `ms` longer. A random one becomes a thousand of its draws. */
+export function lengthenedDelay(delay: Delay, ms: number): Delay {
+  if (delay.type === 'fixed') return fixedDelay(delay.ms + ms);
+  const random = createRandom(0);
+  return { type: 'sampled', ms: Array.from({ length: 1000 }, () => drawDelayMs(delay, random) + ms) };
 }
 
 /** Draws a delay in whole nanoseconds. A fixed delay does not advance `random`. */

@@ -12,6 +12,11 @@ export function ownCpus(): number[] {
   return isRenumbered() ? onlineCpus() : onlyOnline(affinityOf('self'));
 }
 
+/** Counts the CPUs on which this process may run. `availableParallelism()` is lower under a CPU quota. */
+export function cpuCount(): number {
+  return ownCpus().length || availableParallelism();
+}
+
 /** Whether a process may run on a CPU that this one may not use. It is false for a process that is gone. */
 export function mayUseOtherCpus(pid: number): boolean {
   const own = affinityOf('self');

@@ -3,7 +3,6 @@
  * much of the gap. No side effects.
  */
 import { countedStallMsFor, tickMsFor } from '../../base/time/clock.js';
-import type { Resource } from '../contention/load-generator.js';
 import type { NodeId } from '../../raft/brands.js';
 import { brokenLinkSpans } from './broken-links.js';
 import { toMicrosecond, type Blame, type BlameCause } from '../result/format/election.js';
@@ -19,6 +18,7 @@ import { commonOf, lengthOf, without, type Span } from '../watch/spans.js';
 import { during, lastUntil, timeoutAt, type WatchedRun } from '../watch/watched-run.js';
 import { inMs, listed } from '../../base/text/format.js';
 import { toleratedShare } from '../result/cases/tolerance.js';
+import type { Resource } from '../load/kinds.js';
 
 /** A possible cause, and how much of the heartbeat gap it explains. */
 interface CandidateCause {
@@ -71,10 +71,11 @@ export function blameFor(run: WatchedRun, { node, leaderId: leader, atMs, silent
   // Events that ended before the gap cannot have caused it, and few stalls last long beyond it.
   const local = during(run, { fromMs: heard.fromMs, untilMs: heard.untilMs + lookAheadMs });
   const spans = without([heard], countsOwnStalls(run, atMs) ? [] : lostSpansOf(local, node));
-  const candidates: CandidateCause[] = [
+  const delays = delayCauses(delaysOfPair(local, leader, node, spans), [leader]);
+  const candidates = [
     ...exitOf(local, leader, heard),
-    brokenLink(run, leader, node, spans),
-    ...delayCauses(delaysOfPair(local, leader, node, spans), [leader]),
+    brokenLink(run, leader, node, spans, delays),
+    ...delays,
   ];
   return verdict(run, candidates, { spans, prefix: '' });
 }
@@ -94,12 +95,13 @@ export function blameForLostQuorum(run: WatchedRun, leader: NodeId, atMs: number
       const ended = endOf(run, id, atMs);
       const whole = { forMs: lengthOf([heard]), sinceMs: heard.fromMs };
       if (ended !== null) return { covers: [{ ...ended, ...whole }], mostMs: Infinity };
-      const links = [brokenLink(run, leader, id, spans), brokenLink(run, id, leader, spans)];
       const [own, leaders] = delaysOfPair(local, id, leader, spans);
+      const delays = delayCauses([own, leaders], [leader, id]);
+      const links = [brokenLink(run, leader, id, spans, delays), brokenLink(run, id, leader, spans, delays)];
       // Followers are ranked by their own delays only, because the leader's delays affect all of them
       // equally.
       const maxMs = Math.max(...Object.values(own.ms), ...links.map(({ forMs }) => forMs));
-      return { covers: [...links, ...delayCauses([own, leaders], [leader, id])], mostMs: maxMs };
+      return { covers: [...links, ...delays], mostMs: maxMs };
     })
     .toSorted((a, b) => a.mostMs - b.mostMs);
   const needed = byFollower[Math.floor(voters.length / 2) - 1];
@@ -128,10 +130,22 @@ function delaysOfPair(
   ];
 }
 
-/** The part of the gap in which an injected fault cut the link, delayed it or made it lossy. */
-function brokenLink(run: WatchedRun, from: NodeId, to: NodeId, silence: readonly Span[]): CandidateCause {
-  const broken = commonOf(brokenLinkSpans(run, from, to), silence);
-  const forMs = lengthOf(broken);
+/**
+ * The part of the gap in which an injected fault cut the link, delayed it or made it lossy. A link that was so before the
+ * measurement is a condition of the case, and explains only what the delays of the nodes leave open.
+ */
+function brokenLink(
+  run: WatchedRun,
+  from: NodeId,
+  to: NodeId,
+  silence: readonly Span[],
+  delays: readonly CandidateCause[],
+): CandidateCause {
+  const faulty = brokenLinkSpans(run, from, to);
+  const broken = commonOf(faulty, silence);
+  const isCondition = faulty.length === 1 && (faulty[0] as Span).fromMs < run.measured.fromMs;
+  const explainedMs = isCondition ? delays.reduce((sum, cause) => sum + cause.forMs, 0) : 0;
+  const forMs = Math.max(0, lengthOf(broken) - explainedMs);
   const words = `the link from ${from} to ${to} lost or delayed messages for ${inMs(forMs)}`;
   return { cause: 'link', thread: null, forMs, sinceMs: broken[0]?.fromMs ?? null, words };
 }

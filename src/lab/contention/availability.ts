@@ -1,8 +1,10 @@
 /** Finds out whether this machine and user can apply a contention, and what comes nearest if not. */
-import { ElectorateError } from '../../base/errors.js';
-import { readContention } from './contentions.js';
-import { declaredLoads } from './loads.js';
 import type { LoadGenerator } from './load-generator.js';
+import { generatorsOf } from './generators.js';
+import type { Load } from '../load/load.js';
+import { declareLoad } from '../load/declared-load.js';
+import { parseLoads } from '../load/parse.js';
+import { whyConflicting } from '../load/check.js';
 
 export interface Unavailable {
   /** Why the contention cannot be applied, with the remedy if there is one. */
@@ -15,12 +17,9 @@ export interface Unavailable {
 
 const quotaCaveat = 'That `stop` load is the worst case: a process that always uses up its quota';
 
-/**
- * Tries each load of a contention. Resolves with null if all of them work.
- * @throws {ElectorateError} `invalidOption`
- */
+/** Tries each load of a contention. Resolves with null if all of them work. */
 export async function whyUnavailable(contention: string): Promise<Unavailable | null> {
-  const { generators } = readContention(contention);
+  const generators = generatorsOf(contention);
   for (const refused of generators) {
     if (refused.refusal === undefined) continue;
     const reason = await refused.refusal();
@@ -36,25 +35,15 @@ export async function whyUnavailable(contention: string): Promise<Unavailable | 
 
 /** Rewrites each load with `@leader` so that it reaches every leader, and drops any that conflicts with an earlier one. */
 export function onEveryLeader(contention: string): string {
-  const kept: string[] = [];
-  for (const { selector, perNodeForm, text } of declaredLoads(contention)) {
-    const load = selector === 'leader' ? perNodeForm : text;
-    if (isValid([...kept, load].join('+'))) kept.push(load);
-  }
-  return kept.join('+') || 'none';
+  const moved = parseLoads(contention).flatMap((load) =>
+    load.nodes === 'leader' ? parseLoads(declareLoad(load).perNodeForm) : load,
+  );
+  const kept: Load[] = [];
+  for (const load of moved) if (kept.every((other) => whyConflicting(other, load) === null)) kept.push(load);
+  return kept.map(({ text }) => text).join('+') || 'none';
 }
 
 /** A node's burners are there to use up its quota. Without the quota, they would compete with all nodes. */
 function servesQuota({ kind, nodes }: LoadGenerator, refused: LoadGenerator): boolean {
   return refused.kind === 'quota' && kind === 'burners' && nodes !== null;
-}
-
-function isValid(contention: string): boolean {
-  try {
-    readContention(contention);
-    return true;
-  } catch (error) {
-    if (error instanceof ElectorateError) return false;
-    throw error;
-  }
 }

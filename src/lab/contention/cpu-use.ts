@@ -4,7 +4,7 @@ import type { ThreadTimes } from '../../base/cpu/readings.js';
 import { onlineCpus } from '../../base/process/cpu-lists.js';
 import type { TreeTimes } from '../../base/process/process-tree.js';
 import { counted } from '../../base/text/format.js';
-import type { Evidence } from './pressure.js';
+import type { Evidence } from '../result/figures/loads.js';
 import type { RunningLoad } from './running-load.js';
 
 /** Busy threads or processes. */

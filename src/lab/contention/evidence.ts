@@ -1,8 +1,9 @@
 /** Pure functions that decide from measurements whether a contention took effect. */
 import { inMs } from '../../base/text/format.js';
-import type { NodeChoice } from './level.js';
-import type { Pressure, Evidence } from './pressure.js';
-import type { DutyCycle } from '../../cluster/pause-schedule.js';
+import type { DutyCycle } from '../../base/time/duty-cycle.js';
+import type { NodeChoice } from '../load/selector.js';
+import type { Evidence } from '../result/figures/loads.js';
+import type { Pressure } from './pressure.js';
 
 /**
  * The share of the requested load that must be observed. It is below 1 because a run may start or end in the

@@ -74,18 +74,3 @@ export interface Pressure {
   /** The number of flushed disk writes, and their durations. */
   readonly writesMs: { readonly count: number; readonly p50: number; readonly max: number };
 }
-
-/** Whether a requested load took effect. A run in which it did not does not count as passed. */
-export interface Evidence {
-  readonly exerted: boolean;
-  /** The relevant measurements, as text for the report. */
-  readonly evidence: string;
-  /** Whether a load that competes for all CPUs kept them busy by itself. */
-  readonly keptCpusBusy?: boolean | undefined;
-  /** One clause for each process or thread of the load that exited early. Any of them overrules `exerted`. */
-  readonly deaths?: readonly string[] | undefined;
-  /** The pauses of `forMs` that were far too long, if there were any. */
-  readonly overrun?:
-    | { readonly forMs: number; readonly longestMs: number; readonly count: number; readonly outOf: number }
-    | undefined;
-}

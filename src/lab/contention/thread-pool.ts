@@ -2,7 +2,7 @@
 import { pbkdf2 } from 'node:crypto';
 import { promisify } from 'node:util';
 import { counted, inMs } from '../../base/text/format.js';
-import type { Evidence } from './pressure.js';
+import type { Evidence } from '../result/figures/loads.js';
 import { passed, type RunningLoad } from './running-load.js';
 
 /** The PBKDF2 iterations of one hash, which take some tens of milliseconds. */

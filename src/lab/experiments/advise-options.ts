@@ -9,11 +9,13 @@ import {
 } from '../../base/options/option-table.js';
 import { clusterTable } from '../../base/options/cluster-table.js';
 import { isModel } from '../../base/options/designs.js';
-import { readContention } from '../contention/contentions.js';
+import { cpuCount } from '../../base/process/cpu-lists.js';
 import type { Advice } from '../result/prediction/advice.js';
 import type { AdviceTrial } from '../result/format/result.js';
-import { checkOnThreads } from '../contention/engine-limits.js';
-import { PauseFileReader } from '../contention/pause-file/read.js';
+import { checkOnThreads } from '../load/engine-limits.js';
+import { checkLoads } from '../load/check.js';
+import { loadsOf } from '../load/loads.js';
+import { PauseFileReader } from '../pause-file/read.js';
 
 const table = {
   /**
@@ -284,18 +286,20 @@ function resolveContention({
   store,
   flushMs,
 }: ResolvedOptions<typeof table>): string {
-  const { text, generators } = readContention(contention);
-  if (generators.length === 0) return text;
-  checkOnThreads({ text, generators }, new PauseFileReader().filesOf({ text, generators }));
+  const text = contention.trim();
+  const pauseFiles = new PauseFileReader().filesOf(checkLoads(text, cpuCount()));
+  const loads = loadsOf({ contention, pauseFiles });
+  if (loads.length === 0) return text;
+  loads.forEach(checkOnThreads);
   const refuse = (rule: string): never => refuseOption('contention', text, rule);
   if (hosts !== null) refuse('to be omitted with `hosts`, because load can only be applied on this machine');
   if (loopLagMs !== undefined)
     refuse('to be omitted with `loopLagMs`, which replaces the stalls that the load would cause');
-  if (generators.every(({ nodes }) => nodes === 'follower'))
+  if (loads.every(({ nodes }) => nodes === 'follower'))
     refuse('not to target only @follower, because the timeouts follow from the stalls of the leader');
-  if (flushMs !== undefined && generators.every(({ takes }) => takes === 'disk'))
+  if (flushMs !== undefined && loads.every(({ traits }) => traits.takes === 'disk'))
     refuse('not to load only the disk with `flushMs`, which replaces the measured write time');
-  if (store === 'memory' && generators.every(({ kind }) => kind === 'flushes'))
+  if (store === 'memory' && loads.every(({ kind }) => kind === 'flushes'))
     refuse("not to be only `flushes` with the store 'memory', which uses no disk");
   return text;
 }

@@ -3,7 +3,6 @@
  * and then measures that latency. Each step is an experiment of one or two cases.
  */
 import { absolutePaths } from '../../base/options/paths.js';
-import { readContention } from '../contention/contentions.js';
 import { fixedDelay, type Delay } from '../../base/options/delay.js';
 import { ElectorateError } from '../../base/errors.js';
 import type { ClusterOptions } from '../../base/options/cluster-options.js';
@@ -15,6 +14,7 @@ import { runExperiment } from '../run/experiment.js';
 import { validateAdvice } from '../analysis/validate-advice.js';
 import type { AdviceTrial, CellResult, Result } from '../result/format/result.js';
 import { median, summarize } from '../result/statistics/statistics.js';
+import { parseLoads } from '../load/parse.js';
 import { resolveAdviseOptions, type AdviseOptions } from './advise-options.js';
 import { costsOf, stallsOf, toleratedStallOf } from './advise-basis.js';
 
@@ -160,7 +160,7 @@ function crashes(elections: number, timeoutMs: number, contention: string): Cell
  * disk stalls, so the step with clients measures those.
  */
 function withoutDiskStalls(contention: string): string {
-  const others = readContention(contention).generators.filter(({ kind }) => kind !== 'stalled disk');
+  const others = parseLoads(contention).filter(({ kind, cycle }) => kind !== 'disk' || cycle === null);
   return others.map(({ text }) => text).join('+') || 'none';
 }
 

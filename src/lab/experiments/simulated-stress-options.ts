@@ -1,15 +1,17 @@
 /** Refuses what a stress test cannot do in virtual time, and names the command that can. */
 import { refuseOption } from '../../base/options/option-table.js';
 import type { ClusterOptions } from '../../base/options/cluster-options.js';
-import { contentionFlags, exampleLoad, forThreads } from '../contention/contention-flags.js';
-import { readContention } from '../contention/contentions.js';
-import { readScenarios } from '../contention/scenarios.js';
-import { actsFromOutside } from '../contention/load-generator.js';
-import { pausesOf } from '../contention/loads.js';
+import { cpuCount } from '../../base/process/cpu-lists.js';
+import { contentionFlags, exampleLoad, forThreads } from '../load/contention-flags.js';
+import { readScenarios } from '../load/scenarios.js';
+import { pausesOf } from '../load/loads.js';
+import { isPause, actsFromOutside } from '../load/load.js';
+import { parseLoads } from '../load/parse.js';
 import { caseDefaults } from '../model/case-defaults.js';
 import { faultNames, faults } from '../model/faults.js';
+import type { CellOptions } from '../run/options/cell-options.js';
 
-interface Given {
+interface Given extends Pick<CellOptions, 'linkDelay' | 'linkLoss' | 'regions' | 'storeDelay'> {
   readonly contentions?: readonly string[] | undefined;
   readonly cluster?: Pick<ClusterOptions, 'nodes'> | undefined;
   readonly fault?: unknown;
@@ -19,8 +21,10 @@ interface Given {
 }
 
 /** @throws {ElectorateError} `invalidOption` */
-export function checkSimulatedStress({ contentions, cluster, fault, system, runs, recovery }: Given): void {
-  const loads = readScenarios(contentions ?? []).slice(1);
+export function checkSimulatedStress(given: Given): void {
+  const { contentions, cluster, fault, system, runs, recovery, linkDelay, linkLoss, regions, storeDelay } =
+    given;
+  const loads = readScenarios(contentions ?? [], cpuCount()).slice(1);
   const inRealTime = loads.map(forThreads);
   if (system !== undefined)
     refuse(
@@ -29,7 +33,7 @@ export function checkSimulatedStress({ contentions, cluster, fault, system, runs
       'to be omitted in a simulation, which runs no process',
       `stress --system ${system}${loads.length === 0 ? '' : ` ${contentionFlags(inRealTime.map(forSystems), cluster)}`}`,
     );
-  const real = loads.find((text) => readContention(text).generators.some(({ simulated }) => !simulated));
+  const real = loads.find((text) => !parseLoads(text).every(isPause));
   if (real !== undefined)
     refuse(
       'contentions',
@@ -44,7 +48,7 @@ export function checkSimulatedStress({ contentions, cluster, fault, system, runs
       'to be omitted in a simulated stress test',
       `bench --engine simulation ${faultFlags(fault, loads, cluster)}`,
     );
-  if (loads.length === 0)
+  if (loads.length === 0 && (linkDelay ?? linkLoss ?? regions ?? storeDelay ?? null) === null)
     refuse(
       'contentions',
       contentions,
@@ -68,8 +72,11 @@ export function checkSimulatedStress({ contentions, cluster, fault, system, runs
 
 /** Returns the contention if a system accepts it, and otherwise one that it does. */
 function forSystems(contention: string): string {
-  const stopping = contention.replaceAll(/\bhog:/gu, 'stop:');
-  return readContention(stopping).generators.every(actsFromOutside) ? stopping : exampleLoad;
+  const loads = parseLoads(contention);
+  if (!loads.every((load) => load.kind === 'hog' || actsFromOutside(load))) return exampleLoad;
+  return loads
+    .map((load) => (load.kind === 'hog' ? `stop:${load.amount}@${load.selector}` : load.text))
+    .join('+');
 }
 
 /** Returns the flags with which a simulated benchmark injects the fault, under the loads if the fault allows any. */

@@ -7,8 +7,9 @@ import { ActiveFaults, healableFaults } from '../../runtime/client/active-faults
 import type { Cluster } from '../../cluster/cluster.js';
 import type { NodeId } from '../../raft/brands.js';
 import { isOfNode } from '../watch/recorder.js';
+import { pause } from '../watch/waiting.js';
 import type { Cell } from '../model/cell.js';
-import { delayBetween, pairsOf } from '../model/network.js';
+import { delayBetween, pairsOf, heartbeatsToLearnLinks } from '../model/network.js';
 
 /** Ends the wait for a script that never stops changing settings. */
 const maxCatchUpRounds = 1000;
@@ -31,8 +32,11 @@ export class InjectedSettings implements Disposable {
     });
   }
 
-  /** Injects the network and the write delay of a case. Settings that the case does not mention remain. */
-  async addCase(cell: Cell): Promise<void> {
+  /**
+   * Injects the network and the write delay of a case, and waits until the leader has learned that network. Settings that
+   * the case does not mention remain.
+   */
+  async addCase(cell: Cell, signal: AbortSignal): Promise<void> {
     const cluster = this.#cluster;
     const { storeDelay, linkLoss = 0, logs, regions, fault } = cell;
     await this.#catchUp();
@@ -57,6 +61,7 @@ export class InjectedSettings implements Disposable {
       }),
     );
     await this.#catchUp();
+    if (cell.linkDelay !== null) await pause(heartbeatsToLearnLinks(cell) * cell.cluster.heartbeatMs, signal);
   }
 
   /** Gives a node that was removed and added again its slow disk and its load. Its links were kept. */

@@ -4,8 +4,8 @@
  */
 import type { Cluster } from '../../cluster/cluster.js';
 import type { NodeId } from '../../raft/brands.js';
-import { chosenNodes } from '../contention/level.js';
-import { loadsOf } from '../contention/loads.js';
+import { chosenNodes } from '../load/selector.js';
+import { loadsOf } from '../load/loads.js';
 import type { Cell } from '../model/cell.js';
 import { keepsFollowerLoaded } from '../result/cases/loaded-follower.js';
 import { settleCase, tryTransfer, type Settled } from './settle.js';
@@ -37,11 +37,11 @@ export async function settleUnderLoad(
 
 function unloadedVoter(cell: Cell, firstLeader: NodeId): NodeId | undefined {
   const { voters } = cell.cluster;
-  const nodes = loadsOf(cell).flatMap(({ selector }): readonly string[] => {
-    if (selector === null || selector === 'all' || selector === 'current-leader') return [];
-    if (selector === 'leader' || selector === 'follower') return chosenNodes(selector, firstLeader, voters);
-    return selector.split(':');
-  });
-  const loaded = new Set(nodes);
+  const fixed = loadsOf(cell).flatMap(({ nodes }) =>
+    nodes === null || nodes === 'all' || nodes === 'current-leader'
+      ? []
+      : chosenNodes(nodes, firstLeader, voters),
+  );
+  const loaded = new Set(fixed);
   return [firstLeader, ...voters].find((id) => !loaded.has(id));
 }

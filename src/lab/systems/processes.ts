@@ -4,8 +4,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
-import { tmpdir } from 'node:os';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { resolverFlags } from '../../base/process/launch.js';
 import { killTree } from '../../base/process/process-tree.js';
 import { Watchdog } from '../../cluster/watchdog.js';
@@ -14,6 +13,7 @@ import { ElectorateError, messageOf } from '../../base/errors.js';
 import { firstFound, pause } from '../watch/waiting.js';
 import type { MemberExit } from '../result/format/result.js';
 import { plainText } from '../../base/text/plain-text.js';
+import { diskTmpdir } from '../../base/files/file-system.js';
 import type { Exit, ParentCommand, ParentEvent, Program } from './parent.js';
 import { inTime } from './scoped.js';
 
@@ -40,7 +40,7 @@ type Done = Extract<ParentEvent, { type: 'done' }>;
 type Logs = Extract<ParentEvent, { type: 'logs' }>['logs'];
 
 export class Processes implements AsyncDisposable {
-  readonly folder: string = resolve(tmpdir(), `electorate-system-${randomUUID().slice(0, 13)}`);
+  readonly folder: string = resolve(diskTmpdir(), `electorate-system-${randomUUID().slice(0, 13)}`);
   /**
    * Aborts when the measurement is aborted or a process exits unexpectedly. The async methods reject from
    * then on.
@@ -104,7 +104,7 @@ export class Processes implements AsyncDisposable {
     }).then((ending) => {
       if (ending === 0) return;
       for (const pid of this.#pids.values()) killTree(pid);
-      const hint = this.#isReady ? '' : `. Check that ${tmpdir()} is writable`;
+      const hint = this.#isReady ? '' : `. Check that ${dirname(this.folder)} is writable`;
       return fail(`the helper process that runs the members exited with ${messageOf(ending)}${hint}`);
     });
   }

@@ -9,6 +9,7 @@ import type { Cell } from '../model/cell.js';
 import type { Election } from '../result/format/election.js';
 import { unforcedElections } from '../result/figures/false-elections.js';
 import { keptTimeouts } from '../result/figures/kept-leader.js';
+import { loadsOf } from '../load/loads.js';
 
 /** The client's lateness matters from these times on, if it is also half of the latency. A busy machine causes less. */
 const minLateMs = { p50Ms: 10, p99Ms: 100 } as const;
@@ -147,7 +148,9 @@ export function describeLateClient({ cell, runs }: CellResult): string | null {
 }
 
 /** Detects throughput runs in which the process was paused, which would otherwise look like a slow cluster. */
-export function describePauses({ throughput }: CellResult): string | null {
+export function describePauses({ cell, throughput }: CellResult): string | null {
+  // A load is meant to disturb the run.
+  if (loadsOf(cell).length > 0) return null;
   const pausesMs = throughput
     .map(({ longestStallMs = 0 }) => longestStallMs)
     .filter((ms) => ms >= minPauseMs);

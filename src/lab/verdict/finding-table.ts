@@ -535,7 +535,7 @@ export const resultRules: Readonly<Record<ResultFindingType, FindingRule<Result>
   logsInMemory: {
     what: 'flushed to memory',
     find: flushesToMemory,
-    fails: [],
+    fails: ['limits'],
     isSelfContained: true,
   },
   unequalFlushes: {

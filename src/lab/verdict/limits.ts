@@ -127,8 +127,8 @@ function parseLimit(word: string, option: string): Limit {
 function brokenRule(limit: Limit, command: string, options: Options): string | null {
   const { writes, fault, clients, engine, system } = options;
   const isStress = command === 'stress';
-  if (writes === true)
-    return 'to be omitted with `writes`, which measures throughput instead of election latency';
+  if (writes === true && limit.figure !== 'falseElections')
+    return 'to be a count such as false-elections=0 with `writes`, which measures no election latency';
   switch (limit.figure) {
     case 'latency':
       if (limit.isCampaign && system !== undefined)

@@ -1,6 +1,6 @@
 /** Says what the samples of a case leave open about a limit. No side effects. */
 import { counted, formatDuration, formatRate, inMs } from '../../base/text/format.js';
-import { replaysFile } from '../contention/loads.js';
+import { replaysFile } from '../load/loads.js';
 import { isSimulatedControl } from '../model/cell.js';
 import { falseElectionsOf } from '../result/figures/false-elections.js';
 import type { RateUnit } from '../result/figures/observed-time.js';
@@ -24,7 +24,7 @@ interface Reservation {
  */
 export function reservationOf(measured: CellResult, limit: Limit, unit: RateUnit): Reservation | null {
   if (isSimulatedControl(measured.cell)) return null;
-  const isOverTime = stressRunsOf(measured).length > 0;
+  const isOverTime = stressRunsOf(measured).length + measured.throughput.length > 0;
   switch (limit.figure) {
     case 'latency':
       return latencyReservation(limitedTimes(measured, limit), limit);

@@ -24,6 +24,11 @@ const conditions = new Set([
   'clients',
   'clientIntervalMs',
   'clientCommands',
+  'linkDelay',
+  'linkLoss',
+  'regions',
+  'regionDelay',
+  'storeDelay',
 ]);
 
 /** Cases that differ in one of these options are never variants of one timeout sweep. */

@@ -1,5 +1,5 @@
 /** Finds the load at which a setting begins to fail, among loads of one kind that differ in one number. No side effects. */
-import { intensityScales, type IntensityScale } from '../contention/intensity.js';
+import { intensityScales, type IntensityScale } from '../load/intensity.js';
 import type { Threshold } from '../result/format/stress-verdict.js';
 import { holds, type JudgedCase } from './case-verdict.js';
 import type { Setting } from './settings.js';

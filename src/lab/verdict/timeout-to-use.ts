@@ -1,7 +1,7 @@
 /** Names the election timeout to use, from the pauses or the heartbeat gaps that a stress test measured. No side effects. */
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import { writeDeadlineMs } from '../client/scheduled-client.js';
-import { lacksSafepoints, replaysFile } from '../contention/loads.js';
+import { lacksSafepoints, replaysFile } from '../load/loads.js';
 import { designDefaults } from '../result/cases/case-design.js';
 import { falseElectionsOf } from '../result/figures/false-elections.js';
 import {

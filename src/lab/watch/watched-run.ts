@@ -2,9 +2,9 @@
  * Everything that was recorded during a contention run, which is enough to find its elections and diagnose
  * their causes.
  */
-import type { Resource } from '../contention/load-generator.js';
 import type { NodePause } from '../contention/pressure.js';
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
+import type { Resource } from '../load/kinds.js';
 import type { EventOf, KeptEvent } from './recorder.js';
 import type { Span } from './spans.js';
 

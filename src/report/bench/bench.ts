@@ -52,7 +52,7 @@ import {
   isUntestedZero,
   type Watched,
 } from '../false-election-rate.js';
-import { replaysFile } from '../../lab/contention/loads.js';
+import { replaysFile } from '../../lab/load/loads.js';
 import { describeTimeouts } from '../stress/timeout-advice.js';
 
 const minHistogramSamples = 20;

@@ -1,9 +1,10 @@
 /** The throughput report: writes and reads per second and their latency, with one row per benchmark case. */
 import type { Calls, CellResult, CellSummary, Result, Throughput } from '../../lab/result/format/result.js';
 import { median, medianInterval, summarize, type Summary } from '../../lab/result/statistics/statistics.js';
-import { unplannedTerms } from '../../lab/result/figures/false-elections.js';
+import { unplannedTerms, falseElectionsOf } from '../../lab/result/figures/false-elections.js';
 import { inMs, listed } from '../../base/text/format.js';
 import { caseAlert } from '../findings/alerts.js';
+import { loadWarnings } from '../findings/load-warnings.js';
 import { onPage, say, type Block, type Report } from '../blocks.js';
 import { conditions, describeExitNotice } from '../setup/conditions.js';
 import { describeFailedLeaders } from '../setup/network.js';
@@ -19,6 +20,7 @@ import { counted, digits, formatRange } from '../words.js';
 import { faults } from '../../lab/model/faults.js';
 import { inObservedTime } from '../../lab/result/figures/observed-time.js';
 import { hasKeptLeader } from '../../lab/result/figures/kept-leader.js';
+import { changesUnderLoad } from './load-changes.js';
 
 const kinds = ['writes', 'reads'] as const;
 type Kind = (typeof kinds)[number];
@@ -52,8 +54,10 @@ export function throughputReport(result: Result, planned: readonly CellResult[])
     cells: [],
     blocks: [
       ...cells.flatMap((each) => leaderChanges(each, prefixOf(each))),
+      ...loadWarnings({ ...result, cells: planned }),
       ...headline(sweep).toSpliced(1, 0, ...(subtitle === '' ? [] : [say(subtitle, 'quiet')])),
       ...throughputTables(sweep),
+      ...changesUnderLoad(cells),
       ...onPage(...remarks),
       ...throughputTrends(cells, result.machine.cores),
       ...rangesChart({
@@ -97,6 +101,7 @@ function throughputTables(sweep: ComparedSweep): Block[] {
     ['reads/s', ({ summary }) => rounded(rateOf(summary.reads))],
     ...latencyColumns('read'),
     ['refused', (each) => String(countRefused(each, 'writes') + countRefused(each, 'reads') || '')],
+    ['false elections', (each) => (each.runs.length > 0 ? String(falseElectionsOf(each).count) : '')],
     ['handovers', (each) => String(countHandovers(each) || '')],
   ];
   const named = cells.map((each) =>

@@ -161,9 +161,10 @@ function stabilityColumns(measured: CellResult): Row {
   };
 }
 
-function throughputRows({ throughput }: CellResult, { select }: Piece): Row[] {
+function throughputRows({ cell, runs, throughput }: CellResult, { select }: Piece): Row[] {
   return select(throughput).map((each) => ({
     run: each?.run,
+    ...(cell.contention !== null && { exerted: runs.find(({ run }) => run === each?.run)?.exerted }),
     ...columnsOf('write', each?.writes),
     ...columnsOf('read', each?.reads),
     newTerms: each?.newTerms,

@@ -65,7 +65,7 @@ export function failedCases({ cells }: Result): Block[] {
   return cells.flatMap(({ cell, failure, elections, runs, throughput }) => {
     if (failure === undefined) return [];
     const done =
-      cell.runs === null ? elections.filter(isFaultInduced).length : runs.length + throughput.length;
+      cell.runs === null ? elections.filter(isFaultInduced).length : Math.max(runs.length, throughput.length);
     const after = done === 0 ? '' : ` after ${counted(done, cell.runs === null ? 'election' : 'run')}`;
     const subject = cells.length === 1 ? 'The benchmark' : `The case "${cell.name}"`;
     return caseAlert(cells, ['failed'], `${subject} failed${after}. ${failure.message}`);

@@ -2,7 +2,7 @@
 import type { PauseFile } from '../../lab/model/cell.js';
 import type { CellResult } from '../../lab/result/format/result.js';
 import { aboutCases, onPage, type Block, type Chart } from '../blocks.js';
-import { durationUnitOf, longestStartOf } from '../../lab/contention/pause-file/pause-file.js';
+import { durationUnitOf, longestStartOf } from '../../lab/load/pause-file.js';
 import { inMs } from '../../base/text/format.js';
 
 /** Returns a chart for each file, which only the page shows. A stored result may have no data for it. */

@@ -1,12 +1,13 @@
 /** Says in words what each load of pauses does, and how many of its pauses hit a leader. */
 import { counted, listed } from '../../base/text/format.js';
-import type { DutyCycle } from '../../cluster/pause-schedule.js';
-import { lacksSafepoints, pausesOf, type Load } from '../../lab/contention/loads.js';
+import type { DutyCycle } from '../../base/time/duty-cycle.js';
+import { lacksSafepoints, pausesOf } from '../../lab/load/loads.js';
+import type { Load } from '../../lab/load/load.js';
 import { loadsByRun } from '../../lab/result/figures/loads.js';
 import type { CellResult } from '../../lab/result/format/result.js';
 import { say, type Block } from '../blocks.js';
 import { dayMs, hourMs } from '../../base/options/units.js';
-import { describePauseFile, recordingFlags } from '../../lab/contention/pause-file/pause-file.js';
+import { describePauseFile, recordingFlags } from '../../lab/load/pause-file.js';
 import { pauseCharts } from './pause-chart.js';
 
 /**

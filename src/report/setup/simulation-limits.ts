@@ -1,11 +1,12 @@
 /** Says where a simulated count of false elections says less than it seems to. These are no findings. */
 import { isDeepStrictEqual } from 'node:util';
 import { fixedDelay } from '../../base/options/delay.js';
-import { pausesOf } from '../../lab/contention/loads.js';
-import { mayDelayPauses, pauseLoadsOf } from '../../lab/result/cases/load-timing.js';
+import { mayDelayPauses } from '../../lab/result/cases/load-timing.js';
 import { caseDefaults } from '../../lab/model/case-defaults.js';
 import { layoutOf } from '../../lab/result/cases/layout.js';
 import type { CellResult, Result } from '../../lab/result/format/result.js';
+import { pausesOf } from '../../lab/load/loads.js';
+import { longestPauseMs } from '../../lab/load/load.js';
 
 export function simulationLimits(result: Result): string[] {
   // The other experiments show no such count.
@@ -38,17 +39,17 @@ function hasUnusedDisk({ cell: { storeDelay, clients } }: CellResult): boolean {
 /** Whether the delay against locking decides about a load's pauses, because they last almost one timeout. */
 function dependsOnPhase({ cell }: CellResult): boolean {
   const { electionTimeoutMs, heartbeatMs, voters, rules } = cell.cluster;
-  const loads = pauseLoadsOf(cell);
+  const loads = pausesOf(cell);
   return (
     cell.clients === null &&
     rules.rankedSuccessors &&
     mayDelayPauses(loads, voters, heartbeatMs) &&
     loads.some(
-      ({ cycle, isShared }) =>
-        cycle !== undefined &&
+      ({ cycle, nodes }) =>
+        cycle !== null &&
         !cycle.random &&
         !cycle.hasRandomLength &&
-        !isShared &&
+        nodes !== null &&
         cycle.forMs + heartbeatMs > electionTimeoutMs &&
         cycle.forMs < electionTimeoutMs,
     )
@@ -61,10 +62,10 @@ function mayWakeTimedOut({ cell }: CellResult): boolean {
   return (
     cluster.rules?.preVote === false &&
     pausesOf(cell).some(
-      ({ kind, selector, longestPauseMs }) =>
-        (kind === 'stop' || kind === 'freeze') &&
-        selector !== 'current-leader' &&
-        longestPauseMs + cluster.heartbeatMs >= cluster.electionTimeoutMs,
+      (load) =>
+        (load.kind === 'stop' || load.kind === 'freeze') &&
+        load.nodes !== 'current-leader' &&
+        longestPauseMs(load) + cluster.heartbeatMs >= cluster.electionTimeoutMs,
     )
   );
 }

@@ -1,5 +1,5 @@
 /** Says where the logs of a measurement were stored, and warns if that makes its write times misleading. */
-import type { FileSystem } from '../../lab/result/format/file-system.js';
+import type { FileSystem } from '../../base/files/file-system.js';
 import { writesLocalLogs } from '../../lab/result/format/machine.js';
 import type { Cell } from '../../lab/model/cell.js';
 import type { Result } from '../../lab/result/format/result.js';

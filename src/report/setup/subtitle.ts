@@ -1,7 +1,7 @@
 /** Describes a measurement below the title of an exported chart, which is read without its report. */
-import { intensityScales } from '../../lab/contention/intensity.js';
+import { intensityScales } from '../../lab/load/intensity.js';
 import { measuredFaults } from '../../lab/result/figures/latency.js';
-import { completedRuns } from '../../lab/result/figures/completed-runs.js';
+import { completedRuns, stressRunsOf } from '../../lab/result/figures/completed-runs.js';
 import type { CellResult, Result } from '../../lab/result/format/result.js';
 import { caseFindings, resultFindings } from '../../lab/verdict/findings.js';
 import { caseNoun } from '../../lab/verdict/words.js';
@@ -88,7 +88,7 @@ function describeSamples(cells: readonly CellResult[]): string {
   // A simulation that takes its length from its load has no duration of its own.
   const timed = cells.filter((each) => each.cell.runs !== null && (each.cell.durationMs || !hasRate(each)));
   const faulted = cells.filter(({ cell }) => cell.fault !== null && cell.writes === null);
-  const runs = timed.map((each) => completedRuns(each.runs).length + each.throughput.length);
+  const runs = timed.map((each) => completedRuns(stressRunsOf(each)).length + each.throughput.length);
   const durations = new Set(timed.map(({ cell }) => (cell.durationMs ?? 0) / 1000));
   const rated = cells.filter(hasRate);
   const counts = [

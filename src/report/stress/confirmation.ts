@@ -2,7 +2,8 @@
 import { maxBurdenMs } from '../../base/limits.js';
 import { inMs } from '../../base/text/format.js';
 import { shellWord } from '../../base/text/shell-word.js';
-import { pausesOf, replaysFile, type Load } from '../../lab/contention/loads.js';
+import { pausesOf, replaysFile } from '../../lab/load/loads.js';
+import { meanPeriodMs, type Load } from '../../lab/load/load.js';
 import { caseDefaults } from '../../lab/model/case-defaults.js';
 import type { Cell } from '../../lab/model/cell.js';
 import { loadsByRun } from '../../lab/result/figures/loads.js';
@@ -13,7 +14,7 @@ import { onPage, say, type Block } from '../blocks.js';
 import { hasLoad } from '../false-election-rate.js';
 import { optionWithoutFlag, stressFlags } from './stress-flags.js';
 import { advisedOptions } from './timeout-advice.js';
-import { repetitionPeriodMs } from '../../lab/contention/engine-limits.js';
+import { repetitionPeriodMs } from '../../lab/load/engine-limits.js';
 
 /** The default duration of `stress`, which the command keeps unless a load needs more periods than fit. */
 const defaultMs = 10_000;
@@ -95,9 +96,9 @@ function commandOf(contentions: readonly string[], flags: string): string {
   return `npx electorate stress --contention ${shellWord(contentions.join(','))} ${flags}${duration}`;
 }
 
-function neededDurationMs({ cycle, meanPeriodMs }: Pause): number {
-  const periods = cycle?.random ? minRandomPeriods : minPeriods;
-  return meanPeriodMs * periods;
+function neededDurationMs(pause: Load): number {
+  const periods = pause.cycle?.random ? minRandomPeriods : minPeriods;
+  return meanPeriodMs(pause) * periods;
 }
 
 function introductionOf(cells: readonly Cell[], real: readonly RealContention[]): string {
@@ -112,11 +113,10 @@ function needsSimulation({ cycle }: Load): boolean {
   return cycle === null || cycle.hasRandomLength === true || cycle.everyMs > maxBurdenMs;
 }
 
-type Pause = ReturnType<typeof pausesOf>[number];
 type PauseCounts = NonNullable<RunLoad['pauseCounts']>;
 
 /** A load that pauses nodes, with what it did in the simulation. */
-interface SimulatedPause extends Pause {
+interface SimulatedPause extends Load {
   /** The kind of the load that gives one node the same pause. */
   readonly targetedKind: string;
   readonly counts: readonly PauseCounts[];

@@ -1,6 +1,6 @@
 /** Charts the ladders of a stress test, which are its loads of one kind that differ in one number. */
 import { counted } from '../../base/text/format.js';
-import { intensityScales, type IntensityScale } from '../../lab/contention/intensity.js';
+import { intensityScales, type IntensityScale } from '../../lab/load/intensity.js';
 import { weightOn } from '../../lab/verdict/thresholds.js';
 import type { Block, Panel } from '../blocks.js';
 import { areSystems, contentionsOf, eventOf, isTested, withoutControls, type Contended } from './cases.js';

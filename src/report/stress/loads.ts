@@ -3,7 +3,7 @@
  * is not on the leader, and a slow leader that keeps its role.
  */
 import { shellWord } from '../../base/text/shell-word.js';
-import { perNodeContention } from '../../lab/contention/declared-load.js';
+import { perNodeContention } from '../../lab/load/declared-load.js';
 import {
   filesThatMissedLeader,
   hasMissedLeaderByChance,

@@ -9,9 +9,11 @@ import { fixedDelay } from '../../base/options/delay.js';
 import { designOf } from '../../base/options/designs.js';
 import { optionLines } from '../../base/options/option-table.js';
 import { shellWord } from '../../base/text/shell-word.js';
+import { isRecord } from '../../base/guards.js';
 import { caseDefaults } from '../../lab/model/case-defaults.js';
 import type { Cell } from '../../lab/model/cell.js';
 import { designDefaults } from '../../lab/result/cases/case-design.js';
+import { scalarOf } from '../../lab/result/cases/varied.js';
 
 /** One option of a case. */
 interface Flag {
@@ -112,10 +114,11 @@ function flagsOf(cell: Cell): Flag[] {
     ...tableFlags(cluster),
     flagOf('clients', '--clients', clients?.count ?? 0, mustNameClients ? null : stressClients.count),
     flagOf('clientIntervalMs', '--client-interval', clients?.intervalMs, stressClients.intervalMs),
-    flagOf('linkDelay', null, cell.linkDelay, fixedDelay(simulatedMs.linkDelay)),
-    flagOf('storeDelay', null, cell.storeDelay, fixedDelay(simulatedMs.storeDelay)),
-    flagOf('linkLoss', null, cell.linkLoss, 0),
-    flagOf('regions', null, cell.regions, undefined),
+    flagOf('linkDelay', '--link-delay', cell.linkDelay, fixedDelay(simulatedMs.linkDelay)),
+    flagOf('storeDelay', '--store-delay', cell.storeDelay, fixedDelay(simulatedMs.storeDelay)),
+    flagOf('linkLoss', '--link-loss', cell.linkLoss, 0),
+    flagOf('regions', '--regions', cell.regions, undefined),
+    flagOf('regionDelay', '--region-delay', cell.regionDelay, undefined),
     flagOf('seed', '--seed', cluster.seed, undefined),
   ];
 }
@@ -151,13 +154,16 @@ function valueAt(path: string, options: object): unknown {
 
 function textOf(value: unknown): string {
   if (typeof value === 'boolean') return value ? 'on' : 'off';
-  if (typeof value !== 'object' || value === null) return String(value);
-  return Object.entries(value)
-    .map(([name, part]) => `${name}=${String(part)}`)
-    .join(',');
+  return String(scalarOf(value));
 }
 
-function flagOf(option: string, name: string | null, value: unknown, byDefault: unknown): Flag {
+/** The command line has no notation for a list of measured delays. */
+function isSampled(value: unknown): boolean {
+  return isRecord(value) && (value['type'] === 'sampled' || Object.values(value).some(isSampled));
+}
+
+function flagOf(option: string, flag: string | null, value: unknown, byDefault: unknown): Flag {
+  const name = isSampled(value) ? null : flag;
   return {
     option,
     prefix: name === null || name.endsWith('=') ? name : `${name} `,

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import { writeDeadlineMs } from '../../lab/client/scheduled-client.js';
-import { loadsOf } from '../../lab/contention/loads.js';
+import { loadsOf } from '../../lab/load/loads.js';
 import type { Cell } from '../../lab/model/cell.js';
 import { withDerived, withTimeout } from '../../lab/result/cases/case-design.js';
 import type { Result } from '../../lab/result/format/result.js';

@@ -1,6 +1,6 @@
 /** Presents the verdict of a stress test: its outcome, the timeout to use, the threshold and the evidence. */
 import { formatDuration, formatRate } from '../../base/text/format.js';
-import { replaysFile } from '../../lab/contention/loads.js';
+import { replaysFile } from '../../lab/load/loads.js';
 import { falseElectionsOf } from '../../lab/result/figures/false-elections.js';
 import { rateUnitOf } from '../../lab/result/figures/observed-time.js';
 import type { Result } from '../../lab/result/format/result.js';

@@ -3,7 +3,7 @@
  * between latency and false elections, and the fastest stable setting.
  */
 import { inMs } from '../../base/text/format.js';
-import { replaysFile } from '../../lab/contention/loads.js';
+import { replaysFile } from '../../lab/load/loads.js';
 import { inObservedTime } from '../../lab/result/figures/observed-time.js';
 import type { Result } from '../../lab/result/format/result.js';
 import { fastestStable } from '../../lab/sweep/fastest-stable.js';

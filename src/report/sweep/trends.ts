@@ -1,5 +1,5 @@
 /** Builds the line charts of a sweep over a number. */
-import { intensityScales } from '../../lab/contention/intensity.js';
+import { intensityScales } from '../../lab/load/intensity.js';
 import type { CellResult } from '../../lab/result/format/result.js';
 import type { SweptOption } from '../../lab/sweep/grid.js';
 import type { Block, TrendPoint } from '../blocks.js';

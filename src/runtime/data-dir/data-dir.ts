@@ -42,13 +42,19 @@ export function hasStore(path: string): boolean {
 }
 
 /**
- * Creates a data folder in the system's temporary folder. Unless `keep` is set, {@link removeTemporary} or
+ * Creates a data folder in a temporary folder. Unless `keep` is set, {@link removeTemporary} or
  * the exit of the process removes it.
  *
  * @throws {ElectorateError} `dataDirUnusable`
  */
-export async function makeTemporaryDataDir(members: Members, keep: boolean): Promise<DataDir> {
-  const path = keep ? await makeTemporaryFolder('electorate-') : await makeProcessFolder('data');
+export async function makeTemporaryDataDir(
+  members: Members,
+  keep: boolean,
+  parent?: string,
+): Promise<DataDir> {
+  const path = keep
+    ? await makeTemporaryFolder('electorate-', parent)
+    : await makeProcessFolder('data', parent);
   if (!keep) removeAtExit(path);
   return { path, identity: usable(path, () => claim(path, members)), temporary: !keep };
 }

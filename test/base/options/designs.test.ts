@@ -3,9 +3,9 @@ import test from 'ava';
 import { resolveClusterOptions, type ClusterOptions } from '../../../src/base/options/cluster-options.js';
 import { designNames } from '../../../src/base/options/designs.js';
 import { nodeOptions, resolveNodeOptions } from '../../../src/base/options/node-options.js';
-import { optionsToStart } from '../../../src/lab/run/threads/threads.js';
 import { withoutModelRules } from '../../../src/raft/options.js';
 import { resolveReplicaOptions } from '../../../src/replica/options.js';
+import { optionsToStart } from '../../../src/lab/run/threads/start-case.js';
 
 for (const [design, profile, electionJitterMs, heartbeatMs, quorumPatience, quorumCheckMs] of [
   ['standard', 'standard', 150, 200, 1, undefined],

@@ -1,12 +1,12 @@
 import test from 'ava';
 import { perfectLink } from '../../../src/runtime/supervision/routing/link.js';
-import type { Resource } from '../../../src/lab/contention/load-generator.js';
 import { fixedDelay } from '../../../src/base/options/delay.js';
 import { blameFor, blameForLostQuorum, type Suspicion } from '../../../src/lab/blame/blame.js';
 import { brokenLinkSpans } from '../../../src/lab/blame/broken-links.js';
 import type { Blame } from '../../../src/lab/result/format/election.js';
 import type { KeptEvent } from '../../../src/lab/watch/recorder.js';
 import type { WatchedRun } from '../../../src/lab/watch/watched-run.js';
+import type { Resource } from '../../../src/lab/load/kinds.js';
 import { asNodeId, type NodeId } from '../../../src/raft/brands.js';
 import { at, n1, n2, n3 } from '../events.js';
 import { done, suspects, runOf, slices, stalled, steppedDown } from '../runs.js';

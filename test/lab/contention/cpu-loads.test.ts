@@ -1,6 +1,5 @@
 /** Tests how a CPU load combines its own times with the waits of the nodes. */
 import { cpuLoad } from '../../../src/lab/contention/cpu-loads.js';
-import type { Level } from '../../../src/lab/contention/level.js';
 import type { LoadContext } from '../../../src/lab/contention/load-generator.js';
 import { testRequiring } from '../../support/requirements.js';
 import { idlePressure } from './idle-pressure.js';
@@ -15,8 +14,6 @@ testRequiring('/proc')(
     ] as const) {
       const times = () => ({ ranMs, waitedMs: 0 });
       const generator = cpuLoad(
-        { kind: 'burners', text: 'burners:1024' },
-        { cores: 2 } as Level,
         async () => ({
           count: 1024,
           isLowered: false,

@@ -8,8 +8,8 @@ import type { Cluster } from '../../../src/cluster/cluster.js';
 import { Watchdog } from '../../../src/cluster/watchdog.js';
 import { Commands } from '../../../src/lab/client/commands.js';
 import { NodeContainers } from '../../../src/lab/contention/containers/node-containers.js';
-import { readContention } from '../../../src/lab/contention/contentions.js';
 import { startContention } from '../../../src/lab/contention/start-contention.js';
+import { generatorsOf } from '../../../src/lab/contention/generators.js';
 import { n1 } from '../events.js';
 import { testRequiring } from '../../support/requirements.js';
 import { idlePressure } from './idle-pressure.js';
@@ -40,7 +40,7 @@ function killerOfNextProcess(t: ExecutionContext): () => Promise<void> {
 for (const text of ['processes:2', 'spawns:2', 'starve:2@all', 'flushes:2'])
   testRequiring('posix').serial(`regression: ${text} reports a process that died`, async (t) => {
     const kill = killerOfNextProcess(t);
-    const load = await startContention(readContention(text), cluster, {
+    const load = await startContention(generatorsOf(text), cluster, {
       commands: new Commands(),
       leader: n1,
       seed: 1,
@@ -51,7 +51,7 @@ for (const text of ['processes:2', 'spawns:2', 'starve:2@all', 'flushes:2'])
 
 testRequiring('posix').serial("regression: a node's burners report a process that died", async (t) => {
   await using watchdog = await Watchdog.start();
-  await using containers = new NodeContainers(readContention('burners:2@all').generators, watchdog, 1);
+  await using containers = new NodeContainers(generatorsOf('burners:2@all'), watchdog, 1);
   const kill = killerOfNextProcess(t);
   await containers.update({ leader: n1, pids: new Map([[n1, null]]) });
   await kill();
@@ -60,7 +60,7 @@ testRequiring('posix').serial("regression: a node's burners report a process tha
 
 test.serial('regression: burners:2 reports a thread that died', async (t) => {
   const started = once(process, 'worker') as Promise<[Worker]>;
-  const load = await startContention(readContention('burners:2'), cluster, {
+  const load = await startContention(generatorsOf('burners:2'), cluster, {
     commands: new Commands(),
     leader: n1,
     seed: 1,

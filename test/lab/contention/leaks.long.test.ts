@@ -13,11 +13,11 @@ testRequiring('linux', '/proc').serial(
     import { once } from 'node:events';
     import { readdirSync, readFileSync } from 'node:fs';
     import { burnInProcesses, burnInThreads } from '${at('burners')}';
-    import { readContention } from '${at('contentions')}';
+    import { generatorsOf } from '${at('generators')}';
     import { PressureWatch } from '${at('watch-pressure')}';
     import { Watchdog } from '${at('../../cluster/watchdog')}';
     const generators = [];
-    for (const one of readContention('quota:50+stop:5/10').generators) {
+    for (const one of generatorsOf('quota:50+stop:5/10')) {
       if ((await one.refusal()) === null) generators.push(one);
     }
     const use = async () => {

@@ -8,7 +8,7 @@ import { findCgroup } from '../../../src/base/cpu/cgroup.js';
 import { membersOf } from '../../../src/lab/contention/cgroup/cgroup-folders.js';
 import { NodeContainer } from '../../../src/lab/contention/containers/node-container.js';
 import { NodeContainers } from '../../../src/lab/contention/containers/node-containers.js';
-import { readContention } from '../../../src/lab/contention/contentions.js';
+import { generatorsOf } from '../../../src/lab/contention/generators.js';
 import { eventually } from '../../cluster/support.js';
 import { n1, n2 } from '../events.js';
 import { testRequiring } from '../../support/requirements.js';
@@ -18,8 +18,7 @@ import { heldSleep } from '../../../src/base/time/held-timers.js';
 const withSignals = testRequiring('posix', processStates);
 const withQuota = testRequiring('root', {
   trait: 'writable cgroups',
-  isPresent:
-    process.getuid?.() === 0 && (await readContention('quota:50').generators[0]?.refusal?.()) === null,
+  isPresent: process.getuid?.() === 0 && (await generatorsOf('quota:50')[0]?.refusal?.()) === null,
 });
 
 function idleProcess(t: ExecutionContext): number {
@@ -33,7 +32,7 @@ async function start(t: ExecutionContext, text: string) {
   const first = idleProcess(t);
   const second = idleProcess(t);
   const watchdog = await Watchdog.start();
-  const containers = new NodeContainers(readContention(text).generators, watchdog, 1);
+  const containers = new NodeContainers(generatorsOf(text), watchdog, 1);
   t.teardown(async () => {
     await containers.end().catch(() => {});
     await watchdog[Symbol.asyncDispose]();
@@ -116,7 +115,7 @@ for (const [target, count] of [
       const before = treeOf(process.pid);
       const burners = (): number[] => treeOf(process.pid).filter((pid) => !before.includes(pid));
       for (const begins of [true, false]) {
-        const containers = new NodeContainers(readContention(`burners:1@${target}`).generators, watchdog, 1);
+        const containers = new NodeContainers(generatorsOf(`burners:1@${target}`), watchdog, 1);
         t.teardown(async () => void (await containers.end()));
         await containers.prepare(pids.size);
         const prepared = burners();

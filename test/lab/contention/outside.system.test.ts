@@ -9,7 +9,6 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { readContention } from '../../../src/lab/contention/contentions.js';
 import { ownCgroup, type Controller } from '../../../src/base/cpu/cgroup.js';
 import type { ExternalLoad } from '../../../src/lab/contention/load-generator.js';
 import { membersOf, systemFolders } from '../../../src/lab/contention/cgroup/cgroup-folders.js';
@@ -19,6 +18,7 @@ import { Watchdog } from '../../../src/cluster/watchdog.js';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { burnInProcesses, burnInThreads, startNeighbours } from '../../../src/lab/contention/burners.js';
 import { starve } from '../../../src/lab/contention/on-nodes.js';
+import { generatorsOf } from '../../../src/lab/contention/generators.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { sharedNowMs } from '../../../src/base/time/clock.js';
 import { eventually, temporaryFolder } from '../../cluster/support.js';
@@ -47,13 +47,13 @@ async function startBurner(): Promise<AsyncDisposable & { readonly pid: number }
 }
 
 async function hold(text: string, pid: number, watchdog: Watchdog): Promise<ExternalLoad> {
-  const [exertion] = readContention(text).generators;
+  const [exertion] = generatorsOf(text);
   if (exertion === undefined || !('hold' in exertion)) throw new Error(`${text} is not done from outside`);
   return await exertion.hold({ pid, watchdog });
 }
 
 async function refusalOf(text: string): Promise<string | null> {
-  return (await readContention(text).generators[0]?.refusal?.()) ?? null;
+  return (await generatorsOf(text)[0]?.refusal?.()) ?? null;
 }
 
 /** Root in a container may still be unable to create cgroups. */

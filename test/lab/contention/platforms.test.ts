@@ -4,8 +4,8 @@ import { setImmediate } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { TreeSuspender } from '../../../src/base/process/tree-suspender.js';
 import { whyUnavailable } from '../../../src/lab/contention/availability.js';
+import { generatorsOf } from '../../../src/lab/contention/generators.js';
 import { replace } from '../../support/replace.js';
-import { readContention } from '../../../src/lab/contention/contentions.js';
 
 const linuxOnly = ['quota:50', 'quota:10@leader', 'freeze:1/2', 'realtime:1/2', 'starve:1@leader'];
 const posixOnly = ['stop:1/2', 'stop:1/2@all', 'spawns:1'];
@@ -18,7 +18,7 @@ async function refusalsOn(
   imitate(t, platform);
   const reasons: Record<string, string | null> = {};
   for (const text of [...linuxOnly, ...posixOnly, ...everywhere])
-    reasons[text] = (await readContention(text).generators[0]?.refusal?.()) ?? null;
+    reasons[text] = (await generatorsOf(text)[0]?.refusal?.()) ?? null;
   return reasons;
 }
 

@@ -8,8 +8,9 @@ import { Commands } from '../../../src/lab/client/commands.js';
 import { whyUnavailable } from '../../../src/lab/contention/availability.js';
 import { followProcesses } from '../../../src/lab/contention/containers/follow-processes.js';
 import { NodeContainers } from '../../../src/lab/contention/containers/node-containers.js';
-import { needsProcesses, readContention } from '../../../src/lab/contention/contentions.js';
 import { startContention } from '../../../src/lab/contention/start-contention.js';
+import { generatorsOf } from '../../../src/lab/contention/generators.js';
+import { needsProcess } from '../../../src/lab/load/load.js';
 import { eventually } from '../../cluster/support.js';
 import { n1 } from '../events.js';
 import { testRequiring } from '../../support/requirements.js';
@@ -40,16 +41,16 @@ for (const text of Object.keys(probes)) if ((await whyUnavailable(text)) === nul
 
 for (const [text, hasLoad] of Object.entries(probes)) {
   const withLoad = testRequiring({ trait: text, isPresent: available.has(text) });
-  const contention = readContention(text);
-  for (const placement of needsProcesses(contention)
+  const contention = generatorsOf(text);
+  for (const placement of contention.some(needsProcess)
     ? (['processes'] as const)
     : (['threads', 'processes'] as const)) {
     withLoad.serial(`${text} survives each kind of restart on ${placement}`, async (t) => {
       await using cluster = await Cluster.start({ nodes: 1, placement });
       await using watchdog = await Watchdog.start();
-      await using containers = new NodeContainers(contention.generators, watchdog, 1);
+      await using containers = new NodeContainers(contention, watchdog, 1);
       let updated = Promise.resolve();
-      const followed = needsProcesses(contention)
+      const followed = contention.some(needsProcess)
         ? await followProcesses(
             cluster,
             n1,

@@ -2,9 +2,10 @@
 import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { Commands } from '../../../src/lab/client/commands.js';
-import { readContention } from '../../../src/lab/contention/contentions.js';
 import { allHave } from '../../../src/lab/contention/evidence.js';
 import { startContention } from '../../../src/lab/contention/start-contention.js';
+import { generatorsOf } from '../../../src/lab/contention/generators.js';
+import { checkLoads } from '../../../src/lab/load/check.js';
 import { simulated } from '../../cluster/support.js';
 import { n1 } from '../events.js';
 
@@ -15,7 +16,7 @@ async function ledByN1(): Promise<Cluster> {
 }
 
 function start(cluster: Cluster, text: string): ReturnType<typeof startContention> {
-  return startContention(readContention(text), cluster, { commands: new Commands(), leader: n1, seed: 1 });
+  return startContention(generatorsOf(text), cluster, { commands: new Commands(), leader: n1, seed: 1 });
 }
 
 /** Lists each disk fault as `+n1`, and the end of one as `-n1`. */
@@ -93,7 +94,7 @@ test('the effect of @current-leader is summed over the leaders', (t) => {
 });
 
 test('starve refuses @current-leader with the reason', (t) => {
-  t.throws(() => readContention('starve:2@current-leader'), { code: 'invalidOption', message: /priority/u });
+  t.throws(() => checkLoads('starve:2@current-leader', 2), { code: 'invalidOption', message: /priority/u });
 });
 
 test('no two loads draw the same random intervals', async (t) => {

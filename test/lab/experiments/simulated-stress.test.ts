@@ -300,12 +300,6 @@ test('regression: a comparison fails if the write p99 has more than doubled, alt
   t.true(hasPassed(compareCases([long], [long], 0.1)));
 });
 
-test('regression: the refusal of throughput under a load names a command that measures writes under it', (t) => {
-  t.throws(() => resolveCells([{ writes: true, contention: 'burners:4x', clients: 8 }]), {
-    message: /`electorate stress --contention burners:4x --clients 8`/u,
-  });
-});
-
 for (const seed of [1, 2])
   test(`regression: a doubled figure of the seeds 1 and ${seed} ${seed === 1 ? 'does not ask' : 'asks'} for one seed`, async (t) => {
     const short = await underLongPauses(200);

@@ -1,7 +1,7 @@
 import test from 'ava';
-import { readContention } from '../../../src/lab/contention/contentions.js';
 import { FaultMoments, faultTimingOf, waitBeforeTrialsMs } from '../../../src/lab/faults/fault-moments.js';
 import { resolveCell } from '../../../src/lab/run/options/cell.js';
+import { generatorsOf } from '../../../src/lab/contention/generators.js';
 
 const seeds = Array.from({ length: 20 }, (_, seed) => seed);
 
@@ -104,7 +104,7 @@ test('regression: a load on all nodes is not called ineffective because a fault 
       [0, false],
       [9500, true],
     ] as const) {
-      const [load] = readContention(text).generators;
+      const [load] = generatorsOf(text);
       const evidence =
         load !== undefined && 'evaluate' in load
           ? load.evaluate({

@@ -25,7 +25,7 @@ test('regression: a case waits for a script whose next call is just behind each 
       void policies.push({ loss, laterCalls: script.length }),
   };
   using settings = new InjectedSettings(cluster as never);
-  await settings.addCase(resolveCell({ linkLoss: 0.1 }));
+  await settings.addCase(resolveCell({ linkLoss: 0.1 }), new AbortController().signal);
   const last = { loss: 0.1, laterCalls: 0 };
   t.deepEqual(policies, [last, last]);
 });

@@ -42,7 +42,6 @@ test('options that have no effect or conflict are rejected by name', (t) => {
     ['elections', { writes: true, elections: 5 }],
     ['logs', { writes: true, fault: 'crash', logs: 'different' }],
     ['fault', { writes: true, fault: 'start' }],
-    ['contention', { writes: true, contention: 'none' }],
     ['valueBytes', { writes: true, valueBytes: 1000, cluster: { maxValueBytes: 1000 } }],
     ['durationMs', { writes: true, durationMs: 60_001 }],
     ['stateMachine', { writes: true, cluster: { stateMachine: 'file:///x.js' } }],

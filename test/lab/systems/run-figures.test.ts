@@ -1,7 +1,7 @@
 import test from 'ava';
 import { parseSchedstat } from '../../../src/base/cpu/readings.js';
-import { readContention } from '../../../src/lab/contention/contentions.js';
 import { overrunOf } from '../../../src/lab/contention/evidence.js';
+import { generatorsOf } from '../../../src/lab/contention/generators.js';
 import { resolveCell } from '../../../src/lab/run/options/cell.js';
 import type { Run } from '../../../src/lab/result/format/run.js';
 import { runOf } from '../../../src/lab/systems/stress/run-figures.js';
@@ -23,7 +23,7 @@ function runWith(load: string, waitedMs: number | null, pausesMs: readonly numbe
     cell,
     run: 1,
     startMs: 0,
-    contention: readContention(load),
+    generators: generatorsOf(load),
     evidence: pausesMs.length === 0 ? [] : [paused],
     containers: { pauses: [], limited: [] },
     severalLeaders: undefined,

@@ -1,6 +1,6 @@
 /** A load that the user named must be applied, but a default one need not be. */
 import test from 'ava';
-import { defaultContentions } from '../../../src/lab/contention/default-loads.js';
+import { defaultContentions } from '../../../src/lab/load/default-loads.js';
 import { stressCells, withOrigin } from '../../../src/lab/experiments/stress.js';
 import { resolveCells } from '../../../src/lab/run/options/cells.js';
 import type { CellResult } from '../../../src/lab/result/format/result.js';

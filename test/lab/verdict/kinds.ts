@@ -1,9 +1,10 @@
 /** A sound case of each kind of run, and the means to plant a defect in it. */
-import { declaredLoads } from '../../../src/lab/contention/loads.js';
 import type { Election } from '../../../src/lab/result/format/election.js';
 import type { CellResult, Result } from '../../../src/lab/result/format/result.js';
 import type { Run, RunLoad, SystemRun } from '../../../src/lab/result/format/run.js';
 import type { CellOptions } from '../../../src/lab/run/options/cell-options.js';
+import { declareLoad } from '../../../src/lab/load/declared-load.js';
+import { parseLoads } from '../../../src/lab/load/parse.js';
 import {
   cellOf,
   clientsOf,
@@ -62,7 +63,7 @@ export function simulatedUnder(load: string, falseElections = 0, durationMs = 3_
   const of = cellOf({ engine: 'simulation', contention: load, clients: 1 }, faults);
   const { voters } = of.cell.cluster;
   const reach = { exerted: true, nodes: voters, ledMs: durationMs, othersLedMs: 0 };
-  const loads = declaredLoads(load, voters).map((each) => ({ ...each, ...reach }));
+  const loads = parseLoads(load).map((each) => ({ ...declareLoad(each, voters), ...reach }));
   return measuredOf({ ...of, stability: { durationMs, falseElections, longestGapShare: 0.5, loads } });
 }
 

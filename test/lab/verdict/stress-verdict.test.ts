@@ -21,7 +21,7 @@ import {
   writes,
   type Sketch,
 } from '../../report/stress-cases.js';
-import { pauseFile } from '../contention/pause-files.js';
+import { pauseFile } from '../pause-file/pause-files.js';
 
 const load = 'pool:4';
 const withDefaultClients: Sketch = { cell: { clients: caseDefaults.stressClients } };

@@ -15,7 +15,7 @@ import { servePage } from '../../../src/report/live/server.js';
 import { renderPage } from '../../../src/report/render/page.js';
 import { pauseDescriptions } from '../../../src/report/setup/pauses.js';
 import { confirmation } from '../../../src/report/stress/confirmation.js';
-import { pauseFile } from '../../lab/contention/pause-files.js';
+import { pauseFile } from '../../lab/pause-file/pause-files.js';
 import { testRequiring } from '../../support/requirements.js';
 import { openPage, showPage } from '../browser.js';
 import { loseEntries, loseQuorum } from './partitions.js';

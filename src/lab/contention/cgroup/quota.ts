@@ -1,19 +1,12 @@
 /** The `quota` contention: limits the CPU time of the cluster or of single nodes per period, as in a container. */
 import { counted, inMs } from '../../../base/text/format.js';
-import type { LoadGenerator, ExternalLoad } from '../load-generator.js';
+import type { ExternalLoad, LoadEffect } from '../load-generator.js';
 import { failure, holdInCgroup, refusalOf, type HeldProcess, type Place } from './hold-in-cgroup.js';
 import { quotaOn } from '../containers/container-loads.js';
-import {
-  millisecondsOf,
-  nodesOf,
-  numberOf,
-  pauseTargetText,
-  refuse,
-  targetText,
-  type Level,
-} from '../level.js';
 import type { TemporaryCgroup } from './temporary-cgroup.js';
 import type { Throttling } from '../../../base/cpu/readings.js';
+import type { Load } from '../../load/load.js';
+import { pauseSelector } from '../../load/selector.js';
 
 interface Limit {
   /** The quota in percent of one CPU. */
@@ -23,37 +16,22 @@ interface Limit {
   readonly isAbove: boolean;
 }
 
-/** @throws {ElectorateError} `invalidOption` */
-export function quota(level: Level): LoadGenerator {
-  const { amount, cores, target } = level;
-  const [first = '', second = '100', ...rest] = amount.split('/');
-  const limit = { percent: percentOf(first), periodMs: millisecondsOf(second), isAbove: target === 'pod' };
-  const { percent, periodMs } = limit;
-  const max = 100 * cores;
-  const nodes = target === null || limit.isAbove ? null : nodesOf(level, null);
-  if (rest.length > 0 || !(percent >= 1 && percent <= max)) {
-    refuse(level, `to be from 1 to ${max} percent of one CPU, or from 10m to ${10 * max}m`);
-  }
-  // The kernel accepts a period of 1 ms to 1 s, and a quota of at least 1 ms (see sched-bwc).
-  if (!(periodMs >= 1 && periodMs <= 1000)) refuse(level, 'to have a period of 1 to 1000 ms');
-  if ((percent / 100) * periodMs < 1)
-    refuse(level, 'to allow the process to run for at least 1 ms of each period');
-  const onNodes = nodes === null ? '' : targetText(nodes);
+/** Limits each selected node by itself or, without a selector, all nodes together. */
+export function quota({
+  size: percent,
+  quotaPeriodMs: periodMs,
+  isOnPod,
+  selector,
+  nodes,
+}: Load): LoadEffect {
+  const limit = { percent, periodMs, isAbove: isOnPod };
   return {
-    kind: 'quota',
-    text: `quota:${percent}${periodMs === 100 ? '' : `/${periodMs}`}${limit.isAbove ? '@pod' : onNodes}`,
-    takes: 'processor',
     refusal: () => refusalOf('cpu', (group) => group.limit(percent, periodMs)),
-    substitute: nearestLoad(limit, pauseTargetText(nodes)),
+    substitute: nearestLoad(limit, pauseSelector(selector)),
     ...(nodes === null
-      ? { nodes, hold: (held: HeldProcess) => holdInQuota(limit, held) }
+      ? { hold: (held: HeldProcess) => holdInQuota(limit, held) }
       : quotaOn(nodes, percent, periodMs)),
   };
-}
-
-/** Parses `10`, `10%` or, in the millicores of Kubernetes, `100m`. */
-function percentOf(text: string): number {
-  return text.endsWith('m') ? numberOf(text.slice(0, -1)) / 10 : numberOf(text.replace(/ ?%$/u, ''));
 }
 
 /** Returns a load that needs no privileges, and pauses for as long as the fewest busy threads that exhaust the quota. */

@@ -6,8 +6,8 @@ import { medianDelayMs, type Delay } from '../../../base/options/delay.js';
 import type { Design } from '../../../base/options/designs.js';
 import { percent } from '../../../base/text/format.js';
 import type { Rules } from '../../../raft/options.js';
-import { pausesOf, loadsOf, type Load } from '../../contention/loads.js';
-import type { DeclaredLoad } from '../../contention/declared-load.js';
+import { pausesOf, loadsOf } from '../../load/loads.js';
+import { longestPauseMs, type Load } from '../../load/load.js';
 import type { Cell } from '../../model/cell.js';
 import { faults, type FaultName } from '../../model/faults.js';
 import { delayBetween, pairsOf } from '../../model/network.js';
@@ -179,9 +179,9 @@ function beyondScope(scope: ModelScope, cell: Cell): Condition[] {
 function hasPauseNearTimeout({ uncertainHeartbeats }: ModelScope, cell: Cell): boolean {
   const { cluster } = cell;
   return pausesOf(cell).some(
-    ({ selector, longestPauseMs }) =>
-      selector !== null &&
-      Math.abs(longestPauseMs - cluster.electionTimeoutMs) < uncertainHeartbeats * cluster.heartbeatMs,
+    (load) =>
+      load.selector !== null &&
+      Math.abs(longestPauseMs(load) - cluster.electionTimeoutMs) < uncertainHeartbeats * cluster.heartbeatMs,
   );
 }
 
@@ -198,7 +198,7 @@ function isCheckedStall({ selector, cycle, file }: Load, cell: Cell): boolean {
 }
 
 /** Without a selector, `stop` pauses the whole process, as `freeze` does. */
-function scopeKindOf({ kind, selector }: DeclaredLoad): string {
+function scopeKindOf({ kind, selector }: Load): string {
   return kind === 'stop' && selector === null ? 'freeze' : kind;
 }
 

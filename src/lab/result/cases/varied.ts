@@ -5,7 +5,7 @@ import { givenEntries } from '../../../base/options/option-table.js';
 import type { Cell } from '../../model/cell.js';
 import { describeCommands } from './client-commands.js';
 import { withDesign } from './case-design.js';
-import { comparableText } from '../../contention/loads.js';
+import { canonicalContention } from '../../load/loads.js';
 
 type Varied = NonNullable<Cell['varied']>;
 
@@ -39,7 +39,7 @@ export function effectiveOptions({
     ...cell,
     name: undefined,
     varied: undefined,
-    contention: cell.contention && comparableText(cell),
+    contention: cell.contention && canonicalContention(cell),
     pauseFiles: undefined,
     isDefaultLoad: undefined,
     hasDefaultClients: undefined,
@@ -78,7 +78,7 @@ function flatten(options: object, prefix = ''): Map<string, Varied[string]> {
 const delayParts = ['minMs', 'maxMs', 'medianMs', 'sigma'];
 
 /** Writes a value as on the command line: a fixed delay as a number, and another one as in `uniform:30:40`. */
-function scalarOf(value: unknown): Varied[string] {
+export function scalarOf(value: unknown): Varied[string] {
   if (value === null || typeof value === 'number' || typeof value === 'boolean') return value;
   if (Array.isArray(value)) return value.map(scalarOf).join('+');
   if (!isRecord(value) || value instanceof URL) return String(value);

@@ -67,7 +67,7 @@ function countInterruptions(measured: Counted): Pick<FalseElections, 'count' | '
 
 function observedPeriodsMs({ cell, runs, throughput, elections, pauseMethod }: Counted): number[] {
   // A turn of a benchmark counts nothing while an adaptive timeout learns its load.
-  const uncountedMs = isLoadedBench(cell) && pauseMethod !== undefined ? learningMs(cell) : 0;
+  const uncountedMs = isLoadedBench(cell) && !cell.writes && pauseMethod !== undefined ? learningMs(cell) : 0;
   if (runs.length > 0)
     return completedRuns(runs).map(({ durationMs }) => Math.max(0, durationMs - uncountedMs));
   if (throughput.length > 0)

@@ -1,9 +1,8 @@
 /** Says what the loads of a run did. */
-import type { Contention } from '../../contention/contentions.js';
-import { declaredLoads, loadsOf, pausesOf } from '../../contention/loads.js';
-import type { DeclaredLoad } from '../../contention/declared-load.js';
-import { chosenNodes, isNamedChoice } from '../../contention/level.js';
-import type { Evidence } from '../../contention/pressure.js';
+import { loadsOf, pausesOf } from '../../load/loads.js';
+import type { Load } from '../../load/load.js';
+import { chosenNodes } from '../../load/selector.js';
+import { declareLoad } from '../../load/declared-load.js';
 import type { NodeId } from '../../../raft/brands.js';
 import type { Cell } from '../../model/cell.js';
 import { completedRuns } from './completed-runs.js';
@@ -12,7 +11,23 @@ import type { CellResult } from '../format/result.js';
 import type { PauseCounts, Run, RunLoad } from '../format/run.js';
 import type { PauseFile } from '../../model/cell.js';
 
-type LoadEvidence = Evidence & { readonly text: string };
+/** Whether a requested load took effect. A run in which it did not does not count as passed. */
+export interface Evidence {
+  readonly exerted: boolean;
+  /** The relevant measurements, as text for the report. */
+  readonly evidence: string;
+  /** Whether a load that competes for all CPUs kept them busy by itself. */
+  readonly keptCpusBusy?: boolean | undefined;
+  /** One clause for each process or thread of the load that exited early. Any of them overrules `exerted`. */
+  readonly deaths?: readonly string[] | undefined;
+  /** The pauses of `forMs` that were far too long, if there were any. */
+  readonly overrun?:
+    | { readonly forMs: number; readonly longestMs: number; readonly count: number; readonly outOf: number }
+    | undefined;
+}
+
+/** The evidence of the load with this text. */
+export type LoadEvidence = Evidence & { readonly text: string };
 
 /** What a run of either engine records about its loads. */
 type LoadRecord = Pick<Run, 'missing' | 'exerted' | 'loads' | 'system'>;
@@ -46,10 +61,10 @@ export function countPause(
 
 /**
  * Returns what a run records about its contention, from the evidence of each load.
- * @param pauses The pauses of the loads that were counted, by their canonical text.
+ * @param pauses The pauses of the loads that were counted, by their text.
  */
 export function loadFigures(
-  contention: Contention,
+  loads: readonly Load[],
   parts: readonly LoadEvidence[],
   leaders: Leaders,
   pauses?: ReadonlyMap<string, PauseCounts>,
@@ -66,15 +81,11 @@ export function loadFigures(
                 `${part.text}${part.exerted || part.died !== undefined ? '' : ' had no effect'}: ${part.evidence}`,
             )
             .join('; '),
-    loads: declaredLoads(contention.text, leaders.ids).map((load, at) => {
-      const {
-        exerted = false,
-        keptCpusBusy,
-        died,
-      } = shown.find(({ text }) => text === contention.generators[at]?.text) ?? {};
-      const pauseCounts = pauses?.get(contention.generators[at]?.text ?? '');
+    loads: loads.map((load) => {
+      const { exerted = false, keptCpusBusy, died } = shown.find(({ text }) => text === load.text) ?? {};
+      const pauseCounts = pauses?.get(load.text);
       return {
-        ...load,
+        ...declareLoad(load, leaders.ids),
         exerted,
         ...(keptCpusBusy !== undefined && { keptCpusBusy }),
         ...(died !== undefined && { died }),
@@ -95,7 +106,7 @@ function withDeaths(part: LoadEvidence): LoadEvidence & Pick<RunLoad, 'died'> {
 
 /** Returns the nodes that a load hit, and how long they and the others led. */
 export function reachOf(
-  load: DeclaredLoad,
+  load: Load,
   leaders: Leaders,
 ): Pick<RunLoad, 'nodes' | 'ledMs' | 'othersLedMs' | 'leaderMoves'> {
   const nodes = nodesHit(load, leaders);
@@ -129,18 +140,16 @@ export function whyNotTested({ system, loads }: Pick<Run, 'system' | 'loads'>): 
 
 /** Whether a run tested its contention. A limit on its own counts even if the cluster never reached it. */
 export function testsContention(contention: string | null, run: LoadRecord): boolean {
-  const { missing, exerted, loads } = run;
+  const { missing, exerted } = run;
   return (
     missing === null &&
     whyNotTested(run) === undefined &&
-    (exerted || (loads ?? declaredLoads(contention ?? 'none')).every(({ isLimit }) => isLimit))
+    (exerted || loadsOf({ contention }).every(({ kind }) => kind === 'quota'))
   );
 }
 
-function nodesHit({ selector }: DeclaredLoad, { ids, first, periods }: Leaders): readonly string[] {
-  if (selector === null) return ids;
-  if (!isNamedChoice(selector)) return selector.split(':');
-  if (selector !== 'current-leader') return chosenNodes(selector, first, ids);
+function nodesHit({ nodes }: Load, { ids, first, periods }: Leaders): readonly string[] {
+  if (nodes !== 'current-leader') return chosenNodes(nodes ?? 'all', first, ids);
   return ids.filter((id) => id === first || periods.some(({ leader }) => leader === id));
 }
 

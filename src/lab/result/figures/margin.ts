@@ -2,7 +2,9 @@
 import { maxDurationMs } from '../../../base/limits.js';
 import type { ResolvedClusterOptions } from '../../../base/options/cluster-options.js';
 import { medianDelayMs } from '../../../base/options/delay.js';
-import { declaredLoads, loadsOf, pausesOf, type Load } from '../../contention/loads.js';
+import { loadsOf, pausesOf } from '../../load/loads.js';
+import { isPause, longestPauseMs, type Load } from '../../load/load.js';
+import { declareLoad } from '../../load/declared-load.js';
 import { caseDefaults } from '../../model/case-defaults.js';
 import type { Cell } from '../../model/cell.js';
 import { hasPlainLinks } from '../../model/network.js';
@@ -45,17 +47,15 @@ function shortestPauseMs({ file, cycle }: Load): number {
 
 /** Returns the loads that can pause a leader while its followers' timers run. */
 function separatePauses(cell: Cell): Load[] {
-  const declared = declaredLoads(cell.contention ?? 'none', cell.cluster.voters);
-  const shared = declared.filter(({ pauses }) => pauses === 'together' && discountsOwnPauses(cell));
-  return pausesOf(cell).filter(
-    ({ kind, text }) => kind !== 'disk' && !shared.some((each) => each.text === text),
-  );
+  const isDiscounted = (load: Load): boolean =>
+    declareLoad(load, cell.cluster.voters).pauses === 'together' && discountsOwnPauses(cell);
+  return pausesOf(cell).filter((load) => load.kind !== 'disk' && !isDiscounted(load));
 }
 
 /** Returns the longest time for which a load on the disk held up a leader's write, or 0. */
 export function longestDiskStallMs(measured: CellResult): number {
   const loads = loadsOf(measured.cell).filter(({ kind }) => kind === 'disk' || kind === 'flushes');
-  if (loads.every(({ isPause }) => isPause)) return longestOnLeaderMs(loads, measured);
+  if (loads.every(isPause)) return longestOnLeaderMs(loads, measured);
   return Math.max(0, ...measured.runs.map(({ longestWriteMs = 0 }) => longestWriteMs));
 }
 
@@ -104,7 +104,7 @@ export function dependsOnLongestPauseOnly(cell: Cell): boolean {
   const isOnLeaderOnly =
     loads.length === 1 &&
     loads.every(
-      ({ isPause, followsLeader, longestPauseMs }) => isPause && followsLeader && longestPauseMs < Infinity,
+      (load) => isPause(load) && load.nodes === 'current-leader' && longestPauseMs(load) < Infinity,
     );
   const linkDelayMs = cell.linkDelay === null ? 0 : medianDelayMs(cell.linkDelay);
   const hasFastLinks = hasPlainLinks(cell) && linkDelayMs <= caseDefaults.simulatedMs.linkDelay;

@@ -64,8 +64,7 @@ export function summarizeCell({
     marks: countMarks(faultInduced),
     splitVotes: ifSeen(faultInduced.reduce((sum, { splitVotes }) => sum + splitVotes, 0)),
     unelected: faultInduced.length - won.length,
-    // The summary of a throughput case leaves its new terms to `throughput`.
-    falseElections: ifSeen(falseElectionsOf({ cell, elections, runs, throughput: [], stability }).count),
+    falseElections: ifSeen(falseElectionsOf({ cell, elections, runs, throughput, stability }).count),
     ...(cell.recovery && { recoveryFalseElections: inRecovery.length }),
     byHost: ifSeen(underLoad.filter(({ blame }) => blame?.byHost === true).length),
     saved: cell.engine === 'simulation' && isStressCase(cell) ? Number.NaN : ifSeen(averted.length),

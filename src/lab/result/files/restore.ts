@@ -1,7 +1,7 @@
 /** Prepares a result that may have been saved and read again for its report or its verdict. */
 import { messageOf } from '../../../base/errors.js';
 import { refuseOption } from '../../../base/options/option-table.js';
-import { defaultContentions } from '../../contention/default-loads.js';
+import { defaultContentions } from '../../load/default-loads.js';
 import type { Cell } from '../../model/cell.js';
 import type { Result } from '../format/result.js';
 import { unreadable } from './shape.js';

@@ -1,5 +1,5 @@
 /** The record of one run under contention. */
-import type { DeclaredLoad } from '../../contention/declared-load.js';
+import type { DeclaredLoad } from '../../load/declared-load.js';
 import type { Summary } from '../statistics/statistics.js';
 
 /**

@@ -167,8 +167,7 @@ const table = {
   },
   /**
    * The one-way network delay between any two nodes, such as `{ type: 'uniform', minMs: 30, maxMs: 40 }`. On
-   * threads it is added to the real delay. With `regions`, it applies only within a region. With `contention`, it
-   * needs `elections`.
+   * threads it is added to the real delay. With `regions`, it applies only within a region.
    *
    * @default none on threads, a fixed 0.1 ms in a simulation
    */
@@ -181,7 +180,7 @@ const table = {
   },
   /**
    * The probability that a message between two nodes is lost, from 0 to below 1. Each message is dropped
-   * independently, as a datagram would be. With `contention`, it needs `elections`.
+   * independently, as a datagram would be.
    *
    * @default 0
    */
@@ -195,8 +194,7 @@ const table = {
   /**
    * The nodes of each region, as a count or a list of ids: `{ eu: 2, us: 2, asia: 1 }` or `{ eu: ['n1', 'n2'],
    * us: ['n3'] }`. Counts take the nodes in order. The regions also set `cluster.nodes` if you omit it. Each
-   * fault hits the first voter with the highest of `cluster.priorities`. Needs `regionDelay` and, with
-   * `contention`, also `elections`.
+   * fault hits the first voter with the highest of `cluster.priorities`. Needs `regionDelay`.
    *
    * @default null
    */
@@ -221,7 +219,7 @@ const table = {
   },
   /**
    * The delay of each durable write, in the same form as `linkDelay`. On threads it is added to the real
-   * write time. With `contention`, it needs `elections` and a load other than `disk`.
+   * write time. A `disk` load adds its delay to it.
    *
    * @default none on threads, a fixed 0.2 ms in a simulation
    */
@@ -238,8 +236,8 @@ const table = {
    * applying any contention. `quota`, `burners` and `stop` with a target, as in `'quota:10@leader'`, set
    * `cluster.placement` to `'processes'`.
    *
-   * With `elections`, the case measures the election latency under the load, as it would without one. `fault` then
-   * defaults to `'crash'`, and `runs` of the result verify the load. A simulation takes only pauses. These may be
+   * With `elections` or `writes`, the case measures the election latency or the throughput under the load, as it would
+   * without one, and `runs` of the result verify the load. A simulation takes only pauses. These may be
    * as rare as `'stop:6s/~1h@all'`, or come from a file, as in `'hog:pauses.csv@current-leader'`.
    *
    * @default null
@@ -265,7 +263,7 @@ const table = {
   /**
    * How long to measure, in ms, from 500 to 3,600,000. For elections it replaces `elections`. With
    * `contention` it is the length of each run. With `writes` it is the length of the write phase and of the
-   * read phase, at most 60,000. In a simulation it is the length of the run that counts false elections: up to a week.
+   * read phase, at most 60,000, and a periodic load extends it to whole periods. In a simulation it is the length of the run that counts false elections: up to a week.
    * That run lasts 1,000 periods of the load by default, and at most an hour; or 30 periods of over a minute; or as long
    * as a file of pauses. Above an hour, `clients` may write at most a million times.
    *

@@ -1,6 +1,6 @@
 /** Resolves the options of a cell (one benchmark case), and refuses those that conflict. */
 import { checkNiceness } from '../../../runtime/supervision/priority.js';
-import { checkNodes, needsProcesses, readContention, type Contention } from '../../contention/contentions.js';
+import { checkNodes, checkLoads } from '../../load/check.js';
 import { fixedDelay, resolveDelay, type Delay } from '../../../base/options/delay.js';
 import { refuseOption } from '../../../base/options/option-table.js';
 import {
@@ -9,6 +9,7 @@ import {
   type ClusterOptions,
   type ResolvedClusterOptions,
 } from '../../../base/options/cluster-options.js';
+import { cpuCount } from '../../../base/process/cpu-lists.js';
 import { faultNames, faults, defaultFault } from '../../model/faults.js';
 import type { Cell } from '../../model/cell.js';
 import { resolveCommands } from '../../result/cases/client-commands.js';
@@ -16,9 +17,10 @@ import { checkDataDir } from './data-folders.js';
 import { resolveNetwork, withNodesOfRegions } from './network-options.js';
 import { readCellOptions, type CellOptions, type GivenOptions } from './cell-options.js';
 import { caseDefaults } from '../../model/case-defaults.js';
-import { contentionFlags, forThreads } from '../../contention/contention-flags.js';
-import { checkOnThreads, checkSimulated } from '../../contention/engine-limits.js';
-import { PauseFileReader } from '../../contention/pause-file/read.js';
+import { checkOnThreads, checkSimulated } from '../../load/engine-limits.js';
+import { needsProcess, meanPeriodMs, type Load } from '../../load/load.js';
+import { loadsOf } from '../../load/loads.js';
+import { PauseFileReader } from '../../pause-file/read.js';
 import { checkSimulatedClients } from './run-length.js';
 
 /** The number of elections of a benchmark on threads. */
@@ -37,9 +39,10 @@ export function resolveCell(
   const given = readCellOptions(options);
   const { name, engine, logs, recovery } = given;
   const isSimulated = engine === 'simulation';
-  const contention = given.contention === null ? null : readContention(given.contention);
-  const pauseFiles = contention === null ? [] : reader.filesOf(contention);
-  const placed = placedFor(contention === null || isSimulated ? [] : [contention], given.cluster);
+  const contention = given.contention?.trim() ?? null;
+  const pauseFiles = reader.filesOf(checkLoads(contention ?? 'none', cpuCount()));
+  const loads = loadsOf({ contention, pauseFiles });
+  const placed = placedFor(isSimulated ? [] : loads, given.cluster);
   const cluster = resolveClusterOptions(withNodesOfRegions(placed, given.regions));
   if (cluster.trace)
     refuseOption('trace', true, 'to be omitted in a benchmark, because only `Cluster.start` takes it');
@@ -85,13 +88,11 @@ export function resolveCell(
       given.clientCommands,
       'to be omitted with `writes`, which uses the built-in map',
     );
-  if (writes !== null) checkWrites(writes, given.durationMs, cluster);
-  checkApplicable(given, fault, contention);
-  if (contention !== null) {
-    if (isSimulated) checkSimulated(contention, pauseFiles);
-    else checkOnThreads(contention, pauseFiles);
-    checkNodes(contention, isSimulated ? cluster.voters : [...cluster.voters, ...cluster.learners]);
-  }
+  const writingMs = inWholePeriods(given.durationMs ?? defaultWritingMs, loads);
+  if (writes !== null) checkWrites(writes, writingMs, cluster);
+  checkApplicable(given, fault);
+  loads.forEach(isSimulated ? checkSimulated : checkOnThreads);
+  checkNodes(contention ?? 'none', isSimulated ? cluster.voters : [...cluster.voters, ...cluster.learners]);
   const network = resolveNetwork(given, cluster);
   const hasNoLocalLinks = Object.values(network.regions ?? {}).every(({ length }) => length === 1);
   // Simulated clients reach the nodes with the link delay.
@@ -117,7 +118,7 @@ export function resolveCell(
     engine,
     fault,
     logs,
-    contention: contention?.text ?? null,
+    contention,
     ...(pauseFiles.length > 0 && { pauseFiles }),
     writes,
     clients:
@@ -133,8 +134,7 @@ export function resolveCell(
         ? null
         : (given.elections ?? (isSimulated ? 1000 : defaultElections)),
     runs: hasRuns ? (given.runs ?? (writes === null ? 1 : 5)) : null,
-    durationMs:
-      given.durationMs ?? (hasRuns && !isSimulated ? (writes === null ? 10_000 : defaultWritingMs) : null),
+    durationMs: writes === null ? (given.durationMs ?? (hasRuns && !isSimulated ? 10_000 : null)) : writingMs,
     recovery,
     cluster,
   };
@@ -143,11 +143,11 @@ export function resolveCell(
 }
 
 /**
- * Gives each node its own process if one of the contentions needs that.
+ * Gives each node its own process if one of the loads needs that.
  * @throws {ElectorateError} `invalidOption` if another option rules that out.
  */
-export function placedFor(contentions: readonly Contention[], cluster: ClusterOptions): ClusterOptions {
-  const needing = contentions.find(needsProcesses);
+export function placedFor(loads: readonly Load[], cluster: ClusterOptions): ClusterOptions {
+  const needing = loads.find(needsProcess);
   if (needing === undefined) return cluster;
   const { placement = 'processes', store } = cluster;
   const why = `with ${needing.text}, which runs each node in its own process`;
@@ -165,9 +165,15 @@ const maxCalls = 5_000_000;
 /** The default duration of a throughput run. */
 const defaultWritingMs = 2000;
 
+/** Extends a phase of a throughput run to whole periods of its loads, because a part of one could miss every pause. */
+function inWholePeriods(durationMs: number, loads: readonly Load[]): number {
+  const periodMs = Math.max(0, ...loads.map(meanPeriodMs));
+  return periodMs === 0 ? durationMs : periodMs * Math.ceil(durationMs / periodMs);
+}
+
 function checkWrites(
   { clients, valueBytes, perSecond = 0 }: NonNullable<Cell['writes']>,
-  durationMs: number | undefined,
+  durationMs: number,
   { maxValueBytes, stateMachine }: ResolvedClusterOptions,
 ): void {
   if (clients === 0) refuseOption('clients', clients, 'to be at least 1 with `writes`');
@@ -178,7 +184,7 @@ function checkWrites(
       valueBytes,
       `to be at most ${most}, so that each command fits in \`maxValueBytes\``,
     );
-  const maxPerSecond = (1000 * maxCalls) / (durationMs ?? defaultWritingMs);
+  const maxPerSecond = (1000 * maxCalls) / durationMs;
   if (perSecond > maxPerSecond)
     refuseOption(
       'rate',
@@ -190,10 +196,9 @@ function checkWrites(
 }
 
 /** Refuses the first option that is set but would have no effect in this cell. */
-function checkApplicable(given: GivenOptions, fault: Cell['fault'], contention: Contention | null): void {
-  if (given.writes && contention !== null) refuseLoadedThroughput(given, contention);
+function checkApplicable(given: GivenOptions, fault: Cell['fault']): void {
   const isSimulated = given.engine === 'simulation';
-  const isContended = contention !== null;
+  const isContended = given.contention !== null;
   const isCounted = given.elections !== undefined || isSimulated;
   const isStart = fault !== null && faults[fault].leader === 'none';
   const preparing = faultNames.filter((name) => faults[name].takesPreparedLogs);
@@ -207,15 +212,9 @@ function checkApplicable(given: GivenOptions, fault: Cell['fault'], contention: 
     [!isContended && !given.writes, 'without `contention` or `writes`', ['runs']],
     [given.durationMs !== undefined && !isSimulated, 'with `durationMs`', ['elections']],
     [!isContended, 'without `contention`', ['recovery']],
-    [isContended && !isCounted, 'under contention without `elections`', injected],
     [isSimulated, 'in a simulation', ['writes', 'runs', 'recovery']],
     [isSimulated && isContended && given.logs === 'different', 'in a simulation with `contention`', ['logs']],
     [isCounted, 'with `elections`', ['runs', 'recovery']],
-    [
-      contention?.generators.some(({ kind }) => kind === 'disk') === true,
-      'with the load disk',
-      ['storeDelay'],
-    ],
     [isStart, "with the fault 'start'", ['clients']],
     [
       isStart && !isSimulated,
@@ -232,25 +231,6 @@ function checkApplicable(given: GivenOptions, fault: Cell['fault'], contention: 
     const option = applies ? options.find((name) => isGiven(given[name])) : undefined;
     if (option !== undefined) refuseOption(option, given[option], `to be omitted ${where}`);
   }
-}
-
-function refuseLoadedThroughput(
-  { contention: given, clients, cluster }: GivenOptions,
-  { text, generators }: Contention,
-): never {
-  const count = clients || caseDefaults.writes.clients;
-  const real = text === 'none' ? [] : [forThreads(text)];
-  const isOnlySimulated =
-    forThreads(text) !== text && generators.every(({ simulated }) => simulated !== undefined);
-  // Above an hour, which a file or a long period may ask for, a simulation limits or omits its writes.
-  const command = isOnlySimulated
-    ? `electorate stress --engine simulation ${contentionFlags([text], cluster)} --duration 1h`
-    : `electorate stress ${contentionFlags(real, cluster)} --clients ${count}`;
-  return refuseOption(
-    'contention',
-    given,
-    `to be omitted with \`writes\` (to measure writes under a load, use \`${command}\`)`,
-  );
 }
 
 function isGiven(value: unknown): boolean {

@@ -7,7 +7,7 @@ import type { CellOptions } from './cell-options.js';
 import { refuseIneffectiveOptions } from './ineffective-options.js';
 import type { Cell } from '../../model/cell.js';
 import { variedOptions } from '../../result/cases/varied.js';
-import { PauseFileReader } from '../../contention/pause-file/read.js';
+import { PauseFileReader } from '../../pause-file/read.js';
 
 /**
  * Validates the cases and fills in defaults. Cases without a seed share one random seed, so that they get the

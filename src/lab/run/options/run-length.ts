@@ -3,7 +3,8 @@ import { maxBurdenMs } from '../../../base/limits.js';
 import { refuseOption } from '../../../base/options/option-table.js';
 import { hourMs, weekMs } from '../../../base/options/units.js';
 import { formatDuration } from '../../../base/text/format.js';
-import { pausesOf, type Load, type LoadedCase } from '../../contention/loads.js';
+import { pausesOf, type LoadedCase } from '../../load/loads.js';
+import { meanPeriodMs, type Load } from '../../load/load.js';
 import type { Cell } from '../../model/cell.js';
 
 const defaultPeriods = 1000;
@@ -14,11 +15,12 @@ const maxLongRunWrites = 1_000_000;
 
 /** Returns the length of a simulated run without a fault under these loads, or 0 if there are none. */
 export function defaultRunMs(loaded: LoadedCase): number {
-  const lengthsMs = pausesOf(loaded).map(({ file, meanPeriodMs }) => {
-    if (file !== undefined) return file.durationMs;
-    return meanPeriodMs > maxBurdenMs
-      ? Math.min(weekMs, defaultLongPeriods * meanPeriodMs)
-      : Math.min(hourMs, defaultPeriods * meanPeriodMs);
+  const lengthsMs = pausesOf(loaded).map((load) => {
+    if (load.file !== undefined) return load.file.durationMs;
+    const periodMs = meanPeriodMs(load);
+    return periodMs > maxBurdenMs
+      ? Math.min(weekMs, defaultLongPeriods * periodMs)
+      : Math.min(hourMs, defaultPeriods * periodMs);
   });
   return Math.max(0, ...lengthsMs);
 }

@@ -4,8 +4,8 @@ import { seedOf, streamOf } from '../../../base/random-streams.js';
 import { attemptsPerPeriod, startsOf } from '../../../cluster/pause-schedule.js';
 import { invariant } from '../../../raft/invariant.js';
 import { drawBetween } from '../../../raft/random.js';
-import type { SimulatedLoad } from '../../contention/load-generator.js';
-import type { ReadPauseFile } from '../../contention/pause-file/pause-file.js';
+import type { ReadPauseFile } from '../../load/pause-file.js';
+import { canonicalText, type Load } from '../../load/load.js';
 import { minRestHeartbeats } from '../../result/cases/load-timing.js';
 
 /** One pause. Its times count from the beginning of the schedule. */
@@ -43,10 +43,13 @@ const maxDrawnPeriods = 256;
 
 /** @param delayOf Returns the delay of a pause with an exact period that ends at this time. */
 export function* planCycle(
-  { cycle, text }: Extract<SimulatedLoad, { cycle: object }>,
+  load: Load,
   { seed, turn, turns, fromMs }: Turn,
   delayOf: (endMs: number) => number,
 ): Generator<PlannedPause, never> {
+  const { cycle } = load;
+  invariant(cycle !== null, 'a pause without a file has a cycle');
+  const text = canonicalText(load);
   const { forMs, everyMs } = cycle;
   const skippedMs = everyMs * Math.max(0, Math.floor(fromMs / everyMs) - maxDrawnPeriods);
   const starts = startsOf(cycle, seedOf(seed, text), turn, turns);
@@ -72,14 +75,15 @@ export function* planCycle(
  * @param electionLimitMs How long a pause waits for a leader. Unlike a periodic one, it is not left out for the next.
  */
 export function* planFile(
-  { file, text }: Extract<SimulatedLoad, { file: object }>,
+  load: Load,
   { seed, turn, turns, fromMs }: Turn,
   heartbeatMs: number,
   electionLimitMs: number,
 ): Generator<PlannedPause, never> {
-  invariant('startsMs' in file, 'a resolved case has the pauses of its files');
+  const { file } = load;
+  invariant(file !== undefined && 'startsMs' in file, 'a resolved case has the pauses of its files');
   const { startsMs, lengthsMs, count, durationMs } = file as ReadPauseFile;
-  const random = streamOf(seed, `replay of ${text} for target ${turn}`);
+  const random = streamOf(seed, `replay of ${canonicalText(load)} for target ${turn}`);
   const offsetMs = turns === 1 ? 0 : drawBetween(random, 0, durationMs);
   const startOf = (at: number): number =>
     Math.floor(at / count) * durationMs + (startsMs[at % count] as number) - offsetMs;

@@ -3,8 +3,8 @@ import { minRestShare } from '../../../base/limits.js';
 import { streamOf } from '../../../base/random-streams.js';
 import type { NodeId } from '../../../raft/brands.js';
 import { drawBetween } from '../../../raft/random.js';
-import { chosenNodes } from '../../contention/level.js';
-import type { SimulatedLoad } from '../../contention/load-generator.js';
+import { chosenNodes } from '../../load/selector.js';
+import type { Load } from '../../load/load.js';
 import type { SimulatedNode } from '../../core-simulator/node.js';
 import type { World } from '../../core-simulator/world.js';
 import { mayDelayPauses } from '../../result/cases/load-timing.js';
@@ -28,9 +28,9 @@ interface Excerpt {
 /** Pauses the nodes and disks of a world from construction on, while the caller runs that world. */
 export class SimulatedPauses {
   /** The loads that have paused a node or delayed a write. */
-  readonly exerted: Set<SimulatedLoad> = new Set();
+  readonly exerted: Set<Load> = new Set();
   /** The pauses of each load that have begun. */
-  readonly counts: Map<SimulatedLoad, PauseCounts> = new Map();
+  readonly counts: Map<Load, PauseCounts> = new Map();
   /** When the pauses that have begun will all have ended, in the world's time. */
   lastEndMs: number = -Infinity;
   readonly #world: World;
@@ -41,20 +41,20 @@ export class SimulatedPauses {
   readonly #maxDelayMs: number;
   #unfinishedTurns = 0;
 
-  constructor(world: World, loads: readonly SimulatedLoad[], excerpt: Excerpt) {
+  constructor(world: World, loads: readonly Load[], excerpt: Excerpt) {
     this.#world = world;
     this.#excerpt = excerpt;
     this.#originMs = world.nowMs - excerpt.fromMs;
     this.#shortestExactPeriodMs = Math.min(
-      ...loads.map(({ cycle }) => (cycle === undefined || cycle.random ? Infinity : cycle.everyMs)),
+      ...loads.map(({ cycle }) => (cycle === null || cycle.random ? Infinity : cycle.everyMs)),
     );
     const { voters } = world.options.configuration;
     const { heartbeatMs } = world.options.core;
     this.#maxDelayMs = mayDelayPauses(loads, voters, heartbeatMs) ? heartbeatMs : jitterMs;
     for (const load of loads) {
-      const chosen = chosenNodes(load.nodes, excerpt.leader, voters);
+      const chosen = chosenNodes(load.nodes ?? 'all', excerpt.leader, voters);
       const nodes = chosen.map((id) => world.node(id));
-      const groups = load.isShared ? [nodes] : nodes.map((node) => [node]);
+      const groups = load.nodes === null ? [nodes] : nodes.map((node) => [node]);
       for (const [turn, group] of groups.entries()) this.#schedule(load, group, turn, groups.length);
     }
   }
@@ -65,7 +65,7 @@ export class SimulatedPauses {
   }
 
   /** Schedules the pauses of one of the targets that take turns. */
-  #schedule(load: SimulatedLoad, group: readonly SimulatedNode[], turn: number, turns: number): void {
+  #schedule(load: Load, group: readonly SimulatedNode[], turn: number, turns: number): void {
     const world = this.#world;
     const { seed, fromMs, untilMs } = this.#excerpt;
     const { core } = world.options;
@@ -89,13 +89,13 @@ export class SimulatedPauses {
         return retryMs < this.#originMs + latestMs ? world.at(retryMs, attempt) : planNext();
       const earliestMs = restedMs.get(first) ?? 0;
       if (Math.ceil(earliestMs * 1e6) > world.nowNs) return world.at(Math.min(earliestMs, retryMs), attempt);
-      const paused = load.isShared ? group : [first];
+      const paused = load.nodes === null ? group : [first];
       const leader = world.leader();
       const hitsLeader = paused.some((node) => node === leader);
       this.counts.set(load, countPause(this.counts.get(load) ?? noPauses, lengthMs, hitsLeader));
       for (const node of paused) this.#pause(load, node, lengthMs);
       // A row of a file is a write that was slow, so it must not depend on a client whether one meets the stall.
-      if (load.pauses === 'disk' && load.file !== undefined && leader) world.propose(leader.id, null, 0);
+      if (load.kind === 'disk' && load.file !== undefined && leader) world.propose(leader.id, null, 0);
       restedMs.set(first, world.nowMs + lengthMs + minRestShare * restMs);
       planNext();
     };
@@ -114,12 +114,12 @@ export class SimulatedPauses {
     return drawBetween(streamOf(this.#excerpt.seed, `delay of period ${period}`), 0, this.#maxDelayMs);
   }
 
-  #pause(load: SimulatedLoad, node: SimulatedNode, forMs: number): void {
+  #pause(load: Load, node: SimulatedNode, forMs: number): void {
     if (!node.up) return;
     const world = this.#world;
     const endMs = world.nowMs + forMs;
     this.lastEndMs = Math.max(this.lastEndMs, endMs);
-    if (load.pauses === 'node') {
+    if (load.kind !== 'disk') {
       const { onResume } = this.#excerpt;
       world.stall(node.id, forMs);
       this.exerted.add(load);

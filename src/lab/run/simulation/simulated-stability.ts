@@ -5,15 +5,15 @@
 import { sharedNowMs } from '../../../base/time/clock.js';
 import { realImmediate } from '../../../base/time/real-timers.js';
 import { longestTimeout } from '../../../raft/options.js';
-import { declaredLoads } from '../../contention/loads.js';
 import { loadPeriodOf } from '../../faults/fault-moments.js';
-import { pauseLoadsOf } from '../../result/cases/load-timing.js';
-import { isSimulatedControl, isStressCase, type Cell } from '../../model/cell.js';
+import { isSimulatedControl, isStressCase, isRepetitive, type Cell } from '../../model/cell.js';
 import { hasPlainLinks } from '../../model/network.js';
 import { partsPerRun } from '../../result/figures/bursts.js';
 import { noPauses, reachOf } from '../../result/figures/loads.js';
 import type { CellResult } from '../../result/format/result.js';
 import type { Run } from '../../result/format/run.js';
+import { declareLoad } from '../../load/declared-load.js';
+import { pausesOf } from '../../load/loads.js';
 import { SimulatedPauses } from './simulated-pauses.js';
 import { timeUnderLoadMs } from './simulated-trial.js';
 import type { TroubleWatch } from '../log/trouble-watch.js';
@@ -30,7 +30,8 @@ const aftermathTimeouts = 3;
 /** Returns the length of the run that a stress test, a duration or a load asks for, or null if a brief run is enough. */
 export function longRunMs(cell: Cell): number | null {
   if (isSimulatedControl(cell)) return briefDurationMs(cell, false);
-  return cell.durationMs ?? (defaultRunMs(cell) || null);
+  const runMs = cell.durationMs ?? (defaultRunMs(cell) || null);
+  return runMs === null && isStressCase(cell) ? briefDurationMs(cell, false) : runMs;
 }
 
 /** Returns the stability of a brief run, or undefined if no leader commits an entry. */
@@ -74,7 +75,7 @@ export async function simulateLongRun(cell: Cell, run: LongRun): Promise<LongRun
   const { world, writer, firstLeader: leader } = cluster;
   if (leader === null) return undefined;
   const { heartbeatMs, voters, adaptiveTimeout } = cell.cluster;
-  const loads = pauseLoadsOf(cell);
+  const loads = pausesOf(cell);
   // A benchmark counts with the timeout that its trials have. A stress test includes the learning, as on threads.
   const isLearning = adaptiveTimeout !== null && loads.length > 0 && !isStressCase(cell);
   const uncountedMs = isLearning ? timeUnderLoadMs(loads, cell) + loadPeriodOf(cell) : 0;
@@ -113,7 +114,6 @@ export async function simulateLongRun(cell: Cell, run: LongRun): Promise<LongRun
   const { falseElections } = cluster;
   const gaps = cluster.gaps.figures();
   const leaders = { ids: voters, first: leader, ...cluster.leaderships() };
-  const declared = declaredLoads(cell.contention ?? 'none', voters);
   const stability = {
     durationMs: coveredMs(),
     falseElections,
@@ -122,11 +122,12 @@ export async function simulateLongRun(cell: Cell, run: LongRun): Promise<LongRun
     ),
     ...(gaps.heartbeatGaps !== null && { longestGapShare: gaps.heartbeatGaps.max }),
     ...(loads.length > 0 && {
-      loads: loads.map((load, at) => {
-        const own = declared[at] as (typeof declared)[number];
-        const pauseCounts = pauses.counts.get(load) ?? noPauses;
-        return { ...own, exerted: pauses.exerted.has(load), ...reachOf(own, leaders), pauseCounts };
-      }),
+      loads: loads.map((load) => ({
+        ...declareLoad(load, voters),
+        exerted: pauses.exerted.has(load),
+        ...reachOf(load, leaders),
+        pauseCounts: pauses.counts.get(load) ?? noPauses,
+      })),
     }),
   };
   return { stability, ...gaps, clients: writer?.figures() ?? null };
@@ -137,9 +138,8 @@ export async function simulateLongRun(cell: Cell, run: LongRun): Promise<LongRun
  * An unfit leader is the exception, because it waits longer for its quorum only for a while.
  */
 export function briefDurationMs(cell: Cell, isUnfit: boolean): number {
-  const { linkDelay, storeDelay, cluster } = cell;
-  const isPeriodic = hasPlainLinks(cell) && linkDelay?.type === 'fixed' && storeDelay?.type === 'fixed';
-  return isPeriodic && !isUnfit
+  const { cluster } = cell;
+  return isRepetitive(cell) && !isUnfit
     ? 20 * cluster.electionTimeoutMs
     : Math.max(60_000, 400 * cluster.electionTimeoutMs);
 }

@@ -20,11 +20,11 @@ import { drawPhaseWaitMs } from '../../model/timer-phases.js';
 import { hasOutlasted, mayKeepLeader } from '../../faults/kept-leader.js';
 import { streamOf } from '../../../base/random-streams.js';
 import { learningMs } from '../../model/learning-time.js';
-import { pauseLoadsOf } from '../../result/cases/load-timing.js';
 import { SimulatedPauses } from './simulated-pauses.js';
-import type { SimulatedLoad } from '../../contention/load-generator.js';
 import { createWorld, delaysOf, exitNoticeDelayMs } from './simulated-world.js';
 import { longestTimeout } from '../../../raft/options.js';
+import { longestPauseMs, meanPeriodMs, type Load } from '../../load/load.js';
+import { pausesOf } from '../../load/loads.js';
 
 /** Returns the function that simulates the trial of one seed. */
 export function simulationOf(cell: Cell): (seed: number, log: WorldLog) => ObservedElection {
@@ -32,7 +32,7 @@ export function simulationOf(cell: Cell): (seed: number, log: WorldLog) => Obser
   const definition = fault === null ? null : faults[fault];
   if (fault !== null && injectors[fault].simulate === null)
     return (seed, log) => simulateStart(cell, seed, log);
-  const loads = pauseLoadsOf(cell);
+  const loads = pausesOf(cell);
   // A prepared state has no history. An adaptive timeout is learnt and messages are lost before the fault, and
   // only a running leader ranks its successors by priority.
   const needsHistory =
@@ -74,12 +74,7 @@ function simulateStart(cell: Cell, seed: number, log: WorldLog): ObservedElectio
  * Simulates the full sequence: elects a leader, waits until it is stable, and injects the fault. Unlike a
  * prepared state, such a leader can react to the fault.
  */
-function simulateLoss(
-  cell: Cell,
-  loads: readonly SimulatedLoad[],
-  seed: number,
-  log: WorldLog,
-): ObservedElection {
+function simulateLoss(cell: Cell, loads: readonly Load[], seed: number, log: WorldLog): ObservedElection {
   const random = createRandom(seed);
   const { cluster, fault, clients: load } = cell;
   const inject = fault === null ? null : injectors[fault].simulate;
@@ -164,12 +159,10 @@ const joinedPeriods = 4;
 /** Starts the loads at a random phase of their schedule, so that a long period makes a trial no longer. */
 function joinSchedule(
   world: World,
-  loads: readonly SimulatedLoad[],
+  loads: readonly Load[],
   { seed, leader, log }: { readonly seed: number; readonly leader: NodeId; readonly log: WorldLog },
 ): SimulatedPauses {
-  const periodMs = Math.max(
-    ...loads.map(({ cycle, file }) => (file === undefined ? cycle.everyMs : file.durationMs)),
-  );
+  const periodMs = Math.max(...loads.map((load) => load.file?.durationMs ?? meanPeriodMs(load)));
   return new SimulatedPauses(world, loads, {
     seed,
     leader,
@@ -189,29 +182,29 @@ const meansPerLongPause = 5;
  */
 const maxReplayedTimeouts = 10;
 
-function longestPauseMs({ file, cycle }: SimulatedLoad): number {
-  if (file !== undefined) return file.longestMs;
-  return (cycle.hasRandomLength ? meansPerLongPause : 1) * cycle.forMs;
+/** Returns the length that hardly any pause of a load exceeds. */
+function longPauseMs(load: Load): number {
+  return load.cycle?.hasRandomLength ? meansPerLongPause * load.cycle.forMs : longestPauseMs(load);
 }
 
 /** Returns how long a trial waits for a leader. Under each load, its candidate and a voter may pause in turn. */
-export function trialLimitMs(loads: readonly SimulatedLoad[], { cluster }: Cell): number {
-  return loads.reduce((ms, load) => ms + Math.ceil(2 * longestPauseMs(load)), electionLimitMs(cluster));
+export function trialLimitMs(loads: readonly Load[], { cluster }: Cell): number {
+  return loads.reduce((ms, load) => ms + Math.ceil(2 * longPauseMs(load)), electionLimitMs(cluster));
 }
 
 /**
  * Returns how long the loads run before the fault, so that it can meet any part of a pause or of its election, and an
  * adaptive timeout that has settled.
  */
-export function timeUnderLoadMs(loads: readonly SimulatedLoad[], cell: Cell): number {
+export function timeUnderLoadMs(loads: readonly Load[], cell: Cell): number {
   const { electionTimeoutMs, heartbeatMs } = cell.cluster;
   const electionMs = timeoutsAfterPause * electionTimeoutMs;
   const timesMs = loads.map((load) =>
-    load.file === undefined
-      ? Math.max(longestPauseMs(load), load.cycle.forMs + electionMs)
-      : Math.min(longestPauseMs(load), maxReplayedTimeouts * longestTimeout(cell.cluster)) + electionMs,
+    load.cycle !== null
+      ? Math.max(longPauseMs(load), load.cycle.forMs + electionMs)
+      : Math.min(longPauseMs(load), maxReplayedTimeouts * longestTimeout(cell.cluster)) + electionMs,
   );
-  const longestMs = Math.max(...loads.map(longestPauseMs));
+  const longestMs = Math.max(...loads.map(longPauseMs));
   return Math.max(...timesMs) + learningMs(cell, longestMs + heartbeatMs);
 }
 

@@ -1,13 +1,13 @@
 /** Turns what was observed of a system into the record of a run. No side effects. */
 import type { NodeContainers } from '../../contention/containers/node-containers.js';
-import type { Contention } from '../../contention/contentions.js';
 import { waitEvidence } from '../../contention/evidence.js';
-import type { Evidence, NodePause, Pressure } from '../../contention/pressure.js';
+import type { NodePause, Pressure } from '../../contention/pressure.js';
+import type { LoadGenerator } from '../../contention/load-generator.js';
 import { outsideSeriesOf } from '../../analysis/run-series.js';
 import type { Span } from '../../watch/spans.js';
 import type { Cell } from '../../model/cell.js';
 import { toMicrosecond } from '../../result/format/election.js';
-import { loadFigures, whyNotTested } from '../../result/figures/loads.js';
+import { loadFigures, whyNotTested, type LoadEvidence } from '../../result/figures/loads.js';
 import type { Run, SystemRun } from '../../result/format/run.js';
 import type { NodeId } from '../../../raft/brands.js';
 import { inMs } from '../../../base/text/format.js';
@@ -17,9 +17,9 @@ interface RunContext {
   readonly cell: Cell;
   readonly run: number;
   readonly startMs: number | null;
-  readonly contention: Contention;
+  readonly generators: readonly LoadGenerator[];
   /** The evidence of the loads that acted on the members' processes. */
-  readonly evidence: readonly (Evidence & { readonly text: string })[];
+  readonly evidence: readonly LoadEvidence[];
   readonly containers: Pick<NodeContainers, 'pauses' | 'limited'>;
   readonly severalLeaders: SystemRun['severalLeaders'];
   /** Why the loads or faults did not reach the members, or null. */
@@ -43,7 +43,7 @@ export function runOf(
     cell,
     run,
     startMs,
-    contention,
+    generators,
     evidence,
     containers: { pauses, limited },
     severalLeaders,
@@ -66,8 +66,8 @@ export function runOf(
   const misapplied = missed ?? whyOverrun(evidence, electionTimeoutMs);
   // A load that runs beside the members reaches them wherever they are.
   const judged = misapplied ? evidence.map((each) => ({ ...each, exerted: false })) : evidence;
-  const beside = neighbourEvidence(contention, used, { durationMs, hasOtherCpus });
-  const figures = loadFigures(contention, [...beside, ...judged], {
+  const beside = neighbourEvidence(generators, used, { durationMs, hasOtherCpus });
+  const figures = loadFigures(generators, [...beside, ...judged], {
     ids,
     first: leaderships[0]?.leader ?? (ids[0] as NodeId),
     periods: leaderships.map((span) => ({ leader: span.leader, ms: lengthOf(span) })),
@@ -131,7 +131,7 @@ function throttledSpans(pauses: readonly NodePause[], measured: Span): NodePause
 
 /** Returns the evidence of the loads that ran beside the members, or the same figures for a control. */
 function neighbourEvidence(
-  { generators }: Contention,
+  generators: readonly LoadGenerator[],
   used: Observation['used'],
   known: Pick<Pressure, 'durationMs' | 'hasOtherCpus'>,
 ): RunContext['evidence'] {

@@ -1,7 +1,6 @@
 /** Tells the check of `../reach.ts` which members the loads and faults of a run were meant to reach. */
 import type { NodeContainers } from '../../contention/containers/node-containers.js';
-import type { Contention } from '../../contention/contentions.js';
-import { declaredLoads } from '../../contention/loads.js';
+import type { LoadGenerator } from '../../contention/load-generator.js';
 import type { NodeId } from '../../../raft/brands.js';
 import { whyMissed } from '../reach.js';
 import type { Started } from '../settling.js';
@@ -13,14 +12,14 @@ import type { Observation } from './observe.js';
  */
 export function whyRunMissed(
   started: Started,
-  contention: Contention,
+  generators: readonly LoadGenerator[],
   containers: NodeContainers,
   seen: Observation,
 ): Promise<string | null> {
-  const targets = targetsOf(started.cell.cluster.voters, contention, containers, seen);
+  const targets = targetsOf(started.cell.cluster.voters, generators, containers, seen);
   const { fromMs, untilMs } = seen.measured;
-  const maxPauses = declaredLoads(contention.text).reduce(
-    (sum, { periodMs = Infinity }) => sum + (untilMs - fromMs) / periodMs,
+  const maxPauses = generators.reduce(
+    (sum, { cycle }) => sum + (untilMs - fromMs) / (cycle?.everyMs ?? Infinity),
     seen.failovers.length,
   );
   return whyMissed(started, targets, (id) => seen.used.get(id)?.ranMs, maxPauses);
@@ -29,7 +28,7 @@ export function whyRunMissed(
 /** Returns the members that each pause, quota or fault without a successor acted on as one. */
 function targetsOf(
   ids: readonly NodeId[],
-  { generators }: Contention,
+  generators: readonly LoadGenerator[],
   { pauses, limited }: NodeContainers,
   { failovers }: Observation,
 ): (readonly string[])[] {

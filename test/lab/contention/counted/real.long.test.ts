@@ -8,10 +8,11 @@ import { Commands } from '../../../../src/lab/client/commands.js';
 import { whyUnavailable } from '../../../../src/lab/contention/availability.js';
 import { ExternalLoads } from '../../../../src/lab/contention/containers/external-loads.js';
 import { followProcesses } from '../../../../src/lab/contention/containers/follow-processes.js';
-import { needsProcesses, readContention } from '../../../../src/lab/contention/contentions.js';
-import { contentions } from '../../../../src/lab/contention/kinds.js';
 import { startContention } from '../../../../src/lab/contention/start-contention.js';
+import { generatorsOf } from '../../../../src/lab/contention/generators.js';
 import { median } from '../../../../src/lab/result/statistics/statistics.js';
+import { kinds } from '../../../../src/lab/load/kinds.js';
+import { needsProcess } from '../../../../src/lab/load/load.js';
 import { testRequiring } from '../../../support/requirements.js';
 import * as meters from './meters.js';
 import { lengthOf, overlapMs, reportedPauses, situations, type Pause } from './pauses.js';
@@ -71,7 +72,7 @@ const withLoad = (text: string) => testRequiring('/proc', { trait: text, isPrese
 test('every kind of load is counted', (t) => {
   t.deepEqual(
     [...new Set(texts.map((text) => text.split(':')[0]))].toSorted(),
-    Object.keys(contentions).toSorted(),
+    Object.keys(kinds).toSorted(),
   );
 });
 
@@ -120,12 +121,12 @@ async function inEachSituation<Reading>(
   meter: (scene: meters.Scene) => Reading | Promise<Reading>,
   measure: (situation: string, reading: Reading) => Promise<void>,
 ): Promise<Reading> {
-  const contention = readContention(text);
-  const placement = needsProcesses(contention) ? 'processes' : 'threads';
+  const contention = generatorsOf(text);
+  const placement = contention.some(needsProcess) ? 'processes' : 'threads';
   // With a timeout this long, only the situations change the leader.
   await using cluster = await Cluster.start({ nodes: 3, placement, electionTimeoutMs: 250, heartbeatMs: 30 });
   await using watchdog = await Watchdog.start();
-  await using loads = new ExternalLoads(contention.generators, watchdog, 1);
+  await using loads = new ExternalLoads(contention, watchdog, 1);
   const { id: leader } = await cluster.waitForLeader();
   const reading = await meter({ cluster, loads, teardown: (step) => t.teardown(() => void step()) });
   let updated: Promise<void> | undefined;

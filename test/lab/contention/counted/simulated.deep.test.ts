@@ -2,8 +2,8 @@
 import test from 'ava';
 import { Cluster } from '../../../../src/cluster/cluster.js';
 import { Commands } from '../../../../src/lab/client/commands.js';
-import { readContention } from '../../../../src/lab/contention/contentions.js';
 import { startContention } from '../../../../src/lab/contention/start-contention.js';
+import { generatorsOf } from '../../../../src/lab/contention/generators.js';
 import { lengthOf, overlapMs, reportedPauses, situations } from './pauses.js';
 
 const periods = 20;
@@ -22,7 +22,7 @@ async function count(text: string, disturb: (cluster: Cluster) => Promise<void>,
     if (type === 'elected') leaders.push({ node, atMs });
     else if (type === 'restarted') restartsMs.push(atMs);
   });
-  const load = await startContention(readContention(text), cluster, {
+  const load = await startContention(generatorsOf(text), cluster, {
     commands: new Commands(),
     leader,
     seed: 1,

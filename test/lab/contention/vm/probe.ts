@@ -7,8 +7,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { messageOf } from '../../../../src/base/errors.js';
-import { readContention } from '../../../../src/lab/contention/contentions.js';
 import type { ExternalLoad } from '../../../../src/lab/contention/load-generator.js';
+import { generatorsOf } from '../../../../src/lab/contention/generators.js';
 import { Watchdog } from '../../../../src/cluster/watchdog.js';
 
 const args = process.argv.slice(2);
@@ -19,7 +19,7 @@ for (const text of args.filter((arg) => arg !== '--die')) {
 await watchdog[Symbol.asyncDispose]();
 
 async function outcomeOf(text: string): Promise<string> {
-  const { generators } = readContention(text);
+  const generators = generatorsOf(text);
   for (const { refusal } of generators) {
     const reason = (await refusal?.()) ?? null;
     if (reason !== null) return `refused: ${reason}`;

@@ -1,20 +1,21 @@
 /** Tests what a result says about its loads. */
 import test from 'ava';
-import { readContention } from '../../../../src/lab/contention/contentions.js';
-import { declaredLoads } from '../../../../src/lab/contention/loads.js';
-import { contentions } from '../../../../src/lab/contention/kinds.js';
 import { loadFigures, testsContention, whyNotTested } from '../../../../src/lab/result/figures/loads.js';
+import { generatorsOf } from '../../../../src/lab/contention/generators.js';
+import { checkLoads } from '../../../../src/lab/load/check.js';
+import { declareLoad } from '../../../../src/lab/load/declared-load.js';
+import { kinds } from '../../../../src/lab/load/kinds.js';
+import { parseLoads } from '../../../../src/lab/load/parse.js';
 import { runOf } from '../../../report/fixture.js';
 import { n1, n2, n3 } from '../../events.js';
 
-test('each kind of load declares what its generator does, and a valid per-node form', (t) => {
-  for (const form of Object.values(contentions).flatMap(({ forms }) => forms)) {
-    const [load] = declaredLoads(form);
-    const [generator] = readContention(form).generators;
-    if (generator?.takes === 'all') t.not(load?.pauses, null, form);
-    if (generator?.nodes === null) t.is(load?.selector, null, form);
-    t.notRegex(readContention(load?.perNodeForm ?? '').text, /@leader/u);
-  }
+test('each kind of load declares whom it pauses, and a valid per-node form', (t) => {
+  for (const form of Object.values(kinds).flatMap(({ forms }) => forms))
+    for (const load of parseLoads(form)) {
+      const { pauses, perNodeForm } = declareLoad(load);
+      if (load.traits.takes === 'all') t.not(pauses, null, form);
+      t.not(checkLoads(perNodeForm, 2)[0]?.nodes, 'leader', form);
+    }
 });
 
 test('a load records the nodes that it hit, and how long they led', (t) => {
@@ -31,7 +32,7 @@ test('a load records the nodes that it hit, and how long they led', (t) => {
     ['@follower', [n1], 0],
     ['@n1:n3', [n1, n3], 850],
   ] as const) {
-    const { loads } = loadFigures(readContention(`stop:1/2${target}`), [], {
+    const { loads } = loadFigures(generatorsOf(`stop:1/2${target}`), [], {
       ids: [n1, n2, n3],
       first: n2,
       periods,
@@ -49,7 +50,7 @@ test('a run without effect tested its contention only if it ran, and had nothing
 test('regression: a run whose load died is not tested, whatever the average shows', (t) => {
   const shown = { exerted: true, evidence: 'the nodes waited' };
   const figures = loadFigures(
-    readContention('burners:2+processes:4'),
+    generatorsOf('burners:2+processes:4'),
     [
       { ...shown, text: 'burners:2', keptCpusBusy: true, deaths: [] },
       { ...shown, text: 'processes:4', deaths: ['a process was killed', 'a process exited'] },

@@ -2,9 +2,9 @@
 import test from 'ava';
 import { checkResult, runExperiment } from '../../../../src/lab.js';
 import { whyUnavailable } from '../../../../src/lab/contention/availability.js';
-import { contentions } from '../../../../src/lab/contention/kinds.js';
 import { faultNames, faults } from '../../../../src/lab/model/faults.js';
 import type { CellOptions } from '../../../../src/lab/run/options/cell-options.js';
+import { kinds } from '../../../../src/lab/load/kinds.js';
 import { testRequiring } from '../../../support/requirements.js';
 import { testFinding, troubled } from './trouble.js';
 
@@ -44,7 +44,7 @@ testFinding('stress', 'processes', [['accept', 'halt'], 'halted', false, /has ha
 testFinding('bench', 'threads', [['halt'], 'halted', false, /has halted/u]);
 
 test('every kind of load is tested for false alarms', (t) => {
-  t.deepEqual(Object.keys(loads), Object.keys(contentions));
+  t.deepEqual(Object.keys(loads), Object.keys(kinds));
 });
 
 for (const placement of ['threads', 'processes'] as const) {

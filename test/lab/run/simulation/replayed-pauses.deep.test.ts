@@ -7,7 +7,7 @@ import { resolveCell } from '../../../../src/lab/run/options/cell.js';
 import { runExperiment } from '../../../../src/lab/run/experiment.js';
 import { createRandom } from '../../../../src/raft/random.js';
 import { textOf } from '../../../report/sweep-cases.js';
-import { pauseFile, rowsOf } from '../../contention/pause-files.js';
+import { pauseFile, rowsOf } from '../../pause-file/pause-files.js';
 
 const engine = 'simulation';
 const cluster = { nodes: 3, seed: 1 };
@@ -71,7 +71,7 @@ test('a day of disk stalls from a file runs with a slow client', async (t) => {
 
 test('a file of over a million rows or 64 MB is refused', (t) => {
   const path = pauseFile(t, '1,1\n'.repeat(1_000_001));
-  const resolve = () => resolveCell({ engine, contention: `hog:${path}` });
+  const resolve = () => resolveCell({ engine, contention: `hog:${path}@all` });
   t.throws(resolve, { code: 'invalidOption', message: /over a million rows/u });
   truncateSync(path, 65 * 2 ** 20);
   t.throws(resolve, { code: 'invalidOption', message: /larger than 64 MB/u });

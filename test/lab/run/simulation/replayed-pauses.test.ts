@@ -7,7 +7,6 @@ import { hasPassed } from '../../../../src/lab/comparison/outcome.js';
 import { adviseTimeouts } from '../../../../src/lab/experiments/advise.js';
 import { stress, stressCells } from '../../../../src/lab/experiments/stress.js';
 import type { Election } from '../../../../src/lab/result/format/election.js';
-import { pauseLoadsOf } from '../../../../src/lab/result/cases/load-timing.js';
 import { parseResult } from '../../../../src/lab/result/files/read.js';
 import type { Result } from '../../../../src/lab/result/format/result.js';
 import { resolveCell } from '../../../../src/lab/run/options/cell.js';
@@ -17,10 +16,11 @@ import { SimulatedPauses } from '../../../../src/lab/run/simulation/simulated-pa
 import { longRunMs } from '../../../../src/lab/run/simulation/simulated-stability.js';
 import { createWorld } from '../../../../src/lab/run/simulation/simulated-world.js';
 import { checkResult } from '../../../../src/lab/verdict/check-result.js';
+import { pausesOf } from '../../../../src/lab/load/loads.js';
 import { asNodeId } from '../../../../src/raft/brands.js';
 import { setupDifferences } from '../../../../src/report/compare/setup-differences.js';
 import { textOf } from '../../../report/sweep-cases.js';
-import { pauseFile, rowsOf } from '../../contention/pause-files.js';
+import { pauseFile, rowsOf } from '../../pause-file/pause-files.js';
 
 const engine = 'simulation';
 const hourMs = 3_600_000;
@@ -36,7 +36,7 @@ function replay(contention: string, times: number): Map<string, { atMs: number; 
   world.stall = (id, forMs) => void pauses.set(id, [...(pauses.get(id) ?? []), { atMs: world.nowMs, forMs }]);
   const untilMs = times * Number(longRunMs(cell));
   const excerpt = { seed: 1, leader: asNodeId('n1'), fromMs: 0, untilMs };
-  const load = new SimulatedPauses(world, pauseLoadsOf(cell), excerpt);
+  const load = new SimulatedPauses(world, pausesOf(cell), excerpt);
   world.run(2 * untilMs, () => load.haveAllBegun);
   return pauses;
 }
@@ -54,7 +54,6 @@ function simulate(contention: string, timeoutsMs: readonly number[], durationMs?
 }
 
 for (const [target, nodes] of [
-  ['', 3],
   ['@all', 3],
   ['@n2:n3', 2],
   ['@current-leader', 1],
@@ -122,11 +121,11 @@ test('regression: the longest disk stall of a file meets a write, however rarely
 });
 
 test('regression: a printed command quotes the name of a file, and threads get a load that they accept', async (t) => {
-  const load = `hog:${pauseFile(t, sixPauses, 'my (1).csv')}`;
-  t.regex(textOf(await simulate(load, [1000])), /--contention ['"]hog:.*my \(1\)\.csv@current-leader['"]/u);
+  const load = `hog:${pauseFile(t, sixPauses, 'my (1).csv')}@all`;
+  t.regex(textOf(await simulate(load, [1000])), /--contention hog:\d+\/\d+@current-leader /u);
   const refusal = (options: object, message: RegExp) =>
     t.throwsAsync(stress({ engine, contentions: [load], ...options }), { message });
-  await refusal({ fault: 'crash' }, /--contention ['"]hog:.*my \(1\)\.csv['"]/u);
+  await refusal({ fault: 'crash' }, /--contention ['"]hog:.*my \(1\)\.csv@all['"]/u);
   for (const options of [
     { system: 'etcd' },
     { recovery: true },
@@ -136,7 +135,7 @@ test('regression: a printed command quotes the name of a file, and threads get a
 });
 
 test('regression: a file whose pauses are microseconds apart is refused with what was read', (t) => {
-  const contention = `hog:${pauseFile(t, rowsOf([0.002, 0.002, 0.002], 0.01))}`;
+  const contention = `hog:${pauseFile(t, rowsOf([0.002, 0.002, 0.002], 0.01))}@all`;
   t.throws(() => resolveCell({ engine, contention }), { message: /at least 1 ms \(3 pauses in/u });
 });
 

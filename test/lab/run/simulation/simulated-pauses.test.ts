@@ -2,9 +2,9 @@
 import test from 'ava';
 import { asNodeId } from '../../../../src/raft/brands.js';
 import { resolveCell } from '../../../../src/lab/run/options/cell.js';
-import { pauseLoadsOf } from '../../../../src/lab/result/cases/load-timing.js';
 import { SimulatedPauses } from '../../../../src/lab/run/simulation/simulated-pauses.js';
 import { createWorld } from '../../../../src/lab/run/simulation/simulated-world.js';
+import { loadsOf } from '../../../../src/lab/load/loads.js';
 import type { ClusterOptions } from '../../../../src/index.js';
 
 const heartbeatMs = 400;
@@ -20,7 +20,7 @@ function pausesOf(contention: string, untilMs: number, cluster: ClusterOptions =
   world.run(5000);
   const pauses: { id: string; atMs: number; forMs: number }[] = [];
   world.stall = (id, forMs) => void pauses.push({ id, forMs, atMs: world.nowMs - 5000 });
-  const load = new SimulatedPauses(world, pauseLoadsOf(cell), {
+  const load = new SimulatedPauses(world, loadsOf(cell), {
     seed: 1,
     leader: asNodeId('n1'),
     fromMs: 0,

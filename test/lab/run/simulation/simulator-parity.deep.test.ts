@@ -7,8 +7,8 @@ import test from 'ava';
 import { Cluster, type Design } from '../../../../src/index.js';
 import { Commands } from '../../../../src/lab/client/commands.js';
 import { WriteSchedule } from '../../../../src/lab/client/write-schedule.js';
-import { readContention } from '../../../../src/lab/contention/contentions.js';
 import { startContention } from '../../../../src/lab/contention/start-contention.js';
+import { generatorsOf } from '../../../../src/lab/contention/generators.js';
 import { stress } from '../../../../src/lab/experiments/stress.js';
 import { loadPeriodOf } from '../../../../src/lab/faults/fault-moments.js';
 
@@ -78,7 +78,7 @@ async function runScript(
   const { id: leader } = await cluster.settle();
   let lost = 0;
   cluster.subscribe(({ type }) => void (lost += Number(type === 'elected')));
-  const load = await startContention(readContention(contention), cluster, {
+  const load = await startContention(generatorsOf(contention), cluster, {
     commands: new Commands(),
     leader,
     seed,

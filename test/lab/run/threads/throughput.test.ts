@@ -1,7 +1,7 @@
 /** Tests the load generators in virtual time. */
 import test, { type ExecutionContext } from 'ava';
 import { ElectorateError } from '../../../../src/base/errors.js';
-import { after, callAgain, callSteadily } from '../../../../src/lab/run/threads/throughput.js';
+import { after, callAgain, callSteadily } from '../../../../src/lab/client/call-loops.js';
 import { FakeLoop } from '../../../runtime/actor/fake-loop.js';
 
 /** Returns a clock that advances by a millisecond in each turn of the event loop, until the test ends. */
