@@ -1,6 +1,6 @@
 /** Tests that two spellings of a load are the same everywhere, or different everywhere. */
 import test from 'ava';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stressCells } from '../../../src/lab/experiments/stress.js';
 import { canonicalText } from '../../../src/lab/load/load.js';
 import { canonicalContention } from '../../../src/lab/load/loads.js';

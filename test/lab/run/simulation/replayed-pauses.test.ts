@@ -70,10 +70,10 @@ for (const [target, nodes] of [
           lengthsMs,
         );
       const startsOfLongest = pauses.map((own) => Number(own.find(({ forMs }) => forMs === 400)?.atMs));
-      t.is(new Set(startsOfLongest).size, target === '' ? 1 : nodes);
+      t.is(new Set(startsOfLongest).size, nodes);
       // The random delays alone move a pause by up to one heartbeat.
       const spreadMs = Math.max(...startsOfLongest) - Math.min(...startsOfLongest);
-      t.is(spreadMs > 100, target !== '' && nodes > 1);
+      t.is(spreadMs > 100, nodes > 1);
     }
   });
 
