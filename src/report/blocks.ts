@@ -169,9 +169,11 @@ export type Chart = {
     }
   | {
       readonly type: 'ranges';
+      /** The percentile up to which each bar reaches, or null for no bars. The table of these figures has it too. */
+      readonly tail: 'p90' | 'p99' | null;
       readonly rows: readonly {
         readonly label: string;
-        readonly summary: Pick<Summary, 'min' | 'p50' | 'p90' | 'max'>;
+        readonly summary: Pick<Summary, 'min' | 'p50' | 'max'> & Partial<Pick<Summary, 'p90' | 'p99'>>;
         /** The theoretical mean without failed rounds. */
         readonly expected?: number | undefined;
       }[];

@@ -191,6 +191,11 @@ export function cellCurves(
   return noteOmittedFaults([curvesChart([...lines, ...others])], cells);
 }
 
+/** Returns the end of the bars in a range chart whose smallest sample has this size. */
+export function rangeTailOf(count: number): 'p90' | null {
+  return percentilesOf(count).includes('p90') ? 'p90' : null;
+}
+
 /** Builds a range chart, or nothing if it has no rows. */
 export function rangesChart(chart: Omit<Extract<Chart, { readonly type: 'ranges' }>, 'type'>): Block[] {
   return chart.rows.length === 0 ? [] : [{ type: 'ranges', ...chart }];

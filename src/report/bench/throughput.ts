@@ -64,6 +64,7 @@ export function throughputReport(result: Result, planned: readonly CellResult[])
         title: 'Write and read latency',
         note: 'Time from request to reply, over all runs.',
         x: 'ms',
+        tail: 'p99',
         rows: cells.flatMap((each) =>
           kinds.map((kind) => ({
             label: `${nameOf(each)}: ${kind}`,
@@ -291,12 +292,12 @@ function rounded(rate: number): string {
   return Number(rate.toPrecision(3)).toLocaleString('en');
 }
 
-/** Combines runs into one range: the median p50 and p90 across runs, and the overall min and max. */
-function rangeOf(runs: readonly Calls[]): Record<'min' | 'p50' | 'p90' | 'max', number> {
+/** Combines runs into one range: the median p50 and p99 across runs, and the overall min and max. */
+function rangeOf(runs: readonly Calls[]): Record<'min' | 'p50' | 'p99' | 'max', number> {
   return {
     min: Math.min(...runs.map(({ ms }) => ms.min)),
     p50: median(runs.map(({ ms }) => ms.p50)),
-    p90: median(runs.map(({ ms }) => ms.p90)),
+    p99: median(runs.map(({ ms }) => ms.p99)),
     max: Math.max(...runs.map(({ ms }) => ms.max)),
   };
 }

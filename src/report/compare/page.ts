@@ -9,7 +9,7 @@ import type { Election } from '../../lab/result/format/election.js';
 import { campaignOf, measuredFaults } from '../../lab/result/figures/latency.js';
 import { summarize } from '../../lab/result/statistics/statistics.js';
 import type { Block } from '../blocks.js';
-import { curveOf, curvesChart, rangesChart } from '../shared.js';
+import { curveOf, curvesChart, rangesChart, rangeTailOf } from '../shared.js';
 
 const sides = ['first', 'second'];
 
@@ -34,7 +34,8 @@ export function distributionCharts(table: Table, caseName: string): Block[] {
       summary: summarize(turns.flatMap((turn) => turn[at]?.values ?? [])),
     }));
     if (!runFigures.has(figure) || rows.every(({ summary }) => summary.max === 0)) return [];
-    return rangesChart({ title, note: 'Each run is one sample.', x: label, rows });
+    const tail = rangeTailOf(Math.min(...rows.map(({ summary }) => summary.count)));
+    return rangesChart({ title, note: 'Each run is one sample.', x: label, tail, rows });
   });
 }
 

@@ -112,16 +112,20 @@ function stackedBars({ parts, bars, x }: Bars, width: number): Plan {
   };
 }
 
-export function drawRanges({ rows, x }: Extract<Chart, { readonly type: 'ranges' }>, width: number): Plan {
+export function drawRanges(
+  { rows, x, tail }: Extract<Chart, { readonly type: 'ranges' }>,
+  width: number,
+): Plan {
   const drawn = rows.map(({ label, summary, expected }, row) => {
     const expectedWords = expected === undefined ? '' : `, expected mean ${digits(expected)}`;
-    const { min, p50, p90, max } = summary;
-    const text = `${label}: p50 ${digits(p50)}, p90 ${digits(p90)}, max ${digits(max)}${expectedWords} ${x}`;
+    const { min, p50, max } = summary;
+    const tailWords = tail === null ? '' : `, ${tail} ${digits(summary[tail])}`;
+    const text = `${label}: p50 ${digits(p50)}${tailWords}, max ${digits(max)}${expectedWords} ${x}`;
     return {
       label,
       min,
       p50,
-      p90,
+      barEnd: tail === null ? undefined : summary[tail],
       max,
       expected,
       text,
@@ -140,10 +144,12 @@ export function drawRanges({ rows, x }: Extract<Chart, { readonly type: 'ranges'
         label: 'min to max',
         swatch: swatchOf('M2 6H26M2 2V10M26 2V10', 'stroke:var(--muted);stroke-width:1.6'),
       },
-      {
-        label: 'p50 to p90',
-        swatch: swatchOf('M6 2V10M6 6H26', 'stroke:var(--muted);stroke-width:5'),
-      },
+      tail === null
+        ? { label: 'p50', swatch: '<circle cx="14" cy="6" r="5" style="fill:var(--muted)"/>' }
+        : {
+            label: `p50 to ${tail}`,
+            swatch: swatchOf('M6 2V10M6 6H26', 'stroke:var(--muted);stroke-width:5'),
+          },
       ...(hasExpected
         ? [{ label: 'expected mean', swatch: swatchOf('M14-1V13', 'stroke:var(--ink);stroke-width:3') }]
         : []),
@@ -161,7 +167,7 @@ export function drawRanges({ rows, x }: Extract<Chart, { readonly type: 'ranges'
           Plot.ruleX(drawn, { x: end, ...upright, stroke: 'var(--muted)', strokeWidth: 1.6 }),
         ),
         Plot.ruleX(drawn, { x: 'expected', ...upright, stroke: 'var(--ink)', strokeWidth: 3 }),
-        Plot.ruleY(drawn, { x1: 'p50', x2: 'p90', strokeWidth: 5, ...line }),
+        Plot.ruleY(drawn, { x1: 'p50', x2: 'barEnd', strokeWidth: 5, ...line }),
         Plot.dot(drawn, { x: 'p50', y: 'y', r: 5, fill: 'var(--muted)', stroke: 'var(--paper)' }),
         rowLabels(drawn, width),
       ],

@@ -3,11 +3,11 @@
  */
 import { wideAreaPercentiles, wideAreaSettings } from '../../lab/result/prediction/published.js';
 import type { CellResult, Result } from '../../lab/result/format/result.js';
-import { minSamplesForP99, summarize } from '../../lab/result/statistics/statistics.js';
+import { summarize } from '../../lab/result/statistics/statistics.js';
 import { aboutCases, onPage, say, type Block, type Line, type Report } from '../blocks.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, lostHeartbeats, unelectedAlert } from '../setup/conditions.js';
-import { byTime, curveOf, curvesChart, minSamplesToCompare } from '../shared.js';
+import { byTime, curveOf, curvesChart, minSamplesToCompare, percentilesOf } from '../shared.js';
 import { digits } from '../words.js';
 import { designOf, type Design } from '../../base/options/designs.js';
 
@@ -89,10 +89,12 @@ function rowsOf({ name, published, meanMs, cells }: Setting): string[][] {
 /** Formats p50, p90, p99 and the mean. Percentiles that the sample is too small for are left empty. */
 function figures(times: readonly number[]): string[] {
   if (times.length === 0) return ['no leader', '', '', ''];
-  const { count, p50, p90, p99, mean } = summarize(times);
-  return [p50, count >= minSamplesToCompare ? p90 : null, count >= minSamplesForP99 ? p99 : null, mean].map(
-    digits,
+  const summary = summarize(times);
+  const shown = percentilesOf(summary.count);
+  const percentiles = (['p50', 'p90', 'p99'] as const).map((name) =>
+    shown.includes(name) ? summary[name] : null,
   );
+  return [...percentiles, summary.mean].map((ms) => digits(ms));
 }
 
 function chartOf({ name, published, cells }: Setting): Block {

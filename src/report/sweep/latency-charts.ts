@@ -1,11 +1,12 @@
 /** Builds the charts that compare the election latency of several cases. */
 import { campaignPhases, latenciesOf, latencySummary } from '../../lab/result/figures/latency.js';
 import type { CellResult } from '../../lab/result/format/result.js';
-import { medianInterval, minSamplesForP99 } from '../../lab/result/statistics/statistics.js';
+import { medianInterval } from '../../lab/result/statistics/statistics.js';
 import type { Block } from '../blocks.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
-import { cellCurves, formatLatency, rangesChart } from '../shared.js';
+import { cellCurves, formatLatency, percentilesOf, rangesChart, rangeTailOf } from '../shared.js';
 import { counted, digits } from '../words.js';
+import { fewestFaults } from './tail-figures.js';
 import { caseColours, trendCharts } from './trends.js';
 import { hasKeptLeader } from '../../lab/result/figures/kept-leader.js';
 
@@ -36,7 +37,7 @@ function latencyTrends(cells: readonly CellResult[], cores: number): Block[] {
     note: string,
   ): Block[] => {
     const hasP99 = cells.every(
-      (each) => hasKeptLeader(each) || (summaryOf(each)?.count ?? Infinity) >= minSamplesForP99,
+      (each) => hasKeptLeader(each) || percentilesOf(summaryOf(each)?.count ?? Infinity).includes('p99'),
     );
     return trendCharts(cells, cores, {
       name,
@@ -96,6 +97,7 @@ function latencyRanges(cells: readonly CellResult[]): Block[] {
     title: 'Election latency range',
     note: 'One row per benchmark case. A fault after which no leader was elected is left out.',
     x: 'ms',
+    tail: rangeTailOf(fewestFaults(cells)),
     rows: cells.flatMap(({ cell, summary: { electedMs, ideal } }) =>
       electedMs === null ? [] : [{ label: cell.name, summary: electedMs, expected: ideal?.meanMs }],
     ),
