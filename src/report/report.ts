@@ -15,6 +15,7 @@ import { memberExits } from './findings/member-exits.js';
 import { modelCaveat } from './setup/model-caveat.js';
 import { describeOlderHosts } from './setup/older-hosts.js';
 import { withMissingSafepoints } from './setup/pauses.js';
+import { describeIdleOptions } from './setup/protocol-options.js';
 import { simulationLimits } from './setup/simulation-limits.js';
 import { markSharedLoad } from './shared-load.js';
 import { stressReport } from './stress/stress.js';
@@ -38,6 +39,7 @@ export function reportOf(given: Result): Report {
   const setup = blocks.findLastIndex((block) => block.type === 'heading' && block.opensSetup);
   const limits = [
     ...simulationLimits(result),
+    ...describeIdleOptions(result),
     ...modelCaveat(cells),
     ...describeOlderHosts(cells),
     ...describeCoverage(result),

@@ -1,6 +1,7 @@
-/** Finds the timing options and rules that act only with another rule, if that rule is off. */
-import type { Rules } from '../../raft/options.js';
-import { clusterOptionTable, type ClusterOptions } from './cluster-options.js';
+/** Finds the timing options and rules that act only with a rule that is off, or that ranked successors leave idle. */
+import type { CoreOptions, Rules } from '../../raft/options.js';
+import { warn } from '../warn.js';
+import { clusterOptionTable, type ClusterOptions, type ResolvedClusterOptions } from './cluster-options.js';
 import { refuseOption } from './option-table.js';
 
 /** The options that a caller gave for one cluster, and the rules that follow from them. */
@@ -27,10 +28,8 @@ interface IdleOption {
 /** Warns once of each option that has no effect in any of the clusters that set it. */
 export function warnOfIdleOptions(setups: readonly Setup[]): void {
   for (const { option, needs } of idleOptions(setups)) {
-    const flag = clusterOptionTable[option]?.flag?.split(' ')[0];
-    const name = flag === undefined ? `\`${option}\`` : `\`${option}\` (${flag})`;
     process.emitWarning(
-      `${name} has no effect without the rule ${needs}. Turn the rule on, or leave the option out`,
+      `${nameOf(option)} has no effect without the rule ${needs}. Turn the rule on, or leave the option out`,
       'ElectorateWarning',
     );
   }
@@ -41,6 +40,45 @@ export function refuseIdleOptions(setups: readonly Setup[]): void {
   const [first] = idleOptions(setups);
   if (first !== undefined)
     refuseOption(first.option, first.value, `to be omitted without the rule ${first.needs}`);
+}
+
+/** The random waits that the slots of ranked successors replace, each with the reason as the end of a sentence. */
+const randomWaits = [
+  { option: 'electionJitterMs', reason: 'which time out in turn and without jitter' },
+  { option: 'retryJitterMs', reason: 'which campaign in turn and seldom fail a round' },
+] as const;
+
+/** Returns the times that a cluster would have from its design. */
+type DefaultsOf = (cluster: ResolvedClusterOptions) => CoreOptions;
+
+/**
+ * Returns the options that hardly affect an experiment, because its clusters rank their successors. Such an option
+ * still applies to a node without a rank, so it is not refused. One value for clusters with and without ranks is not idle.
+ */
+export function idleWaits(
+  clusters: readonly ResolvedClusterOptions[],
+  defaultsOf: DefaultsOf,
+): { readonly option: string; readonly reason: string }[] {
+  return randomWaits.filter(({ option }) => {
+    const setting = clusters.filter((cluster) => cluster[option] !== defaultsOf(cluster)[option]);
+    const rankedValues = new Set(clusters.filter(isRanked).map((cluster) => cluster[option]));
+    return setting.some(isRanked) && (rankedValues.size > 1 || setting.every(isRanked));
+  });
+}
+
+/** Warns of each option that {@link idleWaits} returns. */
+export function warnOfIdleWaits(clusters: readonly ResolvedClusterOptions[], defaultsOf: DefaultsOf): void {
+  for (const { option, reason } of idleWaits(clusters, defaultsOf))
+    warn(`${nameOf(option)} has little or no effect with ranked successors, ${reason}`);
+}
+
+function isRanked({ rules }: ResolvedClusterOptions): boolean {
+  return rules.rankedSuccessors;
+}
+
+function nameOf(option: string): string {
+  const flag = clusterOptionTable[option]?.flag?.split(' ')[0];
+  return flag === undefined ? `\`${option}\`` : `\`${option}\` (${flag})`;
 }
 
 function idleOptions(setups: readonly Setup[]): IdleOption[] {

@@ -2,12 +2,13 @@
 import { clusterOptionTable, resolveClusterOptions } from '../../base/options/cluster-options.js';
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import { designOf } from '../../base/options/designs.js';
+import { idleWaits } from '../../base/options/idle-options.js';
 import { optionLines } from '../../base/options/option-table.js';
 import type { Rules } from '../../raft/options.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { listed } from '../../base/text/format.js';
 import { designDefaults, modelledBy } from '../../lab/result/cases/case-design.js';
-import type { CellResult } from '../../lab/result/format/result.js';
+import type { CellResult, Result } from '../../lab/result/format/result.js';
 
 const plain = resolveClusterOptions({ electionTimeoutMs: 'adaptive' });
 
@@ -32,6 +33,16 @@ export function describeModels(cells: readonly CellResult[]): string[] {
   return [
     models.length === 1 ? `The design ${models[0]} is a model.` : `The designs ${listed(models)} are models.`,
   ];
+}
+
+/** Names the options that ranked successors left idle. The other experiments choose those options themselves. */
+export function describeIdleOptions({ experiment, cells }: Result): string[] {
+  if (experiment !== 'bench' && experiment !== 'stress') return [];
+  const clusters = cells.flatMap(({ cell }) => (cell.system === undefined ? cell.cluster : []));
+  return idleWaits(clusters, designDefaults).map(({ option, reason }) => {
+    const flag = clusterOptionTable[option]?.flag?.split(' ')[0];
+    return `\`${flag}\` has little or no effect with ranked successors, ${reason}. To measure it, use \`--ranked-successors off\`.`;
+  });
 }
 
 /** Returns one phrase for each rule that differs from the design. */
