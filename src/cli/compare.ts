@@ -2,19 +2,14 @@
 import { resolve } from 'node:path';
 import { plainText } from '../base/text/plain-text.js';
 import { refuseOption, resolveOptions } from '../base/options/option-table.js';
-import { compareCases } from '../lab/comparison/compare.js';
-import { hasPassed } from '../lab/comparison/outcome.js';
+import { warn } from '../base/warn.js';
 import { readResult } from '../lab/result/files/read.js';
 import type { Result } from '../lab/result/format/result.js';
-import { comparisonReport, verdictOf } from '../report/compare/compare.js';
-import { describePossibleRegression } from '../report/compare/possible-regression.js';
-import { setupDifferences } from '../report/compare/setup-differences.js';
+import { comparisonOutput } from '../report/compare/output.js';
 import { identityOf, reserveStreams } from '../report/output/destination.js';
 import { reportFormatOf, writeReportFile } from '../report/output/report-file.js';
 import { renderMarkdown } from '../report/render/markdown.js';
-import { flushWarnings, preparedDataNotes } from '../report/setup/storage.js';
 import type { CommandSpec } from './command.js';
-import { stderrLine } from './exit.js';
 import { outputTable, resolveOutputs } from './output/flags.js';
 import { print, repeatHeadline } from './output/terminal.js';
 
@@ -22,9 +17,10 @@ const compareTable = {
   maxRegression: {
     type: 'number',
     min: 0,
-    default: 0,
+    defaultText: 'none',
     flag: '--max-regression <percent>',
-    about: 'tolerated regression in each figure that decides the exit code',
+    about:
+      'tolerated regression in each figure that decides the exit code; also judges simulations with the same seed',
   },
   format: {
     type: 'choice',
@@ -40,7 +36,7 @@ export const comparison: CommandSpec = {
   description:
     'Pairs the cases of two results by their options, and reports how their setups differ and ' +
     'which differences are statistically significant. Exits with 1 if the second result is ' +
-    'significantly worse in latency, throughput, client outage or stability, if it alone keeps losing leaders, if no figure can be judged, ' +
+    'significantly worse in latency, throughput, client outage or stability, if it alone keeps losing leaders, if no latency or throughput can be judged, ' +
     'or if a case is missing, skipped or failed on one side; otherwise with 0. To compare interleaved runs, pass all baseline files, then the ' +
     'same number of new files.',
   examples: [
@@ -67,31 +63,12 @@ export const comparison: CommandSpec = {
     const screen = reserveStreams(page);
     const first = files.slice(0, files.length / 2);
     const second = files.slice(files.length / 2);
-    warnOfRepeats(first);
-    warnOfRepeats(second);
-    const all: Result[] = [];
-    for (const file of files) all.push(await readResult(file));
-    const ofA = all.slice(0, all.length / 2);
-    const ofB = all.slice(all.length / 2);
-    const found = compareCases(ofA, ofB, maxRegression / 100);
-    const { unlabelled: cells, problems, newFindings } = found;
-    const differing = setupDifferences(ofA, ofB);
-    const compared = comparisonReport(found, maxRegression / 100, differing, { first, second });
-    const report = {
-      ...compared,
-      blocks: [...flushWarnings(...all), ...preparedDataNotes(...all), ...compared.blocks],
-    };
-    const regressed = cells.some(({ figures }) => figures.some((figure) => figure.regressed));
-    const passed = hasPassed(found);
-    const headline = verdictOf(found, maxRegression / 100);
-    const verdict = [headline.text, ...describePossibleRegression(found)].join(' ');
+    const a = await readSide(first);
+    const b = await readSide(second);
+    const tolerance = maxRegression === undefined ? null : maxRegression / 100;
+    const { report, headline, json } = comparisonOutput(a, b, tolerance, { first, second });
     if (format === 'text') print(report, screen);
-    else
-      process.stdout.write(
-        format === 'markdown'
-          ? renderMarkdown(report)
-          : `${JSON.stringify({ passed, regressed, verdict, problems, newFindings, differing, cells })}\n`,
-      );
+    else process.stdout.write(format === 'markdown' ? renderMarkdown(report) : `${JSON.stringify(json)}\n`);
     if (page !== null) {
       await writeReportFile(page, report);
       if (page !== '-')
@@ -103,7 +80,7 @@ export const comparison: CommandSpec = {
       if (page === null) screen.write('For the charts and all figures, add `--report FILE.html`.\n');
       repeatHeadline({ ...report, blocks: [headline, ...report.blocks] }, screen);
     }
-    if (!passed) process.exitCode = 1;
+    if (!json.passed) process.exitCode = 1;
   },
 };
 
@@ -112,14 +89,11 @@ function isStdout(path: string): boolean {
   return path === '-' || (identity !== null && identity === identityOf('-'));
 }
 
-/** Warns if one side of a comparison lists a file twice, as overlapping shell patterns do. */
-function warnOfRepeats(files: readonly string[]): void {
+/** Reads the results of one side. Warns if it lists a file twice, as overlapping shell patterns do. */
+function readSide(files: readonly string[]): Promise<Result[]> {
   const paths = files.map((file) => resolve(file));
   const repeated = files.find((file, at) => paths.indexOf(resolve(file)) < at);
-  if (repeated !== undefined)
-    process.stderr.write(
-      stderrLine(
-        `warning: ${repeated} counts as more than one round, so the confidence intervals are too narrow. List each file once`,
-      ),
-    );
+  const why = 'counts as more than one round, so the confidence intervals are too narrow';
+  if (repeated !== undefined) warn(`${repeated} ${why}. List each file once`);
+  return Array.fromAsync(files, (file) => readResult(file));
 }

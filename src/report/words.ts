@@ -110,12 +110,16 @@ export function formatDifference(
   { difference, interval }: Difference,
   format: (size: number) => string = digits,
 ): string {
-  // Equal durations of a simulation differ by rounding errors, because they are differences of large times.
-  const signed = (value: number): string =>
-    Math.abs(value) < 1e-6 ? '0' : `${value < 0 ? '−' : '+'}${format(Math.abs(value))}`;
+  const signed = (value: number): string => formatSigned(value, format);
   return interval === null
     ? 'too few samples'
     : `${signed(difference)} (${interval.map(signed).join(' to ')})`;
+}
+
+/** Formats a difference with its sign, such as `+18.0`. */
+export function formatSigned(value: number, format: (size: number) => string = digits): string {
+  // Equal durations of a simulation differ by rounding errors, because they are differences of large times.
+  return Math.abs(value) < 1e-6 ? '0' : `${value < 0 ? '−' : '+'}${format(Math.abs(value))}`;
 }
 
 /** Formats the lowest and the highest value, such as `38 ms to 61 ms`, or one of them if they look equal. */

@@ -3,6 +3,7 @@ import test from 'ava';
 import { compare, compareCases } from '../../src/lab/comparison/compare.js';
 import { hasPassed } from '../../src/lab/comparison/outcome.js';
 import type { CellResult } from '../../src/lab/result/format/result.js';
+import type { Run } from '../../src/lab/result/format/run.js';
 import type { Trouble } from '../../src/lab/result/format/trouble.js';
 import { comparisonReport, verdictOf } from '../../src/report/compare/compare.js';
 import { renderMarkdown } from '../../src/report/render/markdown.js';
@@ -51,11 +52,12 @@ const defects: readonly [string, readonly CellResult[], (of: CellResult) => Cell
 ];
 
 for (const [words, cases, plant] of defects)
-  test(`a comparison says "${words}" only if the second result alone has that finding, and passes`, (t) => {
+  test(`a comparison says "${words}" only if the second result alone has that finding, which fails nothing`, (t) => {
     for (const sound of cases) {
       const flawed = plant(sound);
       t.true(textOf(sound, flawed).includes(words));
-      t.true(hasPassed(comparisonOf(sound, flawed)));
+      // A stress test with two runs has too few samples to pass at all.
+      t.is(hasPassed(comparisonOf(sound, flawed)), hasPassed(comparisonOf(sound, sound)));
       for (const second of [sound, flawed]) t.false(textOf(flawed, second).includes(words));
     }
   });
@@ -106,6 +108,14 @@ test('a comparison names the files of both sides as plain text', async (t) => {
   t.true(renderMarkdown(report).includes(String.raw`Second: \<b\>\*\&lt;␛.json.`));
 });
 
+function withSeed(measured: CellResult, seed: number): CellResult {
+  return { ...measured, cell: { ...measured.cell, cluster: { ...measured.cell.cluster, seed } } };
+}
+
+function thrice(measured: CellResult): CellResult {
+  return { ...measured, runs: [1, 2, 3].map((run) => ({ ...(measured.runs[0] as Run), run })) };
+}
+
 const writing = { ...throughput, throughput: [900, 1000, 1100].map((rate) => throughputOf(rate)) };
 
 for (const [title, a, b, maxRegression, expected] of [
@@ -113,14 +123,26 @@ for (const [title, a, b, maxRegression, expected] of [
   [
     'a tolerated slowdown',
     around(158),
-    around(199),
+    withSeed(around(199), 8),
     0.2,
     /rule out 44 % higher election latency.*`--elections`/u,
   ],
   ['throughput', writing, writing, 0, /rule out \d+ % lower throughput.*`--runs`/u],
-  ['stress tests', stress, stress, 0, /rule out [\d.]+ more false elections per minute.*`--duration`/u],
+  [
+    'stress tests',
+    thrice(stress),
+    thrice(stress),
+    0,
+    /rule out [\d.]+ more false elections per minute.*`--duration`/u,
+  ],
   ['stress tests with faults', faultStress, faultStress, 0, /higher election latency[^`]*`--runs`/u],
-  ['systems', systemStress, systemStress, 0, /rule out [\d.]+ more interruptions per minute/u],
+  [
+    'systems',
+    thrice(systemStress),
+    thrice(systemStress),
+    0,
+    /rule out [\d.]+ more interruptions per minute/u,
+  ],
 ] as const)
   test(`a pass of ${title} says which regression remains possible, and how to narrow that`, (t) => {
     t.regex(textOf(a, b, maxRegression), expected);

@@ -37,7 +37,8 @@ export interface ComparedFigure extends Difference {
    * Whether this is a deciding metric and B is significantly worse by more than `maxRegression`. With three or more
    * elections in each result, the mean of a failover time also counts if it and the p50 exceed twice those of A plus 20 ms.
    * So does a figure of a simulated stress test, which has one run, if it more than doubles, and so do the false
-   * elections of a benchmark whose baseline had none: five or more, or three in a simulation.
+   * elections of a benchmark whose baseline had none: five or more, or three in a simulation. If `maxRegression` is given,
+   * it judges the runs and the mean failover times of simulations with the same seed by their values.
    */
   readonly regressed: boolean;
 }

@@ -1,6 +1,6 @@
 /** Decides whether a comparison passes, and what its headline must say. No side effects. */
 import { asksForStability } from '../result/figures/false-elections.js';
-import type { Comparison } from './compare.js';
+import { verdictOn, type Comparison } from './compare.js';
 import type { ComparedFigure } from './compared.js';
 import { isUndecided } from './judge.js';
 import { countFalseElections } from './lost-leaders.js';
@@ -34,21 +34,19 @@ export type ComparisonOutcome =
   | { readonly type: 'notWorse' };
 
 /** A comparison passes if no figure has regressed and all problems are notes. */
-export function hasPassed({ cells, problems }: Comparison): boolean {
-  return (
-    !cells.some(({ figures }) => figures.some(({ regressed }) => regressed)) &&
-    problems.every(({ type }) => type === 'note')
-  );
+export function hasPassed(comparison: Comparison): boolean {
+  return verdictOn(comparison) === 'passed';
 }
 
 /** Sums up all cases of a comparison. */
 export function outcomeOf(comparison: Comparison): ComparisonOutcome {
   const { cells, problems } = comparison;
   const deciding = cells.flatMap(({ figures }) => figures).filter(({ decides }) => decides);
-  const regressed = deciding.filter((figure) => figure.regressed);
-  if (regressed.length > 0) return { type: 'regressed', figures: regressed };
-  if (problems.some(({ type }) => type === 'unstable')) return { type: 'unstable' };
-  if (!hasPassed(comparison)) return { type: 'incomparable' };
+  const verdict = verdictOn(comparison);
+  if (verdict === 'regressed')
+    return { type: 'regressed', figures: deciding.filter(({ regressed }) => regressed) };
+  if (verdict === 'failed')
+    return { type: problems.some(({ type }) => type === 'unstable') ? 'unstable' : 'incomparable' };
   const worse = deciding.filter(({ shown }) => shown === 'worse');
   if (worse.length > 0) return { type: 'tolerated', figures: worse };
   if (deciding.some(isUndecided)) return { type: 'undecided' };
@@ -57,15 +55,6 @@ export function outcomeOf(comparison: Comparison): ComparisonOutcome {
   const better = deciding.filter(({ shown }) => shown === 'better');
   if (better.length === 0) return { type: 'notWorse' };
   return { type: 'better', figures: better, reservation: reservationOf(comparison) };
-}
-
-/** Returns the campaign that has slowed most, or null. It drifts with the disk, so it fails nothing. */
-export function slowerCampaignOf({ cells }: Comparison): ComparedFigure | null {
-  const [slowest = null] = cells
-    .map(({ figures }) => figures.filter(({ figure, shown }) => figure === 'campaign' && shown === 'worse'))
-    .flatMap((slower) => slower.findLast(({ statistic }) => statistic !== 'p99') ?? [])
-    .toSorted((a, b) => b.difference - a.difference);
-  return slowest;
 }
 
 /** A count is too low to judge if it cannot rule out a rise by this share. */

@@ -12,6 +12,8 @@ export interface Table {
   readonly sampled: ComparedCells['sampled'];
   /** Whether the samples are elections on a real machine, whose speed drifts within a run. */
   readonly drifts: boolean;
+  /** Whether a tolerance was given, and the sides are simulations with the same seed in each turn. */
+  readonly isExact: boolean;
   readonly rows: readonly (Pick<ComparedFigure, 'figure' | 'statistic'> & {
     readonly turns: readonly (readonly [Samples, Samples])[];
     /** False if all samples of both sides are equal, so that the figure cannot raise an alarm. */
@@ -20,7 +22,12 @@ export interface Table {
 }
 
 /** Returns null if the sides have no figure of this kind in common. */
-export function tableOf(a: Table['a'], b: Table['b'], sampled: Table['sampled']): Table | null {
+export function tableOf(
+  a: Table['a'],
+  b: Table['b'],
+  sampled: Table['sampled'],
+  hasTolerance: boolean,
+): Table | null {
   const samplesOf = sampled === 'election' ? electionSamples : runSamples;
   const ofA = a.map(samplesOf);
   const ofB = b.map(samplesOf);
@@ -39,6 +46,9 @@ export function tableOf(a: Table['a'], b: Table['b'], sampled: Table['sampled'])
       },
     );
   });
-  const drifts = sampled === 'election' && [...a, ...b].some(({ cell }) => cell.engine !== 'simulation');
-  return rows.length === 0 ? null : { a, b, sampled, drifts, rows };
+  const isSimulated = [...a, ...b].every(({ cell }) => cell.engine === 'simulation');
+  const drifts = sampled === 'election' && !isSimulated;
+  const hasSameSeeds = a.every(({ cell }, at) => cell.cluster.seed === b[at]?.cell.cluster.seed);
+  const isExact = hasTolerance && isSimulated && hasSameSeeds;
+  return rows.length === 0 ? null : { a, b, sampled, drifts, isExact, rows };
 }

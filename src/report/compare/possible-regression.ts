@@ -21,7 +21,9 @@ export function describePossibleRegression(comparison: Comparison): string[] {
     // No flag makes that control longer.
     .filter(({ b }) => !isSimulatedControl(b.cell))
     .flatMap((compared) =>
-      mainFigures(compared).map((each) => ({ ...boundOf(each, unit), figure: each.figure, compared })),
+      mainFigures(compared)
+        .filter(isUncertain)
+        .map((each) => ({ ...boundOf(each, unit), figure: each.figure, compared })),
     )
     .filter(({ size }) => size > 0);
   const widestFirst = bounds.toSorted((a, b) => b.size - a.size);
@@ -49,6 +51,11 @@ function mainFigures({ a, b, figures }: ComparedCells): ComparedFigure[] {
     .filter(({ decides }) => decides)
     .filter(({ figure, shown }, at) => at === 0 || figure === second || shown === 'worse');
   return main.filter((each) => each === main.find(({ figure }) => figure === each.figure));
+}
+
+/** An exact difference leaves nothing to rule out. */
+function isUncertain({ interval }: ComparedFigure): boolean {
+  return interval === null || interval[0] < interval[1];
 }
 
 /** Words the worse end of a confidence interval. A count of events is often 0, so it gets no percentage. */

@@ -1,12 +1,12 @@
 /** The tables of a comparison: all figures of one case, and the main figures of several. */
-import { isOnlyDoubled, isUndecided } from '../../lab/comparison/judge.js';
+import { isUndecided } from '../../lab/comparison/judge.js';
 import type { Comparison } from '../../lab/comparison/compare.js';
 import type { ComparedCells, ComparedFigure } from '../../lab/comparison/compared.js';
 import { specOf } from '../../lab/comparison/figures.js';
 import type { Table } from '../../lab/comparison/sample-table.js';
 import type { RateUnit } from '../../lab/result/figures/observed-time.js';
 import { say, type Block } from '../blocks.js';
-import { counted, formatDifference, digits, phaseWords } from '../words.js';
+import { counted, formatDifference, formatSigned, digits, phaseWords } from '../words.js';
 import { countsOf, inUnit, isRate, unitOf } from './rates.js';
 
 const columns = ['first', 'second', 'difference', 'verdict'];
@@ -57,6 +57,11 @@ export function overviewTable({ cells, tables }: Comparison): Block {
       ...undecidingNote(cells.flatMap(({ figures }) => figures.filter(isMain))),
     ].join(' '),
   };
+}
+
+/** Whether a figure has regressed although its confidence interval includes 0. */
+export function isOnlyDoubled({ regressed, shown }: ComparedFigure): boolean {
+  return regressed && shown !== 'worse';
 }
 
 function countNote(figures: readonly ComparedFigure[]): string[] {
@@ -130,7 +135,7 @@ function valuesOf(compared: ComparedFigure, table: Table, unit: RateUnit): strin
     ...[figure.a, figure.b].map(
       (value, side) => `${digits(value)}${counts[side] ? ` (${counts[side]})` : ''}`,
     ),
-    formatDifference(figure),
+    table.isExact && table.sampled === 'run' ? formatSigned(figure.difference) : formatDifference(figure),
     verdict && !figure.decides ? `(${verdict})` : verdict || (isExcused ? 'not judged' : ''),
   ];
 }

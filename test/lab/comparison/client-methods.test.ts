@@ -43,7 +43,7 @@ for (const [field, figure] of Object.entries({ p50Ms: 'writeP50', p99Ms: 'writeP
         withClients({ ...scheduled, latency: { ...latency, [field]: ms } }, runs),
       ),
     );
-    t.deepEqual(found, [[figure], [], ['weak']]);
+    t.deepEqual(found, [[figure], ['unjudged'], ['weak', 'unjudged']]);
   });
 
 test('the CSV of a stress result has its write latency, or empty fields for 0.5.0', (t) => {

@@ -34,7 +34,7 @@ const measured = lazily(() =>
   ]),
 );
 
-function only(a: Result, b: Result, maxRegression?: number): ComparedCells {
+function only(a: Result, b: Result, maxRegression?: number | `${number}%`): ComparedCells {
   const [cells] = compare(a, b, maxRegression);
   if (cells === undefined) throw new Error('one cell, one comparison');
   return cells;
@@ -129,10 +129,11 @@ test('failing to elect a leader is a regression, however short the other electio
 
 test('only elections after a fault are compared, in the cases that have any', (t) => {
   const needless = [1, 2, 3].map((ms) => needlessOf('runQueue', { electedMs: ms }));
-  const [both, ...others] = compare(
-    stressOf([], [...needless, ...struck]),
-    stressOf(needless, struck),
-  ).filter(({ sampled }) => sampled === 'election');
+  const [both, ...others] = compareCases(
+    [stressOf([], [...needless, ...struck])],
+    [stressOf(needless, struck)],
+    null,
+  ).cells.filter(({ sampled }) => sampled === 'election');
   t.deepEqual(others, []);
   t.deepEqual([both?.a.samples, both?.b.samples], [4, 4]);
   t.is(both?.figures[0]?.difference, 0);
@@ -160,7 +161,7 @@ test('lower write and read throughput is a regression, and higher is an improvem
     ['writesPerSecond', 'writeP50', 'writeP99', 'readsPerSecond', 'readP50', 'readP99'],
   );
   t.is(worse.figures.find(({ figure }) => figure === 'writeP50')?.shown, 'worse');
-  t.is(regressions(only(many, few, 1)), 0);
+  t.is(regressions(only(many, few, '100%')), 0);
   const better = only(few, many);
   t.is(regressions(better), 0);
   t.is(better.figures[0]?.shown, 'better');

@@ -294,9 +294,9 @@ const underLongPauses = (electionTimeoutMs: number, seed = 1): Promise<Result> =
 test('regression: a comparison fails if the write p99 has more than doubled, although no leader was lost', async (t) => {
   const short = await underLongPauses(200);
   const long = await underLongPauses(1000);
-  const comparison = compareCases([short], [long], 0.1);
+  const comparison = compareCases([short], [long], null);
   t.false(hasPassed(comparison));
-  t.regex(renderText(comparisonReport(comparison, 0.1)), /More than doubled .*write latency/su);
+  t.regex(renderText(comparisonReport(comparison, 0)), /More than doubled .*write latency/su);
   t.true(hasPassed(compareCases([long], [long], 0.1)));
 });
 
@@ -304,7 +304,7 @@ for (const seed of [1, 2])
   test(`regression: a doubled figure of the seeds 1 and ${seed} ${seed === 1 ? 'does not ask' : 'asks'} for one seed`, async (t) => {
     const short = await underLongPauses(200);
     const long = await underLongPauses(1000, seed);
-    const text = renderText(comparisonReport(compareCases([short], [long], 0.1), 0.1));
+    const text = renderText(comparisonReport(compareCases([short], [long], null), 0));
     t.regex(text, /More than doubled .*measure\sfor\slonger/su);
     t.is(text.includes('--seed'), seed !== 1);
   });

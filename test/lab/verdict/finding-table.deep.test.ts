@@ -380,10 +380,13 @@ async function outcomeOf(result: Result, sound: CellResult, warnings: string[]):
   const isStress = stressRunsOf(sound).length > 0;
   const limit = isStress ? 'false-elections=9' : sound.cell.writes === null ? 'p50=9s' : undefined;
   await warningOfFailures(() => Promise.resolve(result))();
+  const comparison = compareCases([resultWith(sound, ...result.cells.slice(1))], [result], 0);
+  // The two runs of a stress test without a fault are too few to pass, whatever their findings.
+  const problems = comparison.problems.filter(({ type }) => type !== 'unjudged' || sound.cell.fault !== null);
   const effects = {
     E: !judgeResult(result, []).passed,
     L: !checkResult(result, limit).passed,
-    C: !hasPassed(compareCases([resultWith(sound, ...result.cells.slice(1))], [result], 0)),
+    C: !hasPassed({ ...comparison, problems }),
     W: warnings.splice(0).length > 0,
     R: result.cells.some((each) => caseFindings(each, 'ranking').length > 0),
     S:

@@ -1,6 +1,6 @@
 /** Intervals and comparisons of false elections that come in bursts. */
 import test from 'ava';
-import { compare } from '../../../../src/lab/comparison/compare.js';
+import { compareCases, verdictOn } from '../../../../src/lab/comparison/compare.js';
 import { burstyCountInterval } from '../../../../src/lab/result/figures/bursts.js';
 import { burstsIn } from '../../../../src/lab/result/figures/case-bursts.js';
 import { loadsThatLeftLeader } from '../../../../src/lab/result/figures/loads.js';
@@ -34,7 +34,7 @@ const intervalOf = (measured: CellResult) =>
   burstyCountInterval(measured.summary.falseElections, burstsIn(measured));
 
 const hasRegressed = (a: CellResult, b: CellResult): boolean =>
-  compare(resultWith(a), resultWith(b)).some(({ figures }) => figures.some(({ regressed }) => regressed));
+  verdictOn(compareCases([resultWith(a)], [resultWith(b)], null)) === 'regressed';
 
 test('evenly spread false elections keep the Poisson interval, and bursts only widen it', (t) => {
   t.deepEqual(intervalOf(runWith(100, 20)), countInterval(100));

@@ -200,8 +200,9 @@ async function isNotTested(t: ExecutionContext, seen: Seen): Promise<void> {
   await failsComparison(t, seen);
 }
 
-/** No figure differs from itself, so only the defect can fail this comparison. */
+/** A single run fails a comparison anyway, so the report must also name the side that has the defect. */
 async function failsComparison(t: ExecutionContext, { json }: Seen): Promise<void> {
   const { code, stdout, stderr } = await electorate(['compare', json, json, '--max-regression', '10']);
   t.is(code, 1, stdout + stderr);
+  t.regex(stdout, /in\sthe\sfirst\sresult/u);
 }
