@@ -61,6 +61,7 @@ for (const [name, cell, experiment] of [
     const onDisk = textOf(on({ fileSystem: ext4 }, cell, experiment));
     t.regex(onDisk, /(?:logs|temporary folder) on disk \(ext4\)/u);
     t.notRegex(onDisk, /no flush/u);
+    t.like(findingsOf(inMemory, 'limits'), [{ type: 'logsInMemory' }]);
   });
 }
 

@@ -34,9 +34,6 @@ export interface ThreadDelays {
   readonly injectedMs: number;
 }
 
-/** After a stall, a node runs its overdue timers within this time. */
-const wakeMs = 5;
-
 /** A stall of a node's event loop. */
 interface LoopGap extends Span {
   readonly gcMs: number;
@@ -203,6 +200,8 @@ export function stallsOf(run: WatchedRun, thread: string): LoopGap[] {
 /** Returns the writes that the disk alone held up for long enough to cause a timeout, whatever the CPUs did meanwhile. */
 export function diskStallsOf(run: WatchedRun, thread: string): Span[] {
   const minMs = toleratedShare(run.cluster) * run.cluster.electionTimeoutMs - run.cluster.heartbeatMs;
+  // After a stall, a node runs its overdue timers within this time, even on a busy machine.
+  const wakeMs = run.cluster.heartbeatMs;
   return eventsOf(run, 'written')
     .filter(({ node, durationMs }) => node === thread && durationMs >= minMs)
     .flatMap(({ atMs, durationMs, heldMs = 0 }) => {

@@ -1,7 +1,7 @@
 /** The throughput report: writes and reads per second and their latency, with one row per benchmark case. */
 import type { Calls, CellResult, CellSummary, Result, Throughput } from '../../lab/result/format/result.js';
 import { median, medianInterval, summarize, type Summary } from '../../lab/result/statistics/statistics.js';
-import { unplannedTerms, falseElectionsOf } from '../../lab/result/figures/false-elections.js';
+import { unplannedTerms } from '../../lab/result/figures/false-elections.js';
 import { inMs, listed } from '../../base/text/format.js';
 import { caseAlert } from '../findings/alerts.js';
 import { loadWarnings } from '../findings/load-warnings.js';
@@ -57,7 +57,7 @@ export function throughputReport(result: Result, planned: readonly CellResult[])
       ...loadWarnings({ ...result, cells: planned }),
       ...headline(sweep).toSpliced(1, 0, ...(subtitle === '' ? [] : [say(subtitle, 'quiet')])),
       ...throughputTables(sweep),
-      ...changesUnderLoad(cells),
+      ...changesUnderLoad(sweep),
       ...onPage(...remarks),
       ...throughputTrends(cells, result.machine.cores),
       ...rangesChart({
@@ -102,7 +102,6 @@ function throughputTables(sweep: ComparedSweep): Block[] {
     ['reads/s', ({ summary }) => rounded(rateOf(summary.reads))],
     ...latencyColumns('read'),
     ['refused', (each) => String(countRefused(each, 'writes') + countRefused(each, 'reads') || '')],
-    ['false elections', (each) => (each.runs.length > 0 ? String(falseElectionsOf(each).count) : '')],
     ['handovers', (each) => String(countHandovers(each) || '')],
   ];
   const named = cells.map((each) =>

@@ -319,3 +319,16 @@ test('a link counts as broken from the fault until the event that restores it', 
     { fromMs: 2900, untilMs: 3000 },
   ]);
 });
+
+test('regression: a link that is slow in the whole case explains only what the nodes leave open', (t) => {
+  const slow = done(500, null, { type: 'linkSet', from: n1, to: n3, policy: { ...perfectLink, loss: 0.01 } });
+  const blocked = runOf([slow, stalled(1480, n1, 120)], { slices: slices(1340, 1500, {}) });
+  t.like(blameFor(blocked, suspicion), { cause: 'eventLoop', thread: 'n1' });
+  t.like(blameFor(runOf([slow]), suspicion), { cause: 'link', forMs: 160 });
+});
+
+test('regression: a write that a blocked node finishes late on a busy machine is no disk stall', (t) => {
+  const write = { type: 'written', durationMs: 165, heldMs: 164, hardState: false, entries: 1 } as const;
+  const run = runOf([stalled(1490, n1, 150), at(1502, n1, write)], { slices: slices(1340, 1500, {}) });
+  t.is(blameFor(run, suspicion).cause, 'eventLoop');
+});
