@@ -39,7 +39,6 @@ export function fileSystemOf(folder: string): FileSystem | undefined {
  * Fedora, that is `/var/tmp`, if it is writable and on a disk.
  */
 export function diskTmpdir(): string {
-  const isInMemory = (folder: string): boolean => fileSystemOf(folder)?.inMemory === true;
   if (!isInMemory(tmpdir()) || isInMemory(persistentTmpdir)) return tmpdir();
   try {
     accessSync(persistentTmpdir, constants.W_OK);
@@ -47,6 +46,10 @@ export function diskTmpdir(): string {
   } catch {
     return tmpdir();
   }
+}
+
+function isInMemory(folder: string): boolean {
+  return fileSystemOf(folder)?.inMemory === true;
 }
 
 function readMountTable(): string {

@@ -29,6 +29,8 @@ const rows = [
 ];
 const spelling = fc.constantFrom(...rows.flatMap((texts, row) => texts.map((text) => ({ text, row }))));
 
+const seedsOf = (text: string) => parseLoads(text).map((load) => canonicalText(load));
+
 function isRefusedAsDuplicate(a: string, b: string): boolean {
   try {
     stressCells({ contentions: [a, b] });
@@ -39,7 +41,6 @@ function isRefusedAsDuplicate(a: string, b: string): boolean {
 }
 
 test('two spellings of a load are the same for stress, comparisons and seeds, or for none', (t) => {
-  const seedsOf = (text: string) => parseLoads(text).map((load) => canonicalText(load));
   const pairs = fc.oneof(
     fc.tuple(spelling, spelling),
     fc.tuple(spelling, fc.nat()).map(([a, at]) => {

@@ -4,6 +4,7 @@ import { checkResult, runExperiment } from '../../../../src/lab.js';
 import { kinds } from '../../../../src/lab/load/kinds.js';
 import { whyUnavailable } from '../../../../src/lab/contention/availability.js';
 import type { CellOptions } from '../../../../src/lab/run/options/cell-options.js';
+import { testRequiring } from '../../../support/requirements.js';
 
 const loads: Record<string, string> = {
   burners: 'burners:2x',
@@ -36,10 +37,9 @@ test('the table of loads under writes has every kind', (t) => {
 });
 
 for (const contention of Object.values(loads)) {
-  const reason = unavailable.get(contention);
-  const title = `writes and reads complete under ${contention}, which takes effect`;
-  (reason === undefined ? test.serial : test.serial.skip)(
-    reason ? `${title} (${reason})` : title,
+  const permission = { trait: `the permission for ${contention}`, isPresent: !unavailable.get(contention) };
+  testRequiring(permission).serial(
+    `writes and reads complete under ${contention}, which takes effect`,
     async (t) => {
       const result = await measure({ contention });
       const { runs, throughput } = result.cells[0] ?? {};

@@ -32,8 +32,7 @@ export interface Row {
 
 const isSimulated = ({ engine }: Context): boolean => engine === 'simulation';
 const isStress = ({ kind, engine }: Context): boolean => kind === 'contention' && engine === 'threads';
-const isNotInjected = ({ kind, fault, engine }: Context): boolean =>
-  engine === 'threads' && (kind === 'contention' || fault === 'start');
+const isNotInjected = ({ fault, engine }: Context): boolean => engine === 'threads' && fault === 'start';
 const inCluster = (cluster: ClusterOptions, rest: Omit<Row, 'set'> = {}): Row => ({
   set: { cluster },
   ...rest,
