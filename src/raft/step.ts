@@ -189,7 +189,7 @@ export function stepWhileWriting(
 function dispatchWhileWriting(turn: Turn, input: Input, writingMs: number): boolean {
   const { state } = turn;
   if (input.type === 'timer')
-    return input.timer === 'heartbeat' && isDue(state, input) && sendHeartbeatsWhileWriting(turn);
+    return input.timer === 'heartbeat' && isDue(state, input) && sendHeartbeatsWhileWriting(turn, writingMs);
   if (input.type !== 'message') return false;
   const { message } = input;
   if (message.type === 'appendEntries') return handleHeartbeatWhileWriting(turn, message, input);

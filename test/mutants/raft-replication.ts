@@ -326,7 +326,7 @@ export const raftReplication: MutantsByFile = {
   'raft/replication/leader.ts': [
     [
       'a heartbeat tells a commit that is being written',
-      'sendHeartbeats(turn, asLogIndex(0))',
+      'sendHeartbeats(turn, asLogIndex(0), writingMs)',
       'sendHeartbeats(turn, turn.state.commitIndex)',
     ],
     [

@@ -33,10 +33,13 @@ export function collectsProposals({ isStarved, leadership, waiting }: RaftState)
  * Decides whether a peer gets no heartbeat in this round, and counts that. A starved leader lets a recent message stand
  * in for it while it has yet to read the reply, or to commit a batch. An idle leader skips nothing, because it needs
  * the whole timeout to ride out a pause.
+ * @param writingMs How long the leader's write has been pending, or 0.
  */
-export function skipsHeartbeat({ state, time }: Turn, peer: Progress): boolean {
+export function skipsHeartbeat({ state, time }: Turn, peer: Progress, writingMs: number): boolean {
   const { isStarved, leadership, timeoutMs } = state;
   if (!isStarved || leadership === null || peer.starvedSendMs === null) return false;
+  // The leader goes silent once its write has taken a timeout, and its lease counts from the last heartbeat before that.
+  if (writingMs >= timeoutMs / 2) return false;
   const isAnswered = peer.contact !== null && peer.contact.nowMs >= peer.starvedSendMs;
   const isBusy = !isAnswered || leadership.pending.length > 0;
   const { intervals, timeoutShare } = isAnswered ? answered : unanswered;

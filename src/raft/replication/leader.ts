@@ -58,22 +58,22 @@ function reviewRound(turn: Turn): void {
   if (turn.state.unfit !== null) fadeRecord(turn, turn.state.unfit);
 }
 
-function sendHeartbeats(turn: Turn, commitIndex: LogIndex): void {
+function sendHeartbeats(turn: Turn, commitIndex: LogIndex, writingMs = 0): void {
   const survey = advanceSurvey(turn.state);
   for (const peer of turn.state.leadership?.peers ?? [])
-    if (!skipsHeartbeat(turn, peer)) sendHeartbeat(turn, peer, commitIndex, survey);
+    if (!skipsHeartbeat(turn, peer, writingMs)) sendHeartbeat(turn, peer, commitIndex, survey);
 }
 
 /**
  * Sends heartbeats while a write is pending. They carry no commit index, because the latest one may count the
  * leader's own unflushed copy.
  */
-export function sendHeartbeatsWhileWriting(turn: Turn): boolean {
+export function sendHeartbeatsWhileWriting(turn: Turn, writingMs: number): boolean {
   const isDue = armNextHeartbeat(turn);
   // A busy leader is nearly always writing, and its ranks would otherwise go stale.
   rankSuccessors(turn.state, turn.time);
   reviewRound(turn);
-  if (isDue) sendHeartbeats(turn, asLogIndex(0));
+  if (isDue) sendHeartbeats(turn, asLogIndex(0), writingMs);
   return true;
 }
 

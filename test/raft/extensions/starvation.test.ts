@@ -1,6 +1,7 @@
 /** What a starved leader leaves out, beside a leader with enough CPU time. */
 import test from 'ava';
 import { maxBatchBytes } from '../../../src/raft/log.js';
+import { stepWhileWriting } from '../../../src/raft/step.js';
 import { leader, type TestNode } from '../harness.js';
 import { Outcome } from '../outcome.js';
 import { h, T, type Setup } from '../setup.js';
@@ -102,6 +103,19 @@ test('a starved leader skips no heartbeat if the next one would come too close t
     rounds(node, 3, () => {}),
     [1, 1, 1],
   );
+});
+
+test('a starved leader skips no heartbeat once its write has taken half a timeout', (t) => {
+  const sent = [T / 2 - 1, T / 2].map((writingMs) => {
+    const node = settled(true);
+    node.propose(0);
+    node.advance(node.remainingMs('heartbeat'));
+    const { generation } = node.timer('heartbeat');
+    const beat = { type: 'timer', id: 0, timer: 'heartbeat', generation, waitingContact: null } as const;
+    return new Outcome(stepWhileWriting(node.state, beat, node.time, writingMs) ?? []).all('appendEntries')
+      .length;
+  });
+  t.deepEqual(sent, [0, 2]);
 });
 
 test('a stream of entries leaves every fifth heartbeat, which carries the checksums', (t) => {
