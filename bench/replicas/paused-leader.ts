@@ -80,11 +80,14 @@ async function measure(): Promise<void> {
 /** Prints the result of a case. Returns the number of jobs that ended although their leader resumed in time. */
 async function countEndedJobs(measured: Case, suspensions: number): Promise<number> {
   const { resolveClusterOptions } = await import('../../src/base/options/cluster-options.js');
-  const { withTimeoutFor } = await import('../../src/lab/result/figures/margin.js');
+  const { timeoutFor } = await import('../../src/lab/result/cases/timeout-margin.js');
   const { pauseMs, hasWrites, hasTls } = measured;
-  const named = withTimeoutFor(pauseMs, resolveClusterOptions());
-  if (named === null) throw new Error(`No timeout outlasts a pause of ${pauseMs} ms`);
-  await using group = await startGroup(measured, named.electionTimeoutMs);
+  const timeoutMs = timeoutFor({ pauseMs }, (electionTimeoutMs) =>
+    resolveClusterOptions({ electionTimeoutMs }),
+  );
+  if (timeoutMs === null) throw new Error(`No timeout outlasts a pause of ${pauseMs} ms`);
+  const { heartbeatMs } = resolveClusterOptions({ electionTimeoutMs: timeoutMs });
+  await using group = await startGroup(measured, timeoutMs);
   await group.firstJob();
   // The replicas warm up a second after their start.
   await setTimeout(size(5000, 0));
@@ -107,14 +110,14 @@ async function countEndedJobs(measured: Case, suspensions: number): Promise<numb
     await leader.call('written');
     const delayMs = Math.round(sharedNowMs() - dueMs);
     // The next suspension begins at another point between two heartbeats.
-    await setTimeout(1_000 + named.heartbeatMs * ((suspension * 0.618) % 1));
+    await setTimeout(1_000 + heartbeatMs * ((suspension * 0.618) % 1));
     if (jobs.ended > endedBefore) delaysMs.push(delayMs);
   }
   const written = await Promise.all(ids.map((id) => group.process(id).call('written')));
   const load = hasWrites ? `${written.reduce((sum, count) => sum + count)} writes` : 'idle';
   const delays = delaysMs.length > 0 ? `, resumed ${delaysMs.join(', ')} ms late` : '';
   console.log(
-    `pause ${pauseMs} ms, timeout ${named.electionTimeoutMs} ms, ${hasTls ? 'TLS' : 'no TLS'}, ${load}: ${delaysMs.length}${delays}`,
+    `pause ${pauseMs} ms, timeout ${timeoutMs} ms, ${hasTls ? 'TLS' : 'no TLS'}, ${load}: ${delaysMs.length}${delays}`,
   );
   return delaysMs.filter((delayMs) => delayMs <= allowedDelayMs).length;
 }

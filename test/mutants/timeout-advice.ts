@@ -3,13 +3,18 @@ import type { MutantsByFile } from './mutant.js';
 
 export const timeoutAdvice: MutantsByFile = {
   'lab/result/figures/margin.ts': [
-    ['the named timeout has no room for a busy machine', 'pauseMs + busyMachineMs', 'pauseMs'],
     [
       'the worst moment of a file lacks its heartbeat interval',
-      '(pauseMs + heartbeatMs)',
-      '(pauseMs + 0 * heartbeatMs)',
+      '(pauseMs + cluster.heartbeatMs)',
+      '(pauseMs + 0 * cluster.heartbeatMs)',
     ],
-    ['combined loads get an exact timeout', 'loads.length === 1', 'loads.length >= 1'],
+    ['combined loads get an exact timeout', 'others.length === 0', 'others.length >= 0'],
+  ],
+  'lab/result/cases/timeout-margin.ts': [
+    ['the named timeout has no room for a busy machine', ')) + busyMachineMs', '))'],
+    ['the named timeout ignores the links', 'silentMs + roundTripMs', 'silentMs + 0 * roundTripMs'],
+    ['the named timeout ignores loss', 'gapMs + lostHeartbeats *', 'gapMs + 0 * lostHeartbeats *'],
+    ['a disk stall counts as a pause', 'writeMs - coveredWriteMs', 'writeMs - 0 * coveredWriteMs'],
   ],
   'lab/verdict/case-verdict.ts': [
     [
@@ -21,8 +26,8 @@ export const timeoutAdvice: MutantsByFile = {
   'lab/verdict/timeout-to-use.ts': [
     [
       'a timeout that has failed is named',
-      'candidate.timeoutMs > testedMs(judged)',
-      'candidate.timeoutMs > -testedMs(judged)',
+      'own.timeoutMs > testedMs(judged)',
+      'own.timeoutMs > -testedMs(judged)',
     ],
   ],
   'lab/sweep/fastest-stable.ts': [

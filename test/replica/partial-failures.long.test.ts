@@ -1,13 +1,13 @@
 /** Real replica processes with T = 150 ms keep writing whenever a quorum can work. */
-import { mkdirSync, statSync, writeFileSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 import type { Fault } from '../child-programs/partial-faults.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
-import { freePorts } from '../runtime/network/support.js';
 import { testRequiring } from '../support/requirements.js';
-import { Processes, type Place } from './processes.js';
+import { placesIn } from './faulty-places.js';
+import { Processes } from './processes.js';
 
 const test = testRequiring('posix').serial;
 const limitMs = 40_000;
@@ -41,19 +41,6 @@ for (const [service, options] of [
     await eventually(async () => faults.some((occurrences) => occurrences() > 0));
     await checkWrites(t, group, 'e', 20);
   });
-}
-
-/** Returns places whose replicas look for their faults in a subfolder of `path`. */
-async function placesIn(path: string, count: number): Promise<Record<string, Place>> {
-  const places: Record<string, Place> = {};
-  for (const [at, port] of (await freePorts(count)).entries()) {
-    const id = 'abcde'.charAt(at);
-    const preload = new URL('../child-programs/partial-faults.js', import.meta.url);
-    preload.searchParams.set('folder', join(path, id));
-    mkdirSync(join(path, id));
-    places[id] = { address: `127.0.0.1:${port}`, command: ['env', `NODE_OPTIONS=--import=${preload.href}`] };
-  }
-  return places;
 }
 
 /** Starts the replicas, and resolves with the leader once the `writers` write and one of `wanted` leads. */

@@ -231,16 +231,16 @@ function verdictOf(result: Result, limits: string): [passed: boolean, text: stri
   return [passed, sentences.map(({ text }) => text).join('\n')];
 }
 
-test('a fault without a leader counts as infinitely slow for a limit', (t) => {
+test('a fault without a leader fails every limit on the latency', (t) => {
   const mostlyLost = sweepOf([{}, [...around(140, 2), ...lost(8)]]);
   t.deepEqual(verdictOf(mostlyLost, '400ms'), [
     false,
-    '✗ Election latency p50 of ∞ exceeds the limit of 400 ms.',
+    '✗ The limits are not met, because the benchmark had a fault without a new leader.',
   ]);
   const rarelyLost = sweepOf([{}, [...around(140, 98), ...lost(2)]]);
   t.deepEqual(
     ['400ms', 'p97=400', 'p99=400ms', 'mean=1h', 'max=1h'].map((limit) => verdictOf(rarelyLost, limit)[0]),
-    [true, true, false, false, false],
+    [false, false, false, false, false],
   );
   t.false(verdictOf(sweepOf([{}, lost(3)]), '1h')[0]);
 });

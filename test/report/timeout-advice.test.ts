@@ -82,7 +82,7 @@ test('regression: neither the seed nor the clients decide the verdict on a file'
 
 test('a stable timeout below the named one leaves no room for a busy machine', async (t) => {
   const contentions = [`stop:${fileOf(t, 840)}@current-leader`];
-  t.regex(textOf(await replay(contentions, timeouts(1450))), /1,450 ms is stable, but leaves no room/u);
+  t.regex(textOf(await replay(contentions, timeouts(1450))), /was stable, but leaves no room/u);
   t.notRegex(textOf(await replay(contentions, timeouts(1500))), /no room/u);
 });
 
@@ -116,10 +116,10 @@ for (const load of [
     t.regex(textOf(result), /Use a timeout of at least 1,500 ms/u);
   });
 
-test('the timeout is a lower bound with link delays', async (t) => {
+test('the timeout allows for link delays', async (t) => {
   const contention = `stop:${fileOf(t, 840)}@current-leader`;
   const result = await runExperiment('bench', [{ engine, contention, linkDelay: 10, elections: 1 }]);
-  t.regex(textOf(result), /Use a timeout of at least 1,500 ms/u);
+  t.regex(textOf(result), /Use a timeout of 1,600 ms.* round trips of up to 20 ms/u);
 });
 
 test('a file that pauses no leader names no timeout', async (t) => {
@@ -143,7 +143,7 @@ test('regression: the named timeout allows for the loads that held at a longer o
   for (const [other, expected] of [
     ['stop:900/2000@current-leader', 'Use a timeout of 1,600 ms'],
     ['stop:~20/2000@current-leader', 'a timeout of at least 250 ms'],
-    [`disk:${fileOf(t, 900)}@current-leader`, 'Use a timeout of 1,600 ms'],
+    [`disk:${fileOf(t, 900)}@current-leader`, 'Use a timeout of 600 ms'],
   ] as const)
     t.true(
       textOf(await replay([short, other], timeouts(2000), { durationMs: 6000 })).includes(expected),

@@ -81,6 +81,22 @@ export function medianDelayMs(delay: Delay): number {
   }
 }
 
+/** Returns the longest delay to expect, in ms. At most about one draw in 30,000 exceeds it. */
+export function longestDelayMs(delay: Delay): number {
+  switch (delay.type) {
+    case 'fixed':
+      return delay.ms;
+    case 'uniform':
+      return delay.maxMs;
+    case 'lognormal':
+      return delay.medianMs * exp(4 * delay.sigma);
+    case 'longTailed':
+      return Math.min(delay.maxMs, delay.minMs * Math.sqrt(30_000));
+    case 'sampled':
+      return delay.ms.reduce((longestMs, ms) => Math.max(longestMs, ms), 0);
+  }
+}
+
 /** Returns a delay that is `ms` longer. A random one becomes a thousand of its draws. */
 export function lengthenedDelay(delay: Delay, ms: number): Delay {
   if (delay.type === 'fixed') return fixedDelay(delay.ms + ms);

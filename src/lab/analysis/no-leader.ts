@@ -3,8 +3,10 @@ import { ElectorateError } from '../../base/errors.js';
 import { medianDelayMs, type Delay } from '../../base/options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
 import { longestTimeout } from '../../raft/options.js';
-import { delayBetween, preferredLeader } from '../model/network.js';
+import { delayBetween, longestRoundTripMs, preferredLeader } from '../model/network.js';
 import type { Cell } from '../model/cell.js';
+import { withTimeout } from '../result/cases/case-design.js';
+import { timeoutFor } from '../result/cases/timeout-margin.js';
 import { toleratedShare } from '../result/cases/tolerance.js';
 
 /** Loss is blamed once this share of the requests gets no reply. */
@@ -57,7 +59,20 @@ export function whyNoLeader(cell: Cell): string | null {
  */
 export function timedOut(cell: Cell, what: string, otherwise?: string): ElectorateError {
   const why = whyNoLeader(cell) ?? otherwise;
-  return new ElectorateError('trialTimedOut', why === undefined ? what : `${what}. ${why}`);
+  const message = why === undefined ? what : `${what}. ${why}${describeTimeoutToUse(cell)}`;
+  return new ElectorateError('trialTimedOut', message);
+}
+
+/** Names the timeout that the links and the store need, if that of the case is shorter. A vote waits for its write. */
+function describeTimeoutToUse(cell: Cell): string {
+  const disturbance = { pauseMs: typicalMs(cell.storeDelay), roundTripMs: longestRoundTripMs(cell) };
+  const timeoutMs = timeoutFor(disturbance, (each) => withTimeout(cell.cluster, each));
+  const isTooShort =
+    disturbance.pauseMs + disturbance.roundTripMs >=
+    toleratedShare(cell.cluster) * longestTimeout(cell.cluster);
+  return isTooShort && timeoutMs !== null
+    ? ` Use a timeout of at least ${timeoutMs.toLocaleString('en')} ms.`
+    : '';
 }
 
 /** Returns the typical time until a node has the replies of a quorum, from the voters that are up. */

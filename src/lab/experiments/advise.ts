@@ -16,7 +16,7 @@ import type { AdviceTrial, CellResult, Result } from '../result/format/result.js
 import { median, summarize } from '../result/statistics/statistics.js';
 import { parseLoads } from '../load/parse.js';
 import { resolveAdviseOptions, type AdviseOptions } from './advise-options.js';
-import { costsOf, stallsOf, toleratedStallOf } from './advise-basis.js';
+import { costsOf, stallsOf, toleratedStallsOf } from './advise-basis.js';
 
 /** Short timeouts speed up the measurement. Message, write and stall times do not depend on them. */
 const quick = { electionTimeoutMs: 80, electionJitterMs: 40, heartbeatMs: 4 };
@@ -95,7 +95,7 @@ export async function adviseTimeouts(options: AdviseOptions = {}, run: Experimen
   const costs = costsOf(settings, measured);
   const advice = advise(
     { delayMs: median(costs.message), writeMs: median(costs.write), stalls: stallsOf(measured, settings) },
-    { ...settings.wishes, toleratedStallMs: toleratedStallOf(measured, settings) },
+    { ...settings.wishes, ...toleratedStallsOf(measured, settings) },
   );
   const { electionTimeoutMs, electionJitterMs, heartbeatMs, retryJitterMs, successorSlotMs, expected } =
     advice;

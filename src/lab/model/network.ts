@@ -1,5 +1,5 @@
 /** The network of a benchmark case: the delay and the loss of each link. Both engines read it from here. */
-import { medianDelayMs, type Delay } from '../../base/options/delay.js';
+import { longestDelayMs, medianDelayMs, type Delay } from '../../base/options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Cell } from './cell.js';
 
@@ -16,6 +16,12 @@ export function delayBetween(cell: Cell, from: NodeId, to: NodeId): Delay | null
   if (regionDelay === undefined || here === there) return linkDelay;
   if (isOneDelay(regionDelay)) return regionDelay;
   return regionDelay[`${here}-${there}`] ?? regionDelay[`${there}-${here}`] ?? null;
+}
+
+/** Returns the longest round trip to expect between two voters. Its two messages are seldom both slow. */
+export function longestRoundTripMs(cell: Cell): number {
+  const delays = pairsOf(cell.cluster.voters).flatMap(([from, to]) => delayBetween(cell, from, to) ?? []);
+  return Math.max(0, ...delays.map((delay) => longestDelayMs(delay) + medianDelayMs(delay)));
 }
 
 /** Returns the name of a node's region, or undefined if the case has no regions. */

@@ -1,5 +1,6 @@
 /** Decides the outcome of one case of a stress test. No side effects. */
-import { isNearMiss, worstGapShare } from '../result/figures/margin.js';
+import { isNearMiss } from '../result/cases/timeout-margin.js';
+import { worstGapShare } from '../result/figures/margin.js';
 import { falseElectionsOf } from '../result/figures/false-elections.js';
 import type { CellResult } from '../result/format/result.js';
 import type { CaseVerdict, Outcome } from '../result/format/stress-verdict.js';

@@ -37,7 +37,8 @@ export function checkLimits(
   // A default load that was skipped has no figures, and fails nothing.
   const cells = all.filter((measured) => measured.cell.isDefaultLoad !== true || !isSkipped(measured));
   const limitsCount = limits.some(({ figure }) => figure === 'falseElections');
-  const checks: Check[] = limitsCount ? ['limits', 'countLimits'] : ['limits'];
+  const checks: Check[] = ['limits'];
+  for (const { figure } of limits) checks.push(figure === 'falseElections' ? 'countLimits' : 'latencyLimits');
   const sentences: Sentence[] = [];
   const sound: CellResult[] = [];
   for (const measured of cells) {

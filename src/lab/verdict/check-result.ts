@@ -32,7 +32,7 @@ export interface Verdict {
 
 /**
  * Checks that a result is sound and within limits. With limits, `passed` matches the exit code of `report
- * --fail-above`. Without, a stress test passes if each load has a setting that held. Another result then passes unless a
+ * --fail-above`. Without, a stress test passes if one setting held under all loads. Another result then passes unless a
  * finding would fail every limit, such as a load that was skipped.
  *
  * @param result The result of an experiment, or of `readResult`.

@@ -216,7 +216,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   unelected: {
     what: 'had a fault without a new leader',
     find: (measured) => countLeaderless(measured) > 0,
-    fails: [],
+    fails: ['latencyLimits'],
     outcome: 'failed',
     isError: true,
     isShownByFigures: true,

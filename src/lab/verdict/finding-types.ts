@@ -72,11 +72,19 @@ export type ResultFindingType =
  * - `command`: the command exits with 1, with or without limits.
  * - `limits`: no limit is met.
  * - `countLimits`: no limit on false elections or interruptions is met.
+ * - `latencyLimits`: no limit on a time is met, such as the election latency or the client wait.
  * - `comparison`: no comparison passes, whichever side has the finding.
  * - `ranking`: a sweep does not compare the case or, if it is only `unstable`, counts its false elections beside it.
  * - `timeout`: the case confirms no election timeout, however quiet it was.
  */
-export type Check = 'command' | 'limits' | 'countLimits' | 'comparison' | 'ranking' | 'timeout';
+export type Check =
+  | 'command'
+  | 'limits'
+  | 'countLimits'
+  | 'latencyLimits'
+  | 'comparison'
+  | 'ranking'
+  | 'timeout';
 
 /** One row of the table. */
 export interface FindingRule<Subject> {

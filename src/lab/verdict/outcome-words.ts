@@ -9,6 +9,7 @@ import { toleratedShare } from '../result/cases/tolerance.js';
 import { holds, judgeCase, type JudgedCase } from './case-verdict.js';
 import { caseRules } from './finding-table.js';
 import { caseFindings, resultFindings } from './findings.js';
+import { settingsOf } from './settings.js';
 import { describeLimitation, lossNoun } from './words.js';
 
 /** The term for each outcome, in sentences and tables alike. */
@@ -23,15 +24,20 @@ export const outcomeTerms: Readonly<Record<Outcome, string>> = {
 export function describeOutcome(result: Result, { outcome, cellIndex }: StressVerdict): string {
   const measured = result.cells[cellIndex ?? -1];
   if (measured === undefined)
-    return `Not tested: the run ${resultFindings(result, 'command')[0]?.what ?? 'tested no load'}.`;
+    return `Not tested: the run ${resultFindings(result, 'command')[0]?.what ?? 'tested no setting under all loads'}.`;
   const judged = judgeCase(measured);
-  const { system, contention } = measured.cell;
+  const { system } = measured.cell;
+  const rivals = settingsOf(result.cells.map(judgeCase)).filter(
+    ({ cases }) => cases[0]?.measured.cell.system?.name === system?.name,
+  );
+  const failures = rivals.map(({ cases }) => cases.filter((each) => each.outcome === 'failed'));
+  const isDefective = caseFindings(measured, 'command').length > 0;
+  if (rivals.length > 1 && !isDefective && failures.every((cases) => cases.length > 0))
+    return describeFailures(failures);
   // A long load comes last, so that it pushes the advice down by as little as possible.
   const setting = describeSetting(measured);
   const subject = system?.name ?? 'the cluster';
-  // With `none`, the user may have run a load of their own.
-  const load =
-    (contention ?? 'none') === 'none' ? 'without an injected load' : `under ${briefLoad(measured)}`;
+  const load = describeLoad(measured);
   switch (outcome) {
     case 'held':
       return `Held: ${setting}, ${subject} held ${load} (${describeFigures(measured)})${caveatOf(judged)}.`;
@@ -79,11 +85,32 @@ export function withOptions(options: SweptValues): string {
   return words.length === 0 ? '' : ` with ${words.join(', ')}`;
 }
 
-/** Leaves out the folders of a file of pauses, which would push the advice out of the first lines. */
-function briefLoad({ cell }: CellResult): string {
-  let load = cell.contention ?? '';
+/**
+ * Words a test in which every setting failed, and blames none of them.
+ * @param failures The failed cases of each setting.
+ */
+function describeFailures(failures: readonly (readonly JudgedCase[])[]): string {
+  const all = failures.flat();
+  const common = all.findLast(({ load }) =>
+    failures.every((cases) => cases.some((each) => each.load === load)),
+  );
+  const shown = all.filter(({ load }) => common === undefined || load === common.load);
+  const loads = new Set(shown.map(({ measured }) => describeLoad(measured)));
+  const mildest = shown.reduce((a, b) =>
+    falseElectionsOf(b.measured).count < falseElectionsOf(a.measured).count ? b : a,
+  );
+  const best = new Set(shown.map(whyFailed)).size > 1 ? 'at best, ' : '';
+  const subject = mildest.measured.cell.system?.name;
+  return `Failed: every setting${subject === undefined ? '' : ` of ${subject}`} failed ${[...loads].join(' or ')} (${best}${whyFailed(mildest)}).`;
+}
+
+function describeLoad({ cell }: CellResult): string {
+  let load = cell.contention ?? 'none';
+  // With `none`, the user may have run a load of their own.
+  if (load === 'none') return 'without an injected load';
+  // The folders of a file of pauses would push the advice out of the first lines.
   for (const { name } of cell.pauseFiles ?? []) load = load.replaceAll(name, () => basename(name));
-  return load;
+  return `under ${load}`;
 }
 
 /** Names the timeout and any other swept option of a case. */

@@ -1,4 +1,5 @@
 /** Groups the cases of a stress test by the settings that a user chooses between, and finds the stable ones. No side effects. */
+import { canonicalContention } from '../load/loads.js';
 import type { Cell } from '../model/cell.js';
 import type { SweptValues } from '../result/format/stress-verdict.js';
 import type { JudgedCase } from './case-verdict.js';
@@ -59,18 +60,25 @@ export function stableAmong(settings: readonly Setting[]): Setting[] {
   // An injected fault hides false elections.
   const cases = settings.flatMap((each) => each.cases).filter(({ measured }) => measured.cell.fault === null);
   const hasLoad = cases.some(({ load }) => load !== 'none');
-  const testedLoads = new Set(cases.filter(({ outcome }) => outcome !== 'notTested').map(({ load }) => load));
+  const tested = new Set(cases.filter(({ outcome }) => outcome !== 'notTested').map(conditionsOf));
   const isSound = (setting: Setting): boolean => {
-    const own = setting.cases.filter((each) => cases.includes(each) && testedLoads.has(each.load));
+    const own = setting.cases.filter((each) => cases.includes(each) && tested.has(conditionsOf(each)));
     const isConfirmed = own.some(
       ({ load, limitation }) => limitation === null && (load !== 'none' || !hasLoad),
     );
-    return isConfirmed && own.every(({ outcome }) => outcome === 'held');
+    const hasAll = new Set(own.map(conditionsOf)).size === tested.size;
+    return isConfirmed && hasAll && own.every(({ outcome }) => outcome === 'held');
   };
   return settings.filter((setting) => {
     const longer = settings.filter(({ timeoutMs }) => (timeoutMs ?? 0) > (setting.timeoutMs ?? Infinity));
     return isSound(setting) && longer.every(isSound);
   });
+}
+
+/** Returns a text that two cases share if they have the same load, network and store delay. */
+export function conditionsOf({ measured: { cell } }: JudgedCase): string {
+  const { linkDelay, linkLoss = 0, regions, regionDelay, storeDelay } = cell;
+  return JSON.stringify([canonicalContention(cell), linkDelay, linkLoss, regions, regionDelay, storeDelay]);
 }
 
 /** Groups items by a key of plain data, in the order in which the keys first occur. */

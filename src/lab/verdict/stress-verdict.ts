@@ -5,7 +5,7 @@ import type { Result } from '../result/format/result.js';
 import type { StressVerdict, TimeoutVerdict } from '../result/format/stress-verdict.js';
 import { holds, judgeCase, severityOf, type JudgedCase } from './case-verdict.js';
 import { caseFindings, resultFindings } from './findings.js';
-import { groupBy, settingsOf, stableAmong, type Setting } from './settings.js';
+import { conditionsOf, groupBy, settingsOf, stableAmong, type Setting } from './settings.js';
 import { thresholdsOf } from './thresholds.js';
 import { timeoutToUse } from './timeout-to-use.js';
 
@@ -65,26 +65,36 @@ function outcomeOfTest(
   return { outcome: worst.outcome, cellIndex: all.indexOf(worst) };
 }
 
-/** Takes the best setting for each load of each system, and returns the worst of their cases. */
+/** Takes the best setting of each system, and returns the worst of their cases. */
 function worstOfBestSettings(
   settings: readonly Setting[],
   stable: readonly Setting[],
 ): JudgedCase | undefined {
-  const attempts = settings.flatMap((setting) => {
-    const counting = setting.cases.filter(
-      ({ outcome, measured }) => outcome !== 'notTested' || measured.cell.isDefaultLoad !== true,
-    );
-    return groupBy(counting, ({ load }) => load).map((cases) => ({ setting, judged: worstOf(cases) }));
-  });
-  const byLoad = groupBy(attempts, ({ setting, judged }) => [judged.load, setting.variant['system']]);
-  const best = byLoad.map((own) => {
-    const ranked = own.toSorted((a, b) => severityOf(a.judged) - severityOf(b.judged));
-    const equals = ranked.filter(({ judged }) => judged.outcome === ranked[0]?.judged.outcome);
+  const best = groupBy(settings, ({ variant }) => variant['system']).map((own) => {
+    const ranked = attemptsOf(own).toSorted((a, b) => severityOf(a.worst) - severityOf(b.worst));
+    const equals = ranked.filter(({ worst }) => worst.outcome === ranked[0]?.worst.outcome);
     // The shortest timeout that works is the answer. If none does, the longest came closest.
-    const chosen = equals.find(({ setting }) => stable.includes(setting)) ?? equals.at(-1) ?? own[0];
-    return chosen.judged;
+    return (equals.find(({ setting }) => stable.includes(setting)) ?? equals.at(-1))?.worst;
   });
-  return best.length === 0 ? undefined : worstOf(best);
+  const known = best.filter((each) => each !== undefined);
+  const worst = known.length === 0 ? undefined : worstOf(known);
+  return known.length === best.length || worst?.outcome === 'failed' ? worst : undefined;
+}
+
+/** Returns each setting with its worst case, unless it held only because it lacks a load of another setting. */
+function attemptsOf(settings: readonly Setting[]): { setting: Setting; worst: JudgedCase }[] {
+  // A default load that this machine could not apply to any setting fails nothing.
+  const counting = settings
+    .flatMap(({ cases }) => cases)
+    .filter(({ outcome, measured }) => outcome !== 'notTested' || measured.cell.isDefaultLoad !== true);
+  const required = new Set(counting.map(conditionsOf));
+  return settings.flatMap((setting) => {
+    const cases = setting.cases.filter((each) => required.has(conditionsOf(each)));
+    if (cases.length === 0) return [];
+    const worst = worstOf(cases);
+    const hasAll = new Set(cases.map(conditionsOf)).size === required.size;
+    return hasAll || !holds(worst) ? [{ setting, worst }] : [];
+  });
 }
 
 /** Of equal outcomes, it prefers more false elections, then a load that tests the timeout, then a longer gap. */

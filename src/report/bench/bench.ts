@@ -53,6 +53,7 @@ import {
   type Watched,
 } from '../false-election-rate.js';
 import { replaysFile } from '../../lab/load/loads.js';
+import { confirmation } from '../stress/confirmation.js';
 import { describeTimeouts } from '../stress/timeout-advice.js';
 
 const minHistogramSamples = 20;
@@ -83,6 +84,7 @@ export function benchReport(result: Result, measured: CellResult): Report {
       ]),
       ...loadEvidence(measured),
       ...conditions(result),
+      ...(hasRate(measured) ? stressCommand(result, measured) : []),
     ],
   };
 }
@@ -93,15 +95,20 @@ function runWithoutFault(result: Result, measured: Watched): Block {
   const judged = judgeCase(withoutTrials(measured));
   const isQuiet = measured.stability.falseElections === 0;
   const remarks = judged.outcome === 'noMargin' ? [`No margin: ${whyNoMargin(judged)}.`] : [];
-  if (replaysFile(measured.cell)) {
-    const advice = describeTimeouts(run, stressVerdictOf(run));
-    remarks.push(...advice.answer, ...advice.remarks, ...describeRecordedTime([measured]));
-  }
+  const advice = describeTimeouts(run, stressVerdictOf(run));
+  remarks.push(...advice.answer, ...advice.remarks, ...describeRecordedTime([measured]));
   const pageText = [`Without a fault: ${describeRate(measured)}.`, ...remarks].join(' ');
   const hasBound = isQuiet && !isUntestedZero(measured) && !replaysFile(measured.cell);
   if (!hasBound || !isTooShortForBound(measured)) return say(pageText);
   const text = [describeShortRun(measured.stability.durationMs / 60_000), ...remarks].join(' ');
   return { ...say(text), pageText };
+}
+
+/** Returns the `stress` command that tests the timeout to use, if the run without a fault lost leaders. */
+function stressCommand(result: Result, measured: Watched): Block[] {
+  if (measured.stability.falseElections === 0) return [];
+  const run = { ...result, cells: [withoutTrials(measured)] };
+  return confirmation(run, stressVerdictOf(run).timeouts);
 }
 
 /** Words the pauses of benchmarks. A simulation counts false elections under them, so a terminal always gets its own. */

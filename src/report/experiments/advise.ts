@@ -159,7 +159,7 @@ function describeCosts({ given, basis }: NonNullable<Result['advice']>, cells: R
     stalls === null
       ? `up to ${inMs(basis.wishes.toleratedStallMs)}, given`
       : `${stalls.lengthsMs.length === 0 ? `all below ${inMs(stalls.leastMs)}` : `up to ${inMs(Math.max(...stalls.lengthsMs))}`} in ${Number(((watchedMs ?? stalls.watchedMs / basis.wishes.nodes) / 1000).toFixed(1))} s, measured`;
-  const { toleratedStallMs } = basis.wishes;
+  const toleratedStallMs = longestToleratedMs(basis.wishes);
   const ofLoad =
     stalls !== null && toleratedStallMs > 0
       ? `; the load stalls a node or its disk for up to ${inMs(toleratedStallMs)}`
@@ -172,7 +172,7 @@ function reasonsOf(advice: NonNullable<Result['advice']>): Facts {
   const { wishes, leastTimeoutMs } = advice.basis;
   const rate = expected.falseElectionsPerHour;
   const timeout = [
-    `at least ${inMs(leastTimeoutMs)}, to cover 10 × (round trip + disk write)${wishes.toleratedStallMs > 0 ? ' and the stalls' : ''}`,
+    `at least ${inMs(leastTimeoutMs)}, to cover 10 × (round trip + disk write)${longestToleratedMs(wishes) > 0 ? ' and the stalls with a margin' : ''}`,
   ];
   if (electionTimeoutMs > roundUp(leastTimeoutMs))
     timeout.push(`raised to ${inMs(electionTimeoutMs)} for the longer stalls that the measured ones predict`);
@@ -183,4 +183,8 @@ function reasonsOf(advice: NonNullable<Result['advice']>): Facts {
     heartbeat: `tolerates ${wishes.lostHeartbeats} lost in a row: a heartbeat can be ${inMs(electionTimeoutMs - heartbeatMs)} late without causing an election`,
     'election latency': `mean ${inMs(predicted.meanMs)}, p99 ${inMs(predicted.p99Ms)}, when followers detect a crash by timeout`,
   });
+}
+
+function longestToleratedMs({ toleratedStallMs, toleratedWriteMs = 0 }: Advice['basis']['wishes']): number {
+  return Math.max(toleratedStallMs, toleratedWriteMs);
 }

@@ -4,6 +4,7 @@ import type { ResolvedClusterOptions } from '../../base/options/cluster-options.
 import { writeDeadlineMs } from '../../lab/client/scheduled-client.js';
 import { loadsOf } from '../../lab/load/loads.js';
 import type { Cell } from '../../lab/model/cell.js';
+import { longestRoundTripMs } from '../../lab/model/network.js';
 import { withDerived, withTimeout } from '../../lab/result/cases/case-design.js';
 import type { Result } from '../../lab/result/format/result.js';
 import type { StressVerdict, TimeoutToUse, TimeoutVerdict } from '../../lab/result/format/stress-verdict.js';
@@ -18,6 +19,8 @@ interface TimeoutSentences {
   /** One line for each other variant. */
   readonly others: string[];
 }
+
+const basisNouns = { pause: 'pauses', links: 'round trips', gap: 'heartbeat gaps', stable: 'timeouts' };
 
 export function describeTimeouts(result: Result, { timeouts, cellIndex }: StressVerdict): TimeoutSentences {
   const main = timeouts.find(({ cellIndexes }) => cellIndexes.includes(cellIndex ?? -1)) ?? timeouts[0];
@@ -58,17 +61,17 @@ function cellsOf({ cells }: Result, { cellIndexes }: TimeoutVerdict): Cell[] {
   return cellIndexes.flatMap((at) => cells[at]?.cell ?? []);
 }
 
+/** Names at most one timeout. */
 function describeVariant(result: Result, variant: TimeoutVerdict, scope: string): string[] {
-  const sentences: string[] = [];
   const advised = advisedTimeout(variant);
-  if (advised !== null) sentences.push(describeAdvice(advised, scope));
+  const sentences = advised === null ? [] : [describeAdvice(advised, scope)];
   // An injected fault hides false elections.
   const undisturbed = cellsOf(result, variant).filter(({ fault }) => fault === null);
   const tested = new Set(undisturbed.map(({ cluster }) => cluster.electionTimeoutMs));
   if (tested.size < 2) return sentences;
   const { stableMs } = variant;
   if (stableMs === null) sentences.push(`No tested timeout is stable${scope}.`);
-  else sentences.push(`The shortest stable timeout${scope} is ${inWholeMs(stableMs)}.`);
+  else if (advised === null) sentences.push(`The shortest stable timeout${scope} is ${inWholeMs(stableMs)}.`);
   return sentences;
 }
 
@@ -76,8 +79,7 @@ function describeAdvice(advised: TimeoutToUse, scope: string): string {
   const { timeoutMs, basis, basisMs, isLowerBound, isAdaptive } = advised;
   const value = `${isLowerBound ? 'at least ' : ''}${inWholeMs(timeoutMs)}`;
   const timeout = isAdaptive ? `a lower bound of ${value} (\`--adaptive-min\`)` : `a timeout of ${value}`;
-  const cause = basis === 'gap' ? 'heartbeat gaps' : 'pauses';
-  return `Use ${timeout}${scope} for ${cause} of up to ${inWholeMs(basisMs)}.`;
+  return `Use ${timeout}${scope} for ${basisNouns[basis]} of up to ${inWholeMs(basisMs)}.`;
 }
 
 function describePrice({ timeoutMs, basis, failsWrites }: TimeoutToUse, cells: readonly Cell[]): string {
@@ -94,13 +96,18 @@ function describeConditions(result: Result, variant: TimeoutVerdict, advised: Ti
   const sentences: string[] = [];
   if (cells.flatMap(loadsOf).some(({ cycle }) => cycle?.hasRandomLength))
     sentences.push('The lengths are random, so longer pauses can follow.');
+  const roundTripMs = Math.max(...cells.map(longestRoundTripMs));
+  if (advised.basis === 'pause' && roundTripMs >= 1)
+    sentences.push(`That timeout allows for round trips of up to ${inWholeMs(roundTripMs)}.`);
+  if (cells.some(({ linkLoss = 0 }) => linkLoss > 0))
+    sentences.push('Against lost messages, a shorter `--heartbeat` helps more than a longer timeout.');
   // A result does not say whether the user has set an interval that equals its default.
   const heartbeatMs = advisedOptions(result, variant)?.heartbeatMs ?? Infinity;
   if (cells.every(({ cluster }) => cluster.heartbeatMs > heartbeatMs))
     sentences.push(`That timeout assumes the default heartbeat interval, ${inWholeMs(heartbeatMs)}.`);
   const { stableMs } = variant;
   if (stableMs !== null && stableMs < advised.timeoutMs)
-    sentences.push(`A timeout of ${inWholeMs(stableMs)} is stable, but leaves no room for a busy machine.`);
+    sentences.push('A shorter timeout was stable, but leaves no room for a busy machine.');
   return sentences;
 }
 

@@ -50,7 +50,7 @@ function describeScope({ cells }: Result, { passed, cases }: StressVerdict): str
   const tested = cells.filter((_, at) => cases[at]?.outcome !== 'notTested');
   const loads = new Set(tested.map(({ cell }) => cell.contention));
   loads.delete('none');
-  return passed && loads.size > 1 ? [`Each of ${loads.size} loads has a setting that held.`] : [];
+  return passed && loads.size > 1 ? [`One tested setting held under each of ${loads.size} loads.`] : [];
 }
 
 /** Says which rate of false elections a test that held rules out. A file or a polled count bounds none. */

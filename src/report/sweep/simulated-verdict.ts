@@ -46,7 +46,9 @@ export function simulatedVerdict(
 
   const answer = describeTrade(sweep);
   const details: string[] = [];
-  if (best !== null) {
+  const hasFile = cells.some(({ cell }) => replaysFile(cell));
+  // The longest pause of a file decides the timeout, and an opening names only one.
+  if (best !== null && !(hasFile && options.some(({ name }) => name === 'electionTimeoutMs'))) {
     const name = `${nameOf(best.slowest, settingOptions)}${best.isClear ? '' : ' (no clear lead)'}`;
     answer.push(
       `Fastest stable setting${inObservedTime([best.slowest])}: ${name}, with a p50 of ${inMs(best.p50)}.`,
@@ -56,21 +58,26 @@ export function simulatedVerdict(
     details.push(
       `No margin with ${nameOf(withoutMargin.measured, settingOptions)}: ${whyNoMargin(withoutMargin)}.`,
     );
-  // A benchmark advises a timeout only for a file, whose longest pause decides it.
-  const hasFile = cells.some(({ cell }) => replaysFile(cell));
-  if (hasFile) {
+  // Without a trade or a threshold, the latency alone would favor a setting that failed.
+  const hasOnlyFailures =
+    verdict.cases[verdict.cellIndex ?? -1]?.reason === 'unstable' && answer.length + thresholds.length === 0;
+  const namesTimeout = hasFile || hasOnlyFailures;
+  if (namesTimeout) {
     const advice = describeTimeouts(runs, verdict);
     details.push([...advice.answer, ...advice.remarks].join(' '), ...advice.others);
   }
   if (settingOptions.length === 0) answer.push(...thresholds);
   else details.push(...thresholds);
 
-  const hasClaim = best !== null || thresholds.length > 0 || hasFile;
-  const ending = hasClaim ? confirmation(runs, hasFile ? verdict.timeouts : []) : [];
+  const hasClaim = best !== null || thresholds.length > 0 || namesTimeout;
+  const ending = hasClaim ? confirmation(runs, namesTimeout ? verdict.timeouts : []) : [];
   const attached = details
     .filter((text) => text !== '')
     .map((text): Block => ({ ...say(text), isAttached: true }));
-  if (answer.length === 0) return { opening: [...unchanged, ...attached], ending };
+  if (answer.length === 0) {
+    const opening = hasOnlyFailures && settingOptions.length > 0 ? withFailure(unchanged) : unchanged;
+    return { opening: [...opening, ...attached], ending };
+  }
   // Below another headline, the one on latency is a plain sentence.
   const rest = latency.map((block): Block =>
     block.type === 'sentence' ? { ...block, ...say(block.text) } : block,
@@ -83,4 +90,11 @@ export function simulatedVerdict(
     ...onPage(...rest.slice(1)),
   ];
   return { opening, ending };
+}
+
+/** Adds to the headline on latency that no setting kept its leaders. */
+function withFailure(opening: readonly Block[]): Block[] {
+  return opening.map((block, at) =>
+    at === 0 && block.type === 'sentence' ? { ...block, text: `${block.text} Every setting failed.` } : block,
+  );
 }

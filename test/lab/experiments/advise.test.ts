@@ -1,7 +1,7 @@
 import test from 'ava';
 import { validateAdvice } from '../../../src/lab/analysis/validate-advice.js';
 import { adviseTimeouts } from '../../../src/lab/experiments/advise.js';
-import { costsOf, toleratedStallOf } from '../../../src/lab/experiments/advise-basis.js';
+import { costsOf, toleratedStallsOf } from '../../../src/lab/experiments/advise-basis.js';
 import { resolveAdviseOptions, type AdviseOptions } from '../../../src/lab/experiments/advise-options.js';
 import type { CellResult } from '../../../src/lab/result/format/result.js';
 import { cellOf, electionOf, needlessOf, runOf } from '../../report/fixture.js';
@@ -65,7 +65,11 @@ for (const [contention, longestWriteMs, toleratedMs, falseElectionsPerHour = 1] 
 ] as const)
   test(`regression: advice under ${contention} tolerates ${toleratedMs} ms, although no thread stalled`, (t) => {
     const settings = resolveAdviseOptions({ contention, falseElectionsPerHour });
-    t.is(toleratedStallOf([cellOf({ contention }, [], [runOf({ longestWriteMs })])], settings), toleratedMs);
+    const isOfDisk = /^(?:disk|flushes)/u.test(contention);
+    t.deepEqual(toleratedStallsOf([cellOf({ contention }, [], [runOf({ longestWriteMs })])], settings), {
+      toleratedStallMs: isOfDisk ? 0 : toleratedMs,
+      toleratedWriteMs: isOfDisk ? toleratedMs : 0,
+    });
   });
 
 /** Returns a step in which one write took 1900 ms. */

@@ -148,7 +148,7 @@ test('regression: a failed case is named once, and the path of its log gets no p
 
 test('regression: a passing message names each finding once', (t) => {
   for (const [of, limit, words] of [
-    [withElections(kinds.bench, leaderless, 5), 'p50=1s', /^Warning: .* fault without a new leader\.$/u],
+    [withElections(kinds.bench, leaderless, 5), undefined, /^Warning: .* fault without a new leader\.$/u],
     [{ ...kinds.systemBench, lostLeaders: 3 }, 'p50=1s', /^Warning: .* lost a leader/u],
     [withRuns(kinds.stress, { exerted: false }, 1), 'false-elections=0', /effect/u],
     [withRuns(kinds.stress, { loads: undefined }), 'false-elections=0', /no record/u],
@@ -163,6 +163,19 @@ test('regression: a passing message names each finding once', (t) => {
       t.regex(message.split('\n')[1] ?? '', words);
     }
 });
+
+for (const [kind, limits] of [
+  ['bench', ['p50=1s', '1s', 'mean=1s', 'max=1s', 'campaign=1s']],
+  ['systemBench', ['p50=1s', 'client-wait=1h']],
+] as const)
+  test(`a fault without a leader fails each limit on the latency of ${kind}`, (t) => {
+    for (const limit of limits) {
+      t.true(checkResult(resultWith(kinds[kind]), limit).passed, limit);
+      const { passed, message } = checkResult(resultWith(withElections(kinds[kind], leaderless, 1)), limit);
+      t.false(passed, limit);
+      t.regex(message, /had a fault without a new leader/u);
+    }
+  });
 
 test('a benchmark points to stress for what only stress does with a system', async (t) => {
   t.throws(() => checkResult(resultWith(kinds.systemBench), 'interruptions=0'), {

@@ -49,7 +49,7 @@ stoppedServing        runs    runs    runs    system  system  system  runs    EL
 notTested             runs    runs    runs    LCWR    ELCWRS  ELCWRS  runs    LCWR    ELCWRS  ELCWRS  runs
 keptLeader            LCR     LCR     LCR     LCR     faults  ELCRS   inside  inside  inside  inside  LCR
 noLeader              ELC     ELC     faults  ELC     faults  ELCS    ELC     ELC     faults  ELCS    ELC
-unelected             ok      ok      faults  ok      faults  ES      ok      ok      faults  ES      ok
+unelected             L       L       faults  L       faults  ES      L       L       faults  ES      L
 noWrite               C       C       faults  C       faults  wait    C       C       faults  ECS     C
 unstable              R       R       R       R       ERS     ERS     R       R       ERS     ERS     R
 droppedTrials         ok      ok      faults  ok      faults  ok      ok      ok      faults  ok      ok
@@ -86,7 +86,7 @@ haltedAtPlaceholder   ok      ok      map     ok      ok      ok      inside  in
 memberExited          system  system  system  system  system  system  ok      ok      ok      ok      system
 interrupted           system  system  system  system  system  system  runs    ok      stress  stress  system
 unstableRecovery      runs    runs    runs    bench   ES      ES      inside  inside  inside  inside  runs
-unworkableTiming      ok      ok      faults  ok      faults  ES      inside  inside  inside  inside  ok
+unworkableTiming      L       L       faults  L       faults  ES      inside  inside  inside  inside  L
 unusedQuota           runs    runs    runs    ok      S       S       runs    ok      S       S       runs
 retriedWrites         runs    runs    runs    faulted ok      faulted runs    faulted ok      faulted runs
 lateClient            runs    runs    runs    ok      ok      ok      runs    ok      ok      ok      runs

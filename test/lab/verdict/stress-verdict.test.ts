@@ -1,6 +1,7 @@
 /** The verdict of a stress test as data: outcomes, the stable timeout, the timeout to use and thresholds. */
 import { writeFileSync } from 'node:fs';
 import test from 'ava';
+import { fixedDelay } from '../../../src/base/options/delay.js';
 import { checkResult, readResult } from '../../../src/lab.js';
 import { caseDefaults } from '../../../src/lab/model/case-defaults.js';
 import type { CellResult, Result } from '../../../src/lab/result/format/result.js';
@@ -101,6 +102,28 @@ test('each variant has its own stable timeout, and one that holds passes the tes
   ]);
 });
 
+const other = 'disk:5';
+const slowLinks: Sketch = { cell: { linkDelay: fixedDelay(5) } };
+
+// prettier-ignore
+for (const [title, first, second, outcome] of [
+  ['each failed under another load', [[load, broke], [other, {}]], [[load, {}], [other, broke]], 'failed'],
+  ['one failed in the control, and one under the load', [['none', broke], [load, {}]], [['none', {}], [load, broke]], 'failed'],
+  ['each failed over another link', [[load, broke], [load, slowLinks]], [[load, {}], [load, { ...broke, ...slowLinks }]], 'failed'],
+  ['each had only one of the loads', [[load, {}]], [[other, {}]], 'notTested'],
+  ['one held under both loads', [[load, broke], [other, {}]], [[load, {}], [other, {}]], 'held'],
+] as const)
+  for (const [option, values] of [['design', ['standard', 'etcd']], ['electionTimeoutMs', [100, 200]]] as const)
+    test(`two values of ${option} of which ${title} have the outcome ${outcome}`, (t) => {
+      const cells = [first, second].flatMap((cases, at) =>
+        cases.map(([name, sketch]) => caseOf(name, sketch, { [option]: values[at] as string | number })),
+      );
+      const { passed, message, stress } = checkResult(resultOf('stress', cells));
+      t.deepEqual([stress?.outcome, passed], [outcome, outcome === 'held']);
+      t.is(/every setting failed/u.test(message), outcome === 'failed');
+      t.notRegex(message, /design=|a timeout of/u);
+    });
+
 test('a heartbeat interval that follows the timeout makes no variant', (t) => {
   const cells = [100, 200].map((ms) => caseOf(load, {}, { electionTimeoutMs: ms, heartbeatMs: ms / 10 }));
   t.like(verdictOf(cells).timeouts, [{ stableMs: 100, cellIndexes: [0, 1] }]);
@@ -120,10 +143,17 @@ test('a test that ended early is not tested, and has no stable timeout', (t) => 
 for (const [title, contention, sketch, expected] of [
   ['pauses', 'hog:400/2000@current-leader', broke, { timeoutMs: 750, basis: 'pause', basisMs: 400, isLowerBound: false, failsWrites: false }],
   ['pauses that outlast a write', 'stop:12s/60s@current-leader', broke, { timeoutMs: 21_000, failsWrites: true }],
-  ['disk stalls', 'disk:2000/10000@current-leader', broke, { timeoutMs: 3500, basis: 'pause' }],
-  ['a slow disk', 'disk:600', { ...broke, longestWriteMs: 610 }, { timeoutMs: 1100, isLowerBound: true }],
+  ['disk stalls', 'disk:2000/10000@current-leader', broke, { timeoutMs: 1300, basis: 'pause' }],
+  ['a slow disk', 'disk:600', { ...broke, longestWriteMs: 610 }, { timeoutMs: 420, isLowerBound: true }],
   ['CPU load', 'burners:32x', gap(1.23), { timeoutMs: 240, basis: 'gap', isLowerBound: true }],
   ['CPU load whose gap a false election ended', 'burners:32x', { ...broke, ...gap(0.3) }, { timeoutMs: 190 }],
+  ['pauses over slow links', 'hog:400/2000@current-leader', { ...broke, cell: { linkDelay: fixedDelay(30) } }, { timeoutMs: 850, isLowerBound: false }],
+  ['pauses over links with jitter', 'hog:400/2000@current-leader', { ...broke, cell: { linkDelay: { type: 'uniform', minMs: 0, maxMs: 60 } } }, { timeoutMs: 900 }],
+  ['pauses and a loss of 2 %', 'hog:400/2000@current-leader', { ...broke, cell: { linkLoss: 0.02 } }, { timeoutMs: 750 }],
+  ['pauses and a loss of 7 %', 'hog:400/2000@current-leader', { ...broke, cell: { linkLoss: 0.07 } }, { timeoutMs: 1200, isLowerBound: false }],
+  ['pauses and a loss that no timeout covers', 'hog:400/2000@current-leader', { ...broke, cell: { linkLoss: 0.3 } }, { timeoutMs: 2300, isLowerBound: true }],
+  ['disk stalls and a store delay', 'disk:2000/10000@current-leader', { ...broke, cell: { storeDelay: fixedDelay(350) } }, { timeoutMs: 1500, basisMs: 2350 }],
+  ['CPU load over slow links', 'burners:32x', { ...gap(3), cell: { linkDelay: fixedDelay(30) } }, { timeoutMs: 570, basis: 'gap' }],
   ['a pause of all nodes', 'stop:400/2000', broke, null],
   ['a pause of followers', 'hog:400/1000@follower', broke, null],
   ['a load that only fails writes', load, writes(60, 900), null],

@@ -1,28 +1,13 @@
-/** The margin of an election timeout under pauses of the leader, and the shortest timeout that keeps it. No side effects. */
-import { maxDurationMs } from '../../../base/limits.js';
-import type { ResolvedClusterOptions } from '../../../base/options/cluster-options.js';
-import { medianDelayMs } from '../../../base/options/delay.js';
+/** The pauses and disk stalls of a case from which the margin of its election timeout counts. No side effects. */
+import { longestDelayMs } from '../../../base/options/delay.js';
 import { loadsOf, pausesOf } from '../../load/loads.js';
 import { isPause, longestPauseMs, type Load } from '../../load/load.js';
 import { declareLoad } from '../../load/declared-load.js';
-import { caseDefaults } from '../../model/case-defaults.js';
 import type { Cell } from '../../model/cell.js';
-import { hasPlainLinks } from '../../model/network.js';
-import { withTimeout } from '../cases/case-design.js';
 import { isOnFollowers, loadsByRun } from './loads.js';
 import type { CellResult } from '../format/result.js';
 import type { RunLoad } from '../format/run.js';
-import { discountsOwnPauses, toleratedShare } from '../cases/tolerance.js';
-
-/** The share of the tolerated silence from which a heartbeat gap is a near miss, and the timeout has no margin. */
-const nearMissShare = 0.8;
-/** Round times often lie exactly on that border. */
-const roundingError = 1e-9;
-
-/** On a busy machine, a paused leader resumes late by up to about this long. */
-const busyMachineMs = 50;
-/** A busy machine alone causes false elections at shorter timeouts. */
-const minTimeoutMs = 150;
+import { discountsOwnPauses } from '../cases/tolerance.js';
 
 /**
  * Returns the longest pause that a leader had apart from its followers, or 0. That of a file is the file's longest,
@@ -52,11 +37,13 @@ function separatePauses(cell: Cell): Load[] {
   return pausesOf(cell).filter((load) => load.kind !== 'disk' && !isDiscounted(load));
 }
 
-/** Returns the longest time for which a load on the disk held up a leader's write, or 0. */
+/** Returns the longest time for which a load on the disk and the store delay held up a leader's write, or 0. */
 export function longestDiskStallMs(measured: CellResult): number {
+  const { storeDelay } = measured.cell;
   const loads = loadsOf(measured.cell).filter(({ kind }) => kind === 'disk' || kind === 'flushes');
-  if (loads.every(isPause)) return longestOnLeaderMs(loads, measured);
-  return Math.max(0, ...measured.runs.map(({ longestWriteMs = 0 }) => longestWriteMs));
+  if (!loads.every(isPause))
+    return Math.max(0, ...measured.runs.map(({ longestWriteMs = 0 }) => longestWriteMs));
+  return longestOnLeaderMs(loads, measured) + (storeDelay ? Math.floor(longestDelayMs(storeDelay)) : 0);
 }
 
 /**
@@ -66,49 +53,17 @@ export function longestDiskStallMs(measured: CellResult): number {
 export function worstGapShare(measured: CellResult): number {
   const { cluster } = measured.cell;
   const pauseMs = longestLeaderPauseMs(measured);
-  return pauseMs === 0 || cluster.adaptiveTimeout ? 0 : gapShareAfter(pauseMs, cluster);
+  if (pauseMs === 0 || cluster.adaptiveTimeout) return 0;
+  return (pauseMs + cluster.heartbeatMs) / cluster.electionTimeoutMs;
 }
 
-/** Returns the shortest timeout of two significant digits at which a gap keeps its margin, or null if none does. */
-export function timeoutForGap(gapMs: number, cluster: ResolvedClusterOptions): number | null {
-  for (let timeoutMs = 10; timeoutMs <= maxDurationMs; timeoutMs += secondDigitOf(timeoutMs)) {
-    if (!isNearMiss(gapMs / timeoutMs, withTimeout(cluster, timeoutMs))) return timeoutMs;
-  }
-  return null;
-}
-
-/**
- * Returns the options with the shortest fixed timeout of two significant digits that keeps its margin through this pause
- * on a busy machine. Returns null if no timeout does.
- */
-export function withTimeoutFor(
-  pauseMs: number,
-  cluster: ResolvedClusterOptions,
-): ResolvedClusterOptions | null {
-  for (let timeoutMs = minTimeoutMs; timeoutMs <= maxDurationMs; timeoutMs += secondDigitOf(timeoutMs)) {
-    const candidate = withTimeout(cluster, timeoutMs);
-    const gapShare = gapShareAfter(pauseMs + busyMachineMs, candidate);
-    if (gapShare <= marginOf(candidate) + roundingError) return candidate;
-  }
-  return null;
-}
-
-/** Whether a gap of this share of the timeout leaves no margin. */
-export function isNearMiss(gapShare: number, cluster: ResolvedClusterOptions): boolean {
-  return gapShare >= marginOf(cluster) - roundingError;
-}
-
-/** Whether the longest pause alone decides a case's timeout. Overlapping pauses and slow links need a longer one. */
+/** Whether the longest pause alone decides what the load of a case needs. Overlapping pauses need a longer timeout. */
 export function dependsOnLongestPauseOnly(cell: Cell): boolean {
-  const loads = loadsOf(cell);
-  const isOnLeaderOnly =
-    loads.length === 1 &&
-    loads.every(
-      (load) => isPause(load) && load.nodes === 'current-leader' && longestPauseMs(load) < Infinity,
-    );
-  const linkDelayMs = cell.linkDelay === null ? 0 : medianDelayMs(cell.linkDelay);
-  const hasFastLinks = hasPlainLinks(cell) && linkDelayMs <= caseDefaults.simulatedMs.linkDelay;
-  return isOnLeaderOnly && hasFastLinks;
+  const [load, ...others] = loadsOf(cell);
+  if (load === undefined) return true;
+  return (
+    others.length === 0 && isPause(load) && load.nodes === 'current-leader' && longestPauseMs(load) < Infinity
+  );
 }
 
 /** The rules of a system are unknown, and a single voter has no follower. */
@@ -128,19 +83,4 @@ function longestOnLeaderMs(loads: readonly Load[], measured: CellResult): number
 function measuredPauseMs({ cycle }: Load, { pauseCounts }: RunLoad): number {
   if (pauseCounts === undefined) return cycle?.forMs ?? 0;
   return pauseCounts.onLeader > 0 ? pauseCounts.longestMs : 0;
-}
-
-/** Returns the share of the timeout that every heartbeat gap must stay below. */
-function marginOf(cluster: ResolvedClusterOptions): number {
-  return nearMissShare * toleratedShare(cluster);
-}
-
-/** At worst, a pause begins just before a heartbeat is due. */
-function gapShareAfter(pauseMs: number, { heartbeatMs, electionTimeoutMs }: ResolvedClusterOptions): number {
-  return (pauseMs + heartbeatMs) / electionTimeoutMs;
-}
-
-/** Returns the value of a whole number's second digit, such as 100 for 1,500. */
-function secondDigitOf(whole: number): number {
-  return 10 ** (String(whole).length - 2);
 }

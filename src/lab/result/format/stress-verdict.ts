@@ -13,11 +13,11 @@ export type Outcome = 'held' | 'noMargin' | 'failed' | 'notTested';
 /** The verdict of a stress test. Limits affect only `passed`. */
 export interface StressVerdict {
   /**
-   * Whether each load has a setting that held, with or without a margin, and no finding fails the command. The limits of
+   * Whether one setting held under all loads, with or without a margin, and no finding fails the command. The limits of
    * `--fail-above` or `checkResult` decide instead of the loads. `readResult` applies no limits.
    */
   readonly passed: boolean;
-  /** The outcome of the whole test: that of the worst load at its best setting. */
+  /** The outcome of the whole test: that of the best setting under its worst load. */
   readonly outcome: Outcome;
   /** The index of the case that decides `outcome`, or null if no single case does, as when the test ended early. */
   readonly cellIndex: number | null;
@@ -66,9 +66,9 @@ export interface TimeoutVerdict {
 export interface TimeoutToUse {
   /** The timeout, in ms. */
   readonly timeoutMs: number;
-  /** What it follows from: the longest pause or disk stall, the longest heartbeat gap, or the stable timeout. */
-  readonly basis: 'pause' | 'gap' | 'stable';
-  /** The length of that pause, gap or timeout, in ms. */
+  /** What it follows from: the longest pause or disk stall, the links alone, the longest heartbeat gap, or the stable timeout. */
+  readonly basis: 'pause' | 'links' | 'gap' | 'stable';
+  /** The length of that pause, round trip, gap or timeout, in ms. */
   readonly basisMs: number;
   /** Whether the load may need more, as under CPU load, overlapping pauses, pauses of random length or a JVM's log without safepoints. */
   readonly isLowerBound: boolean;

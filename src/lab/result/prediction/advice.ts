@@ -1,10 +1,11 @@
 /**
  * Computes recommended timeouts from a machine's message, write and stall times and an acceptable rate of
- * false elections. It uses only the formulas of `ideal.ts`, and has no side effects.
+ * false elections. It uses the formulas of `ideal.ts` and the margin of a stress test, and has no side effects.
  *
  * T is the election timeout, R its jitter, h the heartbeat interval and r the retry jitter.
  */
 import { minHeartbeatMs } from '../../../base/limits.js';
+import { designs } from '../../../base/options/designs.js';
 import { refuseOption } from '../../../base/options/option-table.js';
 import {
   idealElection,
@@ -14,6 +15,7 @@ import {
   type IdealInput,
 } from './ideal.js';
 import { leewayMs } from '../../../raft/extensions/slots.js';
+import { timeoutFor } from '../cases/timeout-margin.js';
 import { fitStallTail, type StallSample, type StallTail } from '../statistics/stalls.js';
 
 /** The latencies of a machine on which the advice is based, in ms. */
@@ -38,10 +40,12 @@ interface Requirements {
   /** The maximum number of false elections per hour, given the measured stalls. */
   readonly falseElectionsPerHour: number;
   /**
-   * The longest stall that must never trigger an election, in ms. With 0, only `falseElectionsPerHour`
-   * applies.
+   * The longest stall of a thread through which the timeout must keep its margin, in ms. With 0, only
+   * `falseElectionsPerHour` applies.
    */
   readonly toleratedStallMs: number;
+  /** The same for a stall of the disk. Absent or 0 if the load has none. */
+  readonly toleratedWriteMs?: number | undefined;
   /** The number of consecutive lost heartbeats that must not trigger an election. */
   readonly lostHeartbeats: number;
 }
@@ -91,11 +95,11 @@ export interface Advice {
 export function advise(costs: MachineCosts, wishes: Requirements): Advice {
   const tail = costs.stalls === null ? null : fitStallTail(costs.stalls);
   const { delayMs, writeMs } = costs;
-  const { lostHeartbeats, toleratedStallMs, falseElectionsPerHour } = wishes;
+  const { lostHeartbeats, falseElectionsPerHour } = wishes;
   const leastTimeoutMs = Math.max(
     // The Raft paper wants the election timeout an order of magnitude above the broadcast time (§5.6).
     10 * (2 * delayMs + writeMs),
-    (toleratedStallMs * (lostHeartbeats + 2)) / (lostHeartbeats + 1),
+    timeoutForStalls(costs, wishes),
     minHeartbeatMs * (lostHeartbeats + 2),
   );
   const electionTimeoutMs = shortestTimeout(leastTimeoutMs, falseElectionsPerHour, (timeoutMs) =>
@@ -114,6 +118,22 @@ export function advise(costs: MachineCosts, wishes: Requirements): Advice {
     },
     basis: { costs, wishes, leastTimeoutMs },
   };
+}
+
+/** Returns the timeout that `stress` names for the tolerated stalls, or 0 if there are none. */
+function timeoutForStalls({ delayMs }: MachineCosts, wishes: Requirements): number {
+  const { toleratedStallMs: pauseMs, toleratedWriteMs: writeMs = 0, lostHeartbeats, profile } = wishes;
+  if (pauseMs + writeMs === 0) return 0;
+  const { rules } = designs[profile];
+  const timeoutMs = timeoutFor({ pauseMs, writeMs, roundTripMs: Math.floor(2 * delayMs) }, (ms) => ({
+    rules,
+    electionTimeoutMs: ms,
+    heartbeatMs: ms / (lostHeartbeats + 2),
+  }));
+  return (
+    timeoutMs ??
+    refuseOption('loopLagMs', pauseMs, 'to be short enough for an election timeout to outlast it')
+  );
 }
 
 /** Derives all other inputs of the analytical model from a candidate election timeout. */

@@ -35,7 +35,13 @@ export function librarySettings(advice: Advice): LibrarySettings[] {
     lateMs: electionTimeoutMs - heartbeatMs + 4 * basis.costs.delayMs,
     lostHeartbeats: basis.wishes.lostHeartbeats,
   };
-  return [forEtcd(needs), forHashicorp(needs), forSofaJraft(needs, electionJitterMs)];
+  // A write pauses a node of etcd, whereas the other two send heartbeats meanwhile.
+  const etcdLateMs = Math.max(needs.lateMs, (basis.wishes.toleratedWriteMs ?? 0) + heartbeatMs);
+  return [
+    forEtcd({ ...needs, lateMs: etcdLateMs }),
+    forHashicorp(needs),
+    forSofaJraft(needs, electionJitterMs),
+  ];
 }
 
 /** By default, the timeouts of etcd and SOFAJRaft last this many heartbeat intervals. */

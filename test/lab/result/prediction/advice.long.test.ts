@@ -101,7 +101,7 @@ test('a stall that must be tolerated is at most T − h, and no rate is claimed 
     const costs = { ...machine, stalls: null };
     const { electionTimeoutMs, heartbeatMs, expected } = adviseFor(costs, { toleratedStallMs });
     t.true(electionTimeoutMs - heartbeatMs >= toleratedStallMs);
-    t.true(electionTimeoutMs <= 1.3 * toleratedStallMs);
+    t.true(electionTimeoutMs <= Math.max(150, 1.8 * (toleratedStallMs + 50)));
     t.is(expected.falseElectionsPerHour, null);
   }
 });

@@ -92,7 +92,8 @@ test('the one long pause of a file decides the timeout, and the result needs the
   const json = JSON.stringify(result);
   const text = textOf(parseResult(json, 'result'));
   t.is(text, textOf(result));
-  t.regex(text, /^Held: .* Use a timeout of 750 ms.* The shortest stable timeout is 1,000 ms/u);
+  t.regex(text, /^Held: .* Use a timeout of 750 ms/u);
+  t.notRegex(text, /shortest stable/u, 'an opening names one timeout');
   t.regex(text, /6 pauses in 5\.93 s from .+pauses\.csv \(lengths in ms\); the longest lasted 400 ms/u);
   t.regex(text, /--contention hog:400\/\d+@current-leader /u);
   t.deepEqual(

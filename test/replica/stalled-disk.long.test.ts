@@ -1,0 +1,31 @@
+/** At the timeout that `stress` names for stalls of the leader's disk, real replicas keep their job through them. */
+import { rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventually, temporaryFolder } from '../cluster/support.js';
+import { namedTimeoutMs } from '../lab/verdict/mixes.js';
+import { testRequiring } from '../support/requirements.js';
+import { placesIn } from './faulty-places.js';
+import { Processes } from './processes.js';
+
+const test = testRequiring('posix').serial;
+
+test('at the timeout named for disk stalls of 400 ms, the job of a leader outlasts ten of them', async (t) => {
+  const electionTimeoutMs = await namedTimeoutMs({
+    contentions: ['disk:400/~3000@current-leader'],
+    cluster: { nodes: 3, seed: 1 },
+  });
+  t.true(electionTimeoutMs < 400, 'the stall outlasts the timeout');
+  await using folder = await temporaryFolder();
+  const options = { electionTimeoutMs, counts: true, shutdownMs: 0 };
+  await using group = await Processes.start(options, await placesIn(folder.path, 3));
+  await Promise.all(group.ids.map((id) => group.writes(id)));
+  const job = await group.leading();
+  const fault = join(folder.path, job.id, 'slow-disk');
+  for (let stall = 0; stall < 10; stall += 1) {
+    writeFileSync(fault, '');
+    await eventually(async () => statSync(fault).size > 0);
+    rmSync(fault);
+    await group.writes(job.id);
+  }
+  t.is(job.untilMs, Infinity, `${electionTimeoutMs} ms: ${group.summary}`);
+});
