@@ -65,7 +65,7 @@ test.serial(
     t.is(overridden.code, 0, overridden.stderr);
     t.regex(overridden.stderr, /^warning: --fail-above 100 has no effect/u);
     const writes = await inProcess(['bench', '--writes', '--fail-above', '200']);
-    t.regex(writes.stderr, /^error: Expected `--fail-above <limits>` to be omitted with `--writes`/u);
+    t.regex(writes.stderr, /^error: Expected `--fail-above <limits>` to be a count .* with `--writes`/u);
   },
 );
 

@@ -2,6 +2,7 @@
 import test from 'ava';
 import { addCommand, type CommandSpec, type Options } from '../../src/cli/command.js';
 import { measuring } from '../../src/cli/experiments.js';
+import { optionLines } from '../../src/base/options/option-table.js';
 import { Command } from 'commander';
 import { inProcess } from './in-process.js';
 
@@ -77,30 +78,29 @@ for (const line of [
     t.is(code, 0, stdout + stderr);
   });
 
-for (const [given, expected] of [
-  ['--link-delay 10', '--link-delay 10'],
-  [
-    '--runs 2 --link-delay=10 --contention burners:1 --duration 5s --nodes 3',
-    '--link-delay=10 --contention burners:1 --nodes 3',
-  ],
-  [
-    '--engine simulation --contention disk:50/1s@all --link-loss 1%',
-    '--clients 2 --engine simulation --contention disk:50/1s@all --link-loss 1%',
-  ],
-  ['--store-delay 5 --contention disk:20 --clients 1', '--store-delay 5 --clients 1'],
-  ['--regions a=2,b=3 --region-delay 20', '--regions a=2,b=3 --region-delay 20'],
-  ['--elections 5 --recovery --fail-above write-max=1s', '--elections 5'],
-  ['--elections 5 --system electorate --clients 1', '--elections 5 --system electorate'],
-  ['--link-delay 5 --system electorate', '--link-delay 5'],
-  ['--writes --contention burners:1 --runs 2', '--writes --runs 2'],
-  ['--rate 100', '--writes --rate 100'],
-  ['--value-bytes 10', '--writes --value-bytes 10'],
-  ['--page --contention burners:1', '--page'],
-] as const)
-  test.serial(`stress ${given} names a bench command that is accepted`, async (t) => {
-    const refusal = (await refusalOf(`stress ${given}`)) ?? '';
-    t.is(refusal.split('\n')[1]?.replaceAll("'", ''), `  electorate bench ${expected}`, refusal);
-    t.is(await refusalOf(`bench ${expected}`), null);
+test.serial('stress refuses each flag that only bench has in one sentence', async (t) => {
+  const [bench = [], stress = []] = ['bench', 'stress'].map((name) => {
+    const { options } = measuring.find(({ usage }) => usage === name) as CommandSpec;
+    return optionLines(options).flatMap(({ spec }) => spec.flag?.split(' ')[0] ?? []);
+  });
+  const benchOnly = bench.filter((flag) => !stress.includes(flag));
+  t.true(benchOnly.includes('--writes'));
+  for (const flag of benchOnly)
+    t.is(
+      (await refusalOf(`stress ${flag}`))?.trim(),
+      `error: Expected \`${flag}\` to be omitted, because only \`electorate bench\` has it`,
+    );
+});
+
+for (const flags of [
+  '--link-delay 10',
+  '--link-loss 1%',
+  '--regions a=2,b=3 --region-delay 20',
+  '--store-delay 5 --contention disk:20@all',
+])
+  test.serial(`stress takes ${flags}, but not with a system`, async (t) => {
+    t.is(await refusalOf(`stress ${flags}`), null);
+    t.regex((await refusalOf(`stress ${flags} --system electorate`)) ?? '', /`--?system/u);
   });
 
 /** Returns the options of each case that a command line gives. */

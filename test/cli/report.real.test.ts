@@ -73,11 +73,9 @@ test.serial('bench refuses what cannot go with a load before anything starts', a
     ['--contention burner:1', /--contention/u],
     ['--contention none --duration 5s', /--duration.*--elections/u],
     ['--contention none --runs 2', /--runs/u],
-    ['--contention none --writes', /--contention.*--writes/u],
     ['--contention burners:1 --engine simulation', /in a simulation/u],
     ['--contention none --fault start', /starts no new nodes/u],
     ['--contention none --page', /--page/u],
-    ['--contention disk:5 --store-delay 1', /--store-delay/u],
     ['--contention burners:1 --system electorate', process.platform === 'win32' ? /./u : /processes:1/u],
     ['--election-jitter 100% --election-timeout adaptive', /--election-jitter/u],
   ] as const) {

@@ -59,12 +59,8 @@ const pauses = [
   'disk:FILE@leader',
   'stop:90/1000@n7 --nodes 7',
 ];
-const loads = [...pauses, 'none', 'burners:2', 'burners:2+stop:FILE@all', 'burners:2+stop:~90/1000@all'];
 
 const refused = [
-  ...loads.map((load) => `bench --writes --contention ${load}`),
-  'bench --writes --contention burners:2 --clients 1000',
-  'bench --writes --contention disk:6s/~1h@all',
   ...pauses.map((load) => `${simulated} --recovery --contention ${load}`),
   ...pauses.map((load) => `${simulated} --fault crash --contention ${load}`),
   ...pauses.map((load) => `${simulated} --system electorate --contention ${load}`),

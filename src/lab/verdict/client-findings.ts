@@ -7,9 +7,10 @@ import type { Run } from '../result/format/run.js';
 import { longestTimeout } from '../../raft/options.js';
 import type { Cell } from '../model/cell.js';
 import type { Election } from '../result/format/election.js';
-import { unforcedElections } from '../result/figures/false-elections.js';
+import { unforcedElections, falseElectionsOf } from '../result/figures/false-elections.js';
 import { keptTimeouts } from '../result/figures/kept-leader.js';
 import { loadsOf } from '../load/loads.js';
+import { meanPeriodMs } from '../load/load.js';
 
 /** The client's lateness matters from these times on, if it is also half of the latency. A busy machine causes less. */
 const minLateMs = { p50Ms: 10, p99Ms: 100 } as const;
@@ -30,6 +31,25 @@ export function whyClusterStoppedServing(measured: CellResult): string | null {
     ? ', after a state machine had halted'
     : (blameElections(measured, [stopped]) ?? hint);
   return `a run acknowledged ${clients.acknowledged.toLocaleString('en')} of ${counted(clients.sent, 'write')}, and none in the ${clients.method.deadlineMs / 1000} s after its end${cause}`;
+}
+
+/** A write needs one flush and one reply in turn, and each may wait for the end of a pause. */
+const maxWaitedPeriods = 3;
+
+/**
+ * Detects a periodic load that let no write through, even between its pauses. No pause begins after the run, so those
+ * writes then succeed, and would only look slow. A fault or a false election explains such a wait by itself.
+ */
+export function whyNoProgress(measured: CellResult): string | null {
+  const { cell, runs } = measured;
+  const periodMs = Math.max(0, ...loadsOf(cell).map(meanPeriodMs));
+  if (periodMs === 0 || cell.fault !== null || falseElectionsOf(measured).count > 0) return null;
+  for (const { clients, durationMs } of runs) {
+    const waitMs = clients?.longestWaitMs ?? 0;
+    if (waitMs > Math.max(durationMs / 2, maxWaitedPeriods * periodMs))
+      return `no write was acknowledged for ${inMs(waitMs)}, which is most of a run and several periods of the load`;
+  }
+  return null;
 }
 
 /** Counts the failed writes, and gives their cause or else a remedy. */

@@ -31,6 +31,7 @@ import {
   whyClusterStoppedServing,
   whyMostWritesFailed,
   whyWritesFailed,
+  whyNoProgress,
 } from './client-findings.js';
 import { driftOf } from './drift.js';
 import type { CaseFindingType, FindingRule, ResultFindingType } from './finding-types.js';
@@ -178,6 +179,15 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     isError: true,
     impliedBy: ['stoppedServing', 'clusterStoppedServing'],
     severity: ({ runs }) => Math.max(...runs.map(failedShareOf)),
+  },
+  noProgress: {
+    what: 'made no progress under its load',
+    find: whyNoProgress,
+    fails: ['limits'],
+    outcome: 'failed',
+    isError: true,
+    impliedBy: ['stoppedServing', 'clusterStoppedServing', 'mostWritesFailed'],
+    severity: ({ runs }) => Math.max(...runs.map(({ clients }) => clients?.longestWaitMs ?? 0)),
   },
   allRejected: {
     what: 'had a state machine that rejected every command',

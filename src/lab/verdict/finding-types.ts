@@ -15,6 +15,7 @@ export type CaseFindingType =
   | 'stoppedServing'
   | 'clusterStoppedServing'
   | 'mostWritesFailed'
+  | 'noProgress'
   | 'allRejected'
   | 'notTested'
   | 'keptLeader'

@@ -79,6 +79,7 @@ allRejected           LC      LC      LC      LC      ELCS    ELCS    inside  in
 clusterStoppedServing runs    runs    runs    ELC     ELCS    ELCS    inside  inside  inside  inside  runs
 snapshotFailed        ELC     ELC     ELC     ELC     ELCS    ELCS    inside  inside  inside  inside  ELC
 mostWritesFailed      runs    runs    runs    L       ELS     ELS     runs    L       ELCS    ELCS    runs
+noProgress            runs    runs    runs    faulted ELS     faulted runs    faulted ELS     faulted runs
 failedWrites          runs    runs    runs    ok      ES      ES      runs    ok      ECS     ECS     runs
 nodeTrouble           ok      ok      ok      ok      ok      ok      inside  inside  inside  inside  ok
 rejectedWrites        ok      ok      ok      ok      ok      ok      inside  inside  inside  inside  ok
@@ -94,7 +95,7 @@ pausedRun             writes  writes  ok      writes  writes  writes  writes  wr
 drifted               ok      load    faults  load    load    load    inside  inside  inside  inside  load
 adviceUnconfirmed     ok      ok      advise  ok      ok      ok      advise  advise  advise  advise  ok
 mixedPlacement        ok      virtual map     ok      ok      ok      inside  inside  inside  inside  virtual
-logsInMemory          ok      virtual ok      ok      ok      ok      ok      ok      ok      ok      virtual
+logsInMemory          L       virtual L       L       L       L       L       L       L       L       virtual
 unequalFlushes        system  system  system  system  system  system  C       C       C       C       system
 throttled             ok      ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
 stolenCpu             ok      ok      ok      ok      ok      ok      ok      ok      ok      ok      ok
@@ -193,6 +194,10 @@ const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | 
     /`snapshot` failed.*planted/u,
   ],
   mostWritesFailed: [(of) => withClients(of, { sent: 304, acknowledged: 49 }), /255 of 304 writes/u],
+  noProgress: [
+    (of) => withClients(withCell(of, { contention: 'stop:99/100@all' }), { longestWaitMs: 11_000 }),
+    /no write was acknowledged for 11,?000 ms/u,
+  ],
   failedWrites: [(of) => withClients(of, { sent: 300, acknowledged: 299 }), /2 of 600 writes/u],
   allRejected: [(of) => rejecting(withCommands(of)), /5 of 5 writes.*planted/u],
   rejectedWrites: [rejecting, /5 of 5 writes.*planted.*`clientCommands`/u],

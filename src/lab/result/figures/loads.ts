@@ -140,11 +140,12 @@ export function whyNotTested({ system, loads }: Pick<Run, 'system' | 'loads'>): 
 
 /** Whether a run tested its contention. A limit on its own counts even if the cluster never reached it. */
 export function testsContention(contention: string | null, run: LoadRecord): boolean {
-  const { missing, exerted } = run;
+  const { missing, exerted, loads } = run;
   return (
     missing === null &&
     whyNotTested(run) === undefined &&
-    (exerted || loadsOf({ contention }).every(({ kind }) => kind === 'quota'))
+    (exerted ||
+      (loads ?? loadsOf({ contention }).map((load) => declareLoad(load))).every(({ isLimit }) => isLimit))
   );
 }
 

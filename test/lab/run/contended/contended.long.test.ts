@@ -159,3 +159,19 @@ test.serial('a run takes the CPU count from its command, because a quota changes
   const [run] = runsIn(await runExperiment('stress', [cell]));
   t.regex(run?.evidence ?? '', new RegExp(`^burners:${cores}\\b`, 'u'));
 });
+
+test.serial(
+  'regression: a load that blocks all progress fails, although its writes complete after the run',
+  async (t) => {
+    const { verdict } = await stress({
+      contentions: ['stop:499.9/500'],
+      durationMs: 3000,
+      linkDelay: 20,
+      cluster: { nodes: 3, electionTimeoutMs: 5000 },
+    });
+    t.like(verdict, {
+      passed: false,
+      cases: [{ outcome: 'held' }, { outcome: 'failed', reason: 'noProgress' }],
+    });
+  },
+);
