@@ -16,6 +16,7 @@ export interface Setting {
 /** These options describe the test and not the cluster, so a setting must hold under each of their values. */
 const conditions = new Set([
   'contention',
+  'engine',
   'seed',
   'runs',
   'elections',

@@ -129,7 +129,7 @@ test('a heartbeat interval that follows the timeout makes no variant', (t) => {
   t.like(verdictOf(cells).timeouts, [{ stableMs: 100, cellIndexes: [0, 1] }]);
 });
 
-for (const option of ['seed', 'clients', 'system'])
+for (const option of ['seed', 'clients', 'system', 'engine', 'linkLoss'])
   test(`a test must hold with each value of ${option}, which is no setting`, (t) => {
     t.false(verdictOf([caseOf(load, broke, { [option]: 1 }), caseOf(load, {}, { [option]: 2 })]).passed);
   });
