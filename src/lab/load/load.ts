@@ -97,9 +97,12 @@ export function actsFromOutside(load: Load): boolean {
   return load.traits.isExternal === true || needsProcess(load);
 }
 
-function targetOf({ traits, selector, nice, isOnPod, cycle, fileName }: Load): string {
+function targetOf({ traits, selector, nodes, nice, isOnPod, cycle, fileName }: Load): string {
   if (isOnPod) return '@pod';
   if (nice !== 0) return `@nice${nice}`;
-  const isDefault = traits.selector === 'allByDefault' && selector === 'all' && !cycle && !fileName;
-  return selector === null || isDefault ? '' : `@${selector}`;
+  if (selector === null) return '';
+  // Periodic loads visit their nodes in the given order, and `@all` makes them take turns.
+  if (cycle !== null || fileName !== null) return `@${selector}`;
+  if (selector === 'all' && traits.selector === 'allByDefault') return '';
+  return `@${Array.isArray(nodes) ? nodes.toSorted().join(':') : selector}`;
 }

@@ -17,6 +17,7 @@ const rows = [
   ['disk:20/1000', 'disk:20/1s'],
   ['disk:20/1000@all', 'disk:0.02s/1000@all'],
   ['memory:200', 'memory:200@all', 'memory:200.0'],
+  ['memory:200@n1:n2', 'memory:200@n2:n1'],
   ['quota:50', 'quota:500m', 'quota:50%', 'quota:50/100', 'quota:500m/0.1s'],
   ['quota:50/200', 'quota:500m/200ms'],
   ['quota:50@pod', 'quota:500m/100@pod'],

@@ -79,7 +79,7 @@ allRejected           LC      LC      LC      LC      ELCS    ELCS    inside  in
 clusterStoppedServing runs    runs    runs    ELC     ELCS    ELCS    inside  inside  inside  inside  runs
 snapshotFailed        ELC     ELC     ELC     ELC     ELCS    ELCS    inside  inside  inside  inside  ELC
 mostWritesFailed      runs    runs    runs    L       ELS     ELS     runs    L       ELCS    ELCS    runs
-noProgress            runs    runs    runs    faulted ELS     faulted runs    faulted ELS     faulted runs
+noProgress            runs    runs    runs    faulted ELCS    faulted runs    faulted ELCS    faulted runs
 failedWrites          runs    runs    runs    ok      ES      ES      runs    ok      ECS     ECS     runs
 nodeTrouble           ok      ok      ok      ok      ok      ok      inside  inside  inside  inside  ok
 rejectedWrites        ok      ok      ok      ok      ok      ok      inside  inside  inside  inside  ok
