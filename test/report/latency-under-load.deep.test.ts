@@ -89,7 +89,7 @@ test('loads are on one axis if they differ in one number', (t) => {
     ['none,burners:4,burners:3x', [['burners:N', 'busy threads', 0, 4, 6]]],
     ['Processes:1.2x,processes:1@nice0', [['processes:N', 'busy processes', 3, 1]]],
     ['starve:1@n1:n2,starve:1x@n2:n1', [['starve:N@n1:n2', 'busy processes', 1, 2]]],
-    ['quota:10,quota:100m,quota:20%,quota:30/100', [['quota:N/100', '% of one CPU', 10, 10, 20, 30]]],
+    ['quota:10,quota:100m,quota:20%,quota:30/100', [['quota:N', '% of one CPU', 10, 10, 20, 30]]],
     ['quota:10,quota:100m/500', [['quota:10/N', 'ms', 100, 500]]],
     ['disk:5,disk:20@all', [['disk:N', 'ms', 5, 20]]],
     ['disk:5+pool:2,pool:1x+disk:9', [['disk:N+pool:2', 'ms', 5, 9]]],
