@@ -4,7 +4,7 @@ import { setHostedMachine } from '../src/base/process/hosted-machine.js';
 import { application, runThread } from '../src/base/process/launch.js';
 import { userFramesOf } from '../src/base/stack-text.js';
 import { CurrentCall } from '../src/runtime/machine/call-watch.js';
-import { loadClass } from '../src/runtime/machine/load-class.js';
+import { createInstance, loadClass } from '../src/runtime/machine/load-class.js';
 import type { ExitCall, MachineInit } from '../src/runtime/machine/machine-worker.js';
 import { SafePoint, type SafePointInit } from '../src/runtime/machine/safe-point.js';
 import { serveMachine } from '../src/runtime/machine/serve-machine.js';
@@ -24,7 +24,7 @@ setHostedMachine({
 runThread(async () => {
   const Machine = await safePoint.run(() => loadClass(init));
   await safePoint.run(() => {
-    serveMachine(init.port, safePoint.guard(new Machine()));
+    serveMachine(init.port, safePoint.guard(createInstance(Machine)));
     // The node's first message is the memory in which the calls are recorded.
     init.port.once('message', (memory: SharedArrayBuffer) => (call = new CurrentCall(memory)));
   });

@@ -66,7 +66,7 @@ for (const [project, compilerOptions] of projects) {
   for (const [feature, [head, expression]] of Object.entries(features)) {
     // An enum needs a compiler also with type stripping. A decorator without one is compiled after a syntax error instead.
     const anEnum = feature === 'decorated-native-base' ? '' : 'enum Unused { One }';
-    const machine = `export default class { apply() { return ${expression}; } }`;
+    const machine = `export default class { apply() { return ${expression}; } snapshot() { return 0; } restore() {} }`;
     files[`${project}/${feature}.mts`] = [head, anEnum, machine].join('\n');
     machines.push(`${project}/${feature}`);
   }

@@ -5,4 +5,10 @@ export default class FailingToStart {
   }
 
   apply(): void {}
+
+  snapshot(): null {
+    return null;
+  }
+
+  restore(): void {}
 }

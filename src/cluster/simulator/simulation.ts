@@ -8,7 +8,7 @@ import type { NodeInit } from '../../runtime/actor/node-ports.js';
 import type { NodeStatus } from '../../runtime/actor/node-status.js';
 import { openVoteLog } from '../../runtime/actor/vote-log.js';
 import { startTimeoutMs } from '../../base/limits.js';
-import type { MachineClass } from '../../runtime/machine/load-class.js';
+import { createInstance, type MachineClass } from '../../runtime/machine/load-class.js';
 import type { MachineInit } from '../../runtime/machine/machine-worker.js';
 import { serveMachine } from '../../runtime/machine/serve-machine.js';
 import { isThenable } from '../../runtime/machine/state-machine-host.js';
@@ -74,7 +74,7 @@ export async function createSimulation(options: ResolvedClusterOptions): Promise
     cachedNode: node,
     async stateMachine({ port }: MachineInit, thread) {
       const Machine = (await loaded) as MachineClass;
-      serveMachine(port, inVirtualTime(new Machine(), thread, scheduler, onLate), audit?.see);
+      serveMachine(port, inVirtualTime(createInstance(Machine), thread, scheduler, onLate), audit?.see);
       await new Promise((resolve) => port.once('close', resolve));
     },
   };

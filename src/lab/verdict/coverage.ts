@@ -41,7 +41,7 @@ function describeCases(cases: readonly CellResult[]): string {
   const isUnreached = taken === 0 && cases.every(({ cell }) => cell.cluster.isSnapshotAfterGiven === true);
   const remedy = isUnreached
     ? 'Lower `snapshotAfter`, or leave it out.'
-    : 'That test needs a class with both methods, and a sound follower at the end of a run.';
+    : 'That test needs a sound follower at the end of a run.';
   return `${ran}, so ${untested} untested. ${remedy}`;
 }
 

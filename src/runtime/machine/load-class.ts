@@ -58,6 +58,23 @@ export async function importClass(module: string, app: Application = application
   return loaded as MachineClass;
 }
 
+const requiredMethods = ['apply', 'snapshot', 'restore'] as const;
+
+/**
+ * Creates a node's instance of the class. Only an instance shows all methods, because they may be fields.
+ *
+ * @throws if the constructor throws, or a required method is missing
+ */
+export function createInstance(Machine: MachineClass): InstanceType<MachineClass> {
+  const instance = new Machine();
+  const missing = requiredMethods.filter((method) => typeof instance[method] !== 'function');
+  if (missing.length === 0) return instance;
+  const names = missing.map((method) => `\`${method}\``).join(' and ');
+  throw new Error(
+    `The class lacks ${names}. A state machine needs \`apply\`, and \`snapshot\` and \`restore\` so that its log can be compacted: see docs/state-machines.md`,
+  );
+}
+
 /** This thread's module hooks are registered only once. */
 let hasHooks = false;
 let hasRetryHooks = false;

@@ -6,7 +6,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { callerPlatform } from '../../base/platform.js';
 import { realImmediate } from '../../base/time/real-timers.js';
 import type { MachineClass } from './load-class.js';
-import { hasSnapshots, isThenable } from './state-machine-host.js';
+import { isThenable } from './state-machine-host.js';
 
 /** Connects a state machine's thread to the `MachineParent` that will terminate it. */
 export interface SafePointInit {
@@ -50,12 +50,9 @@ export class SafePoint {
   /** Returns a state machine that calls the methods of `machine` through {@link run}. */
   guard(machine: InstanceType<MachineClass>): InstanceType<MachineClass> {
     const query = (value: unknown): unknown => this.run(() => machine.query?.(value));
-    const snapshot = (): unknown => this.run(() => machine.snapshot());
     return {
       apply: (command) => this.run(() => machine.apply(command)),
-      get snapshot() {
-        return hasSnapshots(machine) ? snapshot : undefined;
-      },
+      snapshot: () => this.run(() => machine.snapshot()),
       restore: (saved) => this.run(() => machine.restore(saved)),
       get query() {
         return machine.query && query;

@@ -69,13 +69,9 @@ export class StateMachineHost {
 
   async snapshot(): Promise<Uint8Array[] | NoSnapshot> {
     if (this.#halt !== null) return [];
-    const machine = this.#machine;
-    // A snapshot that nothing can restore must not replace the log.
-    if (machine !== null && !hasSnapshots(machine))
-      return { failed: 'The class needs both methods `snapshot` and `restore`', isUnsupported: true };
     this.#currentCall?.set('snapshot');
     try {
-      const state = machine?.snapshot();
+      const state = this.#machine?.snapshot();
       return this.#write((isThenable(state) ? await state : state) ?? null);
     } catch (error) {
       return { failed: describe(error) };
@@ -217,9 +213,4 @@ function copyOf(parts: readonly Uint8Array[], from: number, to: number): Uint8Ar
     at += part.length;
   }
   return copy;
-}
-
-/** Whether the class has both methods. Only TypeScript insists on them. */
-export function hasSnapshots(machine: Pick<AnyMachine, 'snapshot' | 'restore'>): boolean {
-  return typeof machine.snapshot === 'function' && typeof machine.restore === 'function';
 }

@@ -118,8 +118,6 @@ export type Thrown = {
 export interface NoSnapshot {
   /** The message of the error. */
   readonly failed: string;
-  /** Set if the class lacks `snapshot` or `restore`. */
-  readonly isUnsupported?: true;
 }
 
 /** The name of a method of a state machine. */

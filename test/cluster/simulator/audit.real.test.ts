@@ -289,7 +289,6 @@ const laterBugs: readonly (readonly [kind: string, message: RegExp, Readonly<Rec
       'a timer that `restore` sets': inRestore(`later(${reset}, 6e4).unref()`),
       'a timer that `query` sets': inQuery(`later(${reset}, 6e4).unref()`),
       'a timer that changes a hidden field': hiddenTimer,
-      'a timer in a class without snapshots': { ...hiddenTimer, 'snapshot()': 'unused()' },
     },
   ],
   [
@@ -420,14 +419,6 @@ for (const [title, edits] of Object.entries(correct))
   test.serial(`the audit accepts ${title}, and leaves a run with faults unchanged`, async (t) => {
     t.is(await runWithFaults(edits, true), await runWithFaults(edits, false));
   });
-
-test.serial('the audit accepts a class without snapshots, and still compares its results', async (t) => {
-  await using cluster = await start({ 'snapshot()': 'unused()' });
-  await use(cluster);
-  const faulty = await start({ 'snapshot()': 'unused()', 'paid: true': 'paid: Date.now()' });
-  await t.throwsAsync(use(faulty), { message: /`result.paid`/u });
-  await t.throwsAsync(faulty.stop());
-});
 
 for (const [file, all, query] of [
   [

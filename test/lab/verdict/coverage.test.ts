@@ -24,7 +24,7 @@ for (const [title, cases, line] of [
   [
     'a run without snapshots',
     [tested(kinds.faultStress, none)],
-    /`snapshot` and `restore` are untested.*both methods/u,
+    /`snapshot` and `restore` are untested.*a sound follower/u,
   ],
   [
     'a run without restarts',

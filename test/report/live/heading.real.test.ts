@@ -8,7 +8,8 @@ import { startFeed } from '../../../src/report/live/feed.js';
 import { readRecording } from '../../../src/report/live/recording.js';
 import { quick, simulated, temporaryFolder } from '../../cluster/support.js';
 
-const stateMachine = 'data:text/javascript,export default class { apply() { return Math.random(); } }';
+const stateMachine =
+  'data:text/javascript,export default class { apply() { return Math.random(); } snapshot() { return 0; } restore() {} }';
 
 for (const engine of ['simulation', 'threads'] as const) {
   test.serial(`${engine}: a recording shows its seed and engine, and leads with a divergence`, async (t) => {

@@ -19,7 +19,7 @@ for (const engine of ['simulation', 'threads'] as const)
         const run = async (own: string, part: string): Promise<string> => {
           await writeFile(
             stateMachine,
-            `${imports} ${exports} class { apply() { return '${own}' + part; } }`,
+            `${imports} ${exports} class { apply() { return '${own}' + part; } snapshot() { return 0; } restore() {} }`,
           );
           await writeFile(join(folder.path, `part.${extension}`), `${exports} '${part}';`);
           await using cluster = await Cluster.start<StateMachine<null, string>>({

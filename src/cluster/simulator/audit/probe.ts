@@ -17,8 +17,8 @@ import { collectIfDue } from './garbage.js';
 import { within, type Source, type Surroundings } from './surroundings.js';
 import { Timers } from './timers.js';
 
-/** A snapshot as JSON or bytes, or null if the class takes none. */
-export type Saved = string | Buffer | null;
+/** A snapshot as JSON or bytes. */
+export type Saved = string | Buffer;
 
 /** What a client would get from a call. */
 interface Outcome {
@@ -54,7 +54,8 @@ export class Probe {
   outcome: Outcome = {};
   /** The path of a promise in the latest result. */
   promisePath: string | null = null;
-  saved: Saved = null;
+  /** The snapshot after the latest call. `create` takes the first one. */
+  saved: Saved = '';
   readonly #setup: ProbeSetup;
 
   private constructor(setup: ProbeSetup, sources: Set<Source>) {
@@ -63,12 +64,12 @@ export class Probe {
     this.instance = this.timers.own(() => new setup.Machine());
   }
 
-  /** Creates an instance, and restores `saved` unless that is null. */
-  static async create(setup: ProbeSetup, surroundings: Surroundings, saved: Saved = null): Promise<Probe> {
+  /** Creates an instance, and restores `saved` if that is given. */
+  static async create(setup: ProbeSetup, surroundings: Surroundings, saved?: Saved): Promise<Probe> {
     collectIfDue(saved?.length ?? 0);
     const sources = new Set<Source>();
     const probe = await within(surroundings, sources, setup.timeoutMs, () => new Probe(setup, sources));
-    if (saved === null) probe.saved = await probe.#snapshot();
+    if (saved === undefined) probe.saved = await probe.#snapshot();
     else {
       const snapshot: unknown = typeof saved === 'string' ? JSON.parse(saved) : new Uint8Array(saved);
       const restore = (): unknown => probe.instance.restore(snapshot as never);
@@ -138,7 +139,6 @@ export class Probe {
 
   async #snapshot(): Promise<Saved> {
     const { instance } = this;
-    if (typeof instance.snapshot !== 'function' || typeof instance.restore !== 'function') return null;
     return await within(this.#setup.fixed, new Set(), this.#setup.timeoutMs, () =>
       attempt(() => this.timers.own(() => instance.snapshot()), save, failureOf('snapshot')),
     );

@@ -67,7 +67,7 @@ export class Trial {
   /** @param timeoutMs The real time that one call of the class may take. */
   static async create(Machine: MachineClass, timeoutMs: number): Promise<Trial> {
     const { present, past, future } = surroundingsAt(0);
-    const setup = { Machine, timeoutMs, fixed: present, latest: null };
+    const setup = { Machine, timeoutMs, fixed: present, latest: '' };
     return new Trial(setup, {
       original: await Probe.create(setup, present),
       past: await Probe.create(setup, past),
@@ -94,7 +94,7 @@ export class Trial {
     await past.call('apply', json, at.past);
     await future.call('apply', json, at.future);
     await restored.call('apply', json, at.present);
-    if (before !== null) this.#retired.push({ probe: restored, step, json, before, present: at.present });
+    this.#retired.push({ probe: restored, step, json, before, present: at.present });
 
     if (original.promisePath !== null) return promiseAt(original.promisePath);
     const unequal = this.#compareTwins(step);
@@ -104,7 +104,7 @@ export class Trial {
       // A loss repeats. A shared counter that only happened to strike the restored instance does not.
       const again = await Probe.create(this.#setup, at.present, before);
       await again.call('apply', json, at.present);
-      const repeats = before !== null && difference(restored, again) === null;
+      const repeats = difference(restored, again) === null;
       return repeats ? await this.#loss(lost) : { kind: 'sharedState', ...lost };
     }
     const finding =
@@ -113,7 +113,7 @@ export class Trial {
       (await this.#applyToOthers(json, before, at.present)) ??
       (await this.#runTimers(this.#probes.hurried)) ??
       // Only a restored instance has the timers that `restore` sets.
-      (before === null ? null : await this.#runTimers(restored));
+      (await this.#runTimers(restored));
     if (finding === null) await this.#rotate(step, at.present);
     return finding;
   }
@@ -146,7 +146,7 @@ export class Trial {
     // This answer is not compared, because a timer may affect it as the clock may.
     if (hurried !== null) await ask(hurried);
     const timed = await this.#runTimers(hurried);
-    if (timed !== null || restored.saved === null) return timed;
+    if (timed !== null) return timed;
     const copy = await Probe.create(this.#setup, present, restored.saved);
     const lost = outcomeDifference(answer, await ask(copy));
     await copy.discard();
@@ -182,7 +182,6 @@ export class Trial {
   /** @param future The surroundings of `restore`, because a node restores a snapshot later than it was taken. */
   async #replaceRestored(future: Surroundings): Promise<Finding | null> {
     const { original, restored } = this.#probes;
-    if (restored.saved === null) return null;
     const next = (this.#probes.restored = await Probe.create(this.#setup, future, restored.saved));
     const late = await restored.drift();
     if (late !== null) return { kind: 'unawaited', ...late };
@@ -223,7 +222,6 @@ export class Trial {
   async #rotate({ index }: Step, present: Surroundings): Promise<void> {
     const { original, hurried } = this.#probes;
     const { saved } = original;
-    if (saved === null) return;
     if (saved.length > maxHurriedBytes && !hurried?.timers.haveRun) this.#probes.hurried = null;
     const next = { commands: this.#commands, index };
     const surplus = surplusOf([...this.#survivors, next], this.#commands, saved.length);
@@ -238,7 +236,7 @@ export class Trial {
 
   /** Discards the oldest retired instances, after a last look at each. */
   async #trimRetired(): Promise<Finding | null> {
-    const bytes = this.#probes.original.saved?.length ?? 0;
+    const bytes = this.#probes.original.saved.length;
     const kept = Math.min(maxRetired, Math.ceil(maxRetiredBytes / bytes));
     for (const { probe, step } of this.#retired.splice(0, this.#retired.length - kept)) {
       const late = await probe.drift();

@@ -37,7 +37,7 @@ export async function restoreFollower(cluster: Cluster, interrupted: AbortSignal
   return id === null ? [] : await restart(cluster, id, interrupted);
 }
 
-/** Returns null if there is no follower, if its class has no snapshots, or if a given `snapshotAfter` was not reached. */
+/** Returns null if there is no follower, if its snapshot fails, or if a given `snapshotAfter` was not reached. */
 async function followerWithSnapshot(cluster: Cluster, limit: CallOptions): Promise<NodeId | null> {
   // A restart would erase a deadlock, so every node must first apply all entries.
   const leader = await cluster.settle(limit);

@@ -94,7 +94,7 @@ export class Snapshotter {
     // The core has not yet learned of a snapshot that was installed.
     if (this.#saving !== null || index > state.commitIndex) return;
     if (this.#requested !== null) {
-      const taking = this.#take(baseAt(state.log, index), 'requested');
+      const taking = this.#take(baseAt(state.log, index));
       this.#requested(taking);
       this.#requested = null;
       return this.#save(taking);
@@ -110,7 +110,7 @@ export class Snapshotter {
       (entries >= snapshotAfter || bytes >= dueBytes) &&
       logBytes >= Math.min(stateBytes / 2, maxDeferredBytes);
     if (this.#needsRepair || logBytes >= maxKeptBytes || (isDue && mayTakeSnapshot(state, time)))
-      this.#save(this.#take(baseAt(state.log, index), 'due'));
+      this.#save(this.#take(baseAt(state.log, index)));
   }
 
   /**
@@ -172,10 +172,9 @@ export class Snapshotter {
    *
    * @param base The log state at the last submitted entry. The machine takes the snapshot right after it
    * applies that entry.
-   * @param cause A class without snapshots fails only one that is due.
    * @returns Whether the snapshot was saved.
    */
-  async #take(base: LogBase, cause: 'due' | 'requested'): Promise<boolean> {
+  async #take(base: LogBase): Promise<boolean> {
     this.#since = { entries: 0, bytes: 0 };
     this.#needsRepair = false;
     const { machine, report, saved } = this.#deps;
@@ -183,7 +182,6 @@ export class Snapshotter {
     // The machine halted before reaching `base`, so the log must keep the unapplied entries.
     if (this.#applied.isHalted()) return false;
     if ('failed' in parts) {
-      if (parts.isUnsupported === true && cause === 'requested') return false;
       report({
         type: 'snapshotFailed',
         index: base.position.index,

@@ -2,4 +2,3 @@
 import { testRestore } from './final-restore.js';
 
 testRestore('bench without a restart', 'forgetful');
-testRestore('bench without a restart', 'log-only');

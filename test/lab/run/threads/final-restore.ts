@@ -12,7 +12,7 @@ const runners = {
   'stress with crashes': { durationMs: 500, contention: 'none', fault: 'crash' },
 } as const;
 
-type ClassName = 'sound' | 'forgetful' | 'unsavable' | 'unrestorable' | 'log-only';
+type ClassName = 'sound' | 'forgetful' | 'unsavable' | 'unrestorable';
 /** The module of a class, whether it passes, and what the verdict says. */
 type Expected = readonly [module: string, passes: boolean, words: RegExp];
 
@@ -21,7 +21,6 @@ const classes: Readonly<Record<ClassName, Expected>> = {
   forgetful: ['flawed-counter.js?restore-loses-state', false, /`snapshot` and `restore` lose nothing/u],
   unsavable: ['flawed-counter.js?snapshot-throws', false, /cannot be saved/u],
   unrestorable: ['flawed-counter.js?restore-throws', false, /cannot come back/u],
-  'log-only': ['no-snapshots.js', true, /0 snapshots and 0 restores, so .* untested.*both methods/u],
 };
 
 export const runnerNames = Object.keys(runners) as (keyof typeof runners)[];
