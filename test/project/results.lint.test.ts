@@ -81,7 +81,7 @@ test('bench/results.js repeats each section of the results, and no command needs
 });
 
 test('bench/results.js lists one part alone, and refuses an unknown part before it measures', (t) => {
-  t.regex(measure('--list', 'write-throughput').stdout, /^write-throughput\n {2}npx .* --writes .*\n$/u);
+  t.regex(measure('--list', 'write-throughput').stdout, /^write-throughput\n(?: {2}npx .* --writes .*\n)+$/u);
   const { status, stdout, stderr } = measure('write-throughput', 'typo');
   t.deepEqual([status, stdout], [2, '']);
   t.regex(stderr, /write-throughput, .*got typo/u);
