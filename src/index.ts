@@ -55,7 +55,7 @@ export type {
 } from './base/options/cluster-options.js';
 export type { LogIndex, NodeId, Term } from './raft/brands.js';
 export type { JsonData, JsonValue } from './base/json-value.js';
-export type { Mandate } from './runtime/lease/service-lease.js';
+export type { Mandate } from './replica/mandate.js';
 export type { ReplicaOptions, TlsOptions, TlsSource } from './replica/options.js';
 export type { CertificateStatus } from './replica/renewal.js';
 export { Replica } from './replica/replica.js';

@@ -58,7 +58,8 @@ export type ErrorCode =
    */
   | 'transferFailed'
   /**
-   * The abort reason of a mandate's `signal`. Another replica may become leader: stop all leader-only work.
+   * The abort reason of a mandate's `signal`, and the error of a `mandate.propose` whose value was not committed. Another
+   * replica may become leader: stop all leader-only work.
    */
   | 'leadershipLost'
   /**

@@ -13,6 +13,8 @@ export const timerNames = ['election', 'preVote', 'vote', 'heartbeat', 'quorumCh
 export interface ProposalRequest {
   readonly requestId: number;
   readonly proposal: Proposal;
+  /** The only term in which the proposal may be appended. Absent if any term will do. */
+  readonly term?: Term;
 }
 
 /** The state of the application that a replica runs, as last reported to its Raft node. */

@@ -70,6 +70,8 @@ function areMembers(value: unknown): value is Members {
 
 function isRequests({ type, rows }: Fields): boolean {
   if (!Array.isArray(rows) || typeof type !== 'string' || !Object.hasOwn(requestWidths, type)) return false;
+  // A write for one term is never forwarded.
+  if (type === 'proposeInTerm') return false;
   const width = requestWidths[type as Requests['type']];
   if (rows.length % width !== 0) return false;
   for (let at = 0; at < rows.length; at += width) {

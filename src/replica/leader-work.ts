@@ -6,31 +6,30 @@ import { inspect, isDeepStrictEqual } from 'node:util';
 import { isError } from '../base/errors.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
 import { realImmediate } from '../base/time/real-timers.js';
-import type { Mandate, ServiceLease } from '../runtime/lease/service-lease.js';
+import type { ServiceLease, Lease } from '../runtime/lease/service-lease.js';
 import type { Term } from '../raft/brands.js';
 import type { Service } from '../raft/inputs.js';
 import type { WorkStatus } from '../runtime/supervision/events.js';
 import { briefText } from '../base/text/plain-text.js';
 import { describeCancellation, isCancellation, isCausedBySignal } from './cancellation.js';
 import { noWork, unwillingReasons } from './health/work-status.js';
-import { RunningJobs } from './running-jobs.js';
+import type { Mandate } from './mandate.js';
 
 /**
  * The callback of `Replica.lead`. It is called once per term of leadership, and should end when
  * `mandate.signal` aborts.
  */
-export type Work = (mandate: Mandate) => unknown;
+export type Work<M = unknown> = (mandate: Mandate<M>) => unknown;
 
 /** One call of `lead` or `leadership`, until it is disposed of. */
 interface Loop extends Disposable {
   /** The mandate that the caller holds, or null while it waits for the next. */
-  mandate: Mandate | null;
+  mandate: Lease | null;
   /** False if the caller uses `next()` directly, and so never says when it has finished with a mandate. */
   readonly hasBody: boolean;
 }
 
 export class LeaderWork {
-  readonly jobs: RunningJobs = new RunningJobs(() => this.notify());
   readonly #lease: ServiceLease;
   readonly #waiting = new Set<() => void>();
   /** The number of graceful shutdowns and transfers in progress. */
@@ -79,7 +78,7 @@ export class LeaderWork {
 
   /** Whether a callback or the body of a loop still runs after its term. */
   get isOverdue(): boolean {
-    return [...this.#loops].some(({ mandate, hasBody }) => hasBody && mandate?.signal.aborted);
+    return this.#jobs().some(({ signal }) => signal.aborted);
   }
 
   /** Makes the replica willing to lead while the returned loop waits for a mandate or holds a valid one. */
@@ -101,7 +100,7 @@ export class LeaderWork {
   }
 
   /** Waits for a mandate with a term above `term`. Resolves with null if the replica stops first. */
-  async after(term: number, signal: AbortSignal | undefined): Promise<Mandate | null> {
+  async after(term: number, signal: AbortSignal | undefined): Promise<Lease | null> {
     return await this.#until(() => {
       if (this.#closed) return null;
       const { current } = this.#lease;
@@ -113,9 +112,8 @@ export class LeaderWork {
 
   /** Runs a callback. Resolves when it returns, or throws because its signal aborted. */
   async work(mandate: Mandate, work: Work): Promise<void> {
-    using job = this.jobs.begin(mandate.signal);
     try {
-      await this.jobs.run(job, async () => await work(mandate));
+      await work(mandate);
     } catch (error) {
       if (mandate.signal.aborted && isCancellation(error, mandate.signal.reason))
         return this.#ignore(error, mandate);
@@ -132,15 +130,14 @@ export class LeaderWork {
   }
 
   /**
-   * Calls `next` when the running jobs have ended, or after `timeoutMs`. It does not wait for a job that has asked for
-   * the transfer itself. No new job starts until `next` has settled.
+   * Calls `next` when the running jobs have ended, or after `timeoutMs`. No new job starts until `next` has settled.
    */
   async end<T>(timeoutMs: number, next: () => Promise<T>): Promise<T> {
     this.#ends += 1;
     this.#updateWill();
     this.notify();
     try {
-      const areDone = (): true | undefined => (this.jobs.isAnyAwaited ? undefined : true);
+      const areDone = (): true | undefined => (this.#jobs().length === 0 ? true : undefined);
       await this.#until(areDone, timeLimit(timeoutMs)).catch(() => {});
       return await next();
     } finally {
@@ -184,6 +181,11 @@ export class LeaderWork {
     return this.#lease.current === null ? 'waiting' : 'returned';
   }
 
+  /** Returns the mandate of each callback or loop body that is running. */
+  #jobs(): Lease[] {
+    return [...this.#loops].flatMap(({ mandate, hasBody }) => (hasBody && mandate !== null ? mandate : []));
+  }
+
   #isRunning(): boolean {
     return [...this.#loops].some(({ mandate }) => mandate?.signal.aborted === false);
   }
@@ -191,7 +193,7 @@ export class LeaderWork {
   #currentWill(): Service['will'] {
     if (this.#ends > 0) return 'shuttingDown';
     const isWanted = [...this.#loops].some(({ mandate }) => !mandate?.signal.aborted);
-    return isWanted && this.#failed === 0 && !this.jobs.isAnyLate ? 'willing' : 'unwilling';
+    return isWanted && this.#failed === 0 && !this.isOverdue ? 'willing' : 'unwilling';
   }
 
   /** Sends one status at a time, so that a job that fails in a tight loop cannot flood the supervisor. */

@@ -18,7 +18,7 @@ import { ExitSocketHolder } from '../runtime/network/exit-socket/holder.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import { unreachable } from '../raft/invariant.js';
 import { longestTimeout } from '../raft/options.js';
-import { ServiceLease } from '../runtime/lease/service-lease.js';
+import { ServiceLease, type Lease } from '../runtime/lease/service-lease.js';
 import { atExit } from './exit.js';
 import { machineClocks } from '../runtime/lease/suspension.js';
 import { LeaderWork } from './leader-work.js';
@@ -27,6 +27,7 @@ import type { FromReplica, ReplicaInit } from './supervisor-messages.js';
 import { stopOnSignal } from './signals.js';
 import { checkCertificate, CertificateRenewal, withFirstCertificate } from './renewal.js';
 import type { ReplicaSupervisor } from './supervisor.js';
+import { mandateOf, type Mandate } from './mandate.js';
 import { SharedLease } from '../runtime/lease/shared-lease.js';
 
 /** The maximum time that an exiting process waits for its supervisor thread to notify the peers, in ms. */
@@ -47,6 +48,7 @@ export class ReplicaClient {
   readonly nodes: Nodes;
   /** Runs on SIGTERM and SIGINT. `Replica` routes it through its own `stop`, which a service may have wrapped. */
   onSignal: () => Promise<void> = () => this.stop();
+  readonly #mandates = new WeakMap<Lease, Mandate>();
   readonly #exitSockets = new ExitSocketHolder();
   readonly #forgetExit: () => void;
   readonly #cancelWait: Int32Array = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
@@ -143,6 +145,11 @@ export class ReplicaClient {
     }
   }
 
+  /** Returns the one mandate that all jobs get for a lease. */
+  mandateOf(lease: Lease): Mandate {
+    return this.#mandates.getOrInsertComputed(lease, () => mandateOf(lease, this));
+  }
+
   /** Throws the error of a supervisor thread that has exited without `stop()`. */
   checkNotFailed(): void {
     if (this.#stopped === null) this.nodes.checkRunning();
@@ -154,7 +161,6 @@ export class ReplicaClient {
   }
 
   async stop(): Promise<void> {
-    using _ = { [Symbol.dispose]: this.work.jobs.exemptCaller() };
     this.#stopped ??= this.thread.keepAlive.during(this.#stop());
     await this.#stopped;
   }
@@ -204,7 +210,7 @@ export class ReplicaClient {
   }
 
   /** Ends a term for a transfer that the node has planned. The node begins it when the shutdown is over. */
-  async #endTermForNode(term: Term): Promise<void> {
+  async endTermForNode(term: Term): Promise<void> {
     if ((this.lease.current?.term ?? 0) > term) return;
     // The node's events have their own port, so this replica may not know yet that it leads the term.
     await this.#windUp(
@@ -283,7 +289,7 @@ export class ReplicaClient {
         this.lease.begin(message.term, message.offsets);
         return this.work.notify();
       case 'transferPlanned':
-        return void this.#endTermForNode(message.term);
+        return void this.endTermForNode(message.term);
       case 'leaseEnded':
         return this.lease.end(message.term, message.reason);
       default:

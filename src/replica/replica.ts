@@ -15,23 +15,14 @@ import { checkListener } from '../runtime/client/nodes.js';
 import { recognizeCopies } from '../base/errors.js';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../runtime/machine/state-machine.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
-import type { Mandate } from '../runtime/lease/service-lease.js';
 import { changeMembers } from './change-members.js';
 import type { Identified } from './joining/applicant.js';
 import type { Work } from './leader-work.js';
 import { warnOfLoopback } from './loopback.js';
 import { checkMembers, type ReplicaOptions, type ResolvedReplicaOptions } from './options.js';
 import { ReplicaClient } from './replica-client.js';
-import type { Job } from './running-jobs.js';
 import { describe, diagnose, statusOf, type ReplicaStatus } from './status.js';
-
-/** The code that takes the mandates of one generator. */
-interface Caller {
-  /** `lead`, a `for await` loop, or direct calls of `next()`, which never say when their work has ended. */
-  kind: 'lead' | 'loop' | 'next';
-  /** The latest run of the loop's body. */
-  body: Job | null;
-}
+import type { Mandate } from './mandate.js';
 
 /**
  * One replica of a service that runs in several processes and elects a leader among them. The Raft node runs
@@ -133,10 +124,10 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * or a majority of the voters has failed and will not be restarted. `clusterFailed` if the replica's thread has died,
    * for example because it ran out of memory. The replica is then gone, so exit or start a new one.
    */
-  async lead(work: Work): Promise<void> {
+  async lead(work: Work<M>): Promise<void> {
     checkListener('work', work);
-    for await (const mandate of this.#terms({}, { kind: 'lead', body: null }))
-      await this.#client.work.work(mandate, work);
+    for await (const mandate of this.#terms({}, () => true))
+      await this.#client.work.work(mandate, work as Work);
     await retryPause(this);
   }
 
@@ -152,39 +143,25 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * for await (const { term, signal } of replica.leadership()) await runJobs(term, signal);
    * ```
    */
-  leadership(options: CallOptions = {}): AsyncGenerator<Mandate, void, undefined> {
-    // Only a `for await` loop keeps the process alive during a term. A script that waits for one term with
-    // `next()` can exit.
-    const caller: Caller = { kind: 'next', body: null };
-    const terms = this.#terms(options, caller);
+  leadership(options: CallOptions = {}): AsyncGenerator<Mandate<M>, void, undefined> {
+    let isLoop = false;
+    const terms = this.#terms(options, () => isLoop);
     terms[Symbol.asyncIterator] = () => {
-      caller.kind = 'loop';
+      isLoop = true;
       return terms;
     };
-    const { jobs } = this.#client.work;
     const next = terms.next.bind(terms);
     terms.next = async () => {
-      if (caller.kind === 'loop') jobs.prepareEnter();
       const result = await next();
-      if (result.done === true) return await this.#paced(result);
-      const { body } = caller;
-      if (body === null) return result;
-      return {
-        done: false,
-        // A loop reads this just before its body, and in the body's async context. In `next`, the context would
-        // also include the code that started the loop, whose `stop()` must wait for the body.
-        get value() {
-          jobs.enter(body);
-          return result.value;
-        },
-      };
+      return result.done === true ? await this.#paced(result) : result;
     };
-    return terms;
+    return terms as AsyncGenerator<Mandate<M>, void, undefined>;
   }
 
-  async *#terms(options: CallOptions, caller: Caller): AsyncGenerator<Mandate, void, undefined> {
+  /** @param isLoop Whether a `for await` loop takes the mandates. A caller of `next()` never says when its work has ended. */
+  async *#terms(options: CallOptions, isLoop: () => boolean): AsyncGenerator<Mandate, void, undefined> {
     const { nodes, thread, work } = this.#client;
-    using loop = work.openLoop(caller.kind !== 'next');
+    using loop = work.openLoop(isLoop());
     // A leader gets its mandate at once. The pause comes first, so that the mandate is current when it is yielded.
     await retryPause(this);
     for (let term = 0; ;) {
@@ -196,18 +173,17 @@ export class Replica<M = undefined> implements AsyncDisposable {
       const mandate = await thread.keepAlive.during(next);
       if (mandate === null) return this.#client.checkNotFailed();
       ({ term } = mandate);
-      // A loop body that only waits for the signal would not keep the process alive.
-      const release = caller.kind === 'next' ? () => {} : thread.keepAlive.acquire();
+      // A loop body that only waits for the signal would not keep the process alive. A script that waits for one term
+      // with `next()` can exit.
+      const release = loop.hasBody ? thread.keepAlive.acquire() : () => {};
       const forget = onAbort(mandate.signal, () => {
         release();
         work.notify();
       });
-      using body = caller.kind === 'loop' ? work.jobs.begin(mandate.signal) : null;
-      caller.body = body;
       loop.mandate = mandate;
       work.notify();
       try {
-        yield mandate;
+        yield this.#client.mandateOf(mandate);
       } finally {
         forget();
         release();
@@ -219,7 +195,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
 
   /**
    * Transfers leadership to the member `to`, or to the best successor, and resolves with the new leader. The
-   * local service stops first: its signal aborts, and the `lead` callback or loop body has `windUpMs` to end.
+   * local service stops first: its signal aborts, and the `lead` callback or loop body has `windUpMs` to end. A job
+   * therefore calls it without `await`, and works on until its signal aborts.
    *
    * @throws {ElectorateError} `notLeader` if this replica is not the leader. `transferFailed` if no suitable
    * voter is connected, or if a different replica is elected.
@@ -234,7 +211,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   }
 
   async #transfer(to: string | undefined, options: CallOptions): Promise<Leader> {
-    const { nodes, work } = this.#client;
+    const { nodes } = this.#client;
     const { node, links } = await nodes.race(() => statusOf(this.#client), options);
     if (node?.role !== 'leader') throw notLeader(this.id, node?.leaderId ?? null);
     const successors = node.peers.filter(
@@ -247,7 +224,6 @@ export class Replica<M = undefined> implements AsyncDisposable {
         `no other voter${to === undefined ? '' : ` named '${to}'`} is connected and able to take over`,
       );
     options.signal?.throwIfAborted();
-    using _ = { [Symbol.dispose]: work.jobs.exemptCaller() };
     await nodes.race(() => this.#client.endTerm(wanted), options);
     const next = await this.waitForLeader(options);
     if (next.id === (wanted ?? next.id) && next.id !== this.id) return next;
@@ -281,7 +257,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
 
   /**
    * Replicates a JSON value through the current leader, and resolves when it is committed and applied. The
-   * value is applied once, even if the leader changes meanwhile. It can be called on any replica.
+   * value is applied once, even if the leader changes meanwhile. It can be called on any replica. A job writes
+   * through {@link Mandate.propose} instead, because this call would forward its value to a later leader.
    *
    * @throws {ElectorateError} `valueTooLarge` if the value exceeds `maxValueBytes`. `commandFailed` if the
    * state machine's `apply` throws. `outcomeUnknown` if the value may or may not be committed.
@@ -330,14 +307,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
       const caller = { id: this.id, store: this.#client.store, members: this.options.members, identify };
       return changeMembers(members, this.#client.nodes, caller, limit);
     };
-    // A job that removes its own replica asks for the transfer, which follows only after this call has resolved.
-    const undoExemption = Object.hasOwn(members, this.id) ? null : this.#client.work.jobs.exemptCaller();
-    try {
-      await this.#diagnosed(change, options, 'The membership change had not finished.');
-    } catch (error) {
-      undoExemption?.();
-      throw error;
-    }
+    await this.#diagnosed(change, options, 'The membership change had not finished.');
   }
 
   /**
@@ -362,8 +332,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
 
   /**
    * Stops the replica gracefully. It aborts the leadership signal, waits up to `windUpMs` for the `lead`
-   * callback or loop body, transfers leadership, and closes the connections and the store. It is safe to call twice, and
-   * from within the job. A replica that is starved of CPU time also waits up to a second for pending
+   * callback or loop body, transfers leadership, and closes the connections and the store. It is safe to call twice. A job
+   * that awaits it waits for itself until `windUpMs` is over, so call it there without `await`. A replica that is starved of CPU time also waits up to a second for pending
    * writes and reads.
    */
   stop(): Promise<void> {

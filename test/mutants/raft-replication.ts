@@ -325,6 +325,11 @@ export const raftReplication: MutantsByFile = {
   ],
   'raft/replication/leader.ts': [
     [
+      'mandate write: a later term appends it',
+      'term === currentTerm;\n  if (requests',
+      'term <= currentTerm;\n  if (requests',
+    ],
+    [
       'a heartbeat tells a commit that is being written',
       'sendHeartbeats(turn, asLogIndex(0), writingMs)',
       'sendHeartbeats(turn, turn.state.commitIndex)',

@@ -6,6 +6,15 @@ export const replica: MutantsByFile = {
     ['identity rule 4: a sender names its own store', '.fromStore = store', '.fromStore ??= store'],
     ['identity rule 4: a goodbye names no store', 'incarnation, term, fromStore)', 'incarnation, term)'],
   ],
+  'replica/mandate.ts': [
+    [
+      'mandate write: it is forwarded',
+      'nodes.toLeader.proposeInTerm({ id, term }, value, { signal: either })',
+      'nodes.toLeader.propose(value, { signal: either })',
+    ],
+    ['mandate write: a transfer ends it at once', "reason.details['reason'] !== 'handedOver'", 'true'],
+    ['mandate write: an unknown outcome is called lost', "isUnknown ? 'outcomeUnknown' : ", ''],
+  ],
   'replica/joining/applicant.ts': [
     [
       'identity rule 7: a process that may yet form a group is added',

@@ -1,6 +1,6 @@
 /** Drives one node's Raft core by hand, with peers scripted by the test. `CheckedDriver` checks every step. */
 import assert from 'node:assert/strict';
-import { asNodeId, asTerm, type NodeId } from '../../src/raft/brands.js';
+import { asNodeId, asTerm, type NodeId, type Term } from '../../src/raft/brands.js';
 import { otherVoters, type Members } from '../../src/raft/configuration.js';
 import type { Effect, SetTimerEffect } from '../../src/raft/effects.js';
 import type { JsonValue } from '../../src/base/json-value.js';
@@ -113,9 +113,11 @@ export class TestNode {
     return this.step({ type: 'timer', id: this.#nextInput(), timer, generation, waitingContact });
   }
 
-  propose(value: JsonValue, requestId = 1): Outcome {
+  /** @param term The only term in which the value may be appended. */
+  propose(value: JsonValue, requestId = 1, term?: Term): Outcome {
     const proposal = { type: 'command', json: JSON.stringify(value) } as const;
-    return this.step({ type: 'propose', id: this.#nextInput(), requests: [{ requestId, proposal }] });
+    const request = { requestId, proposal, ...(term !== undefined && { term }) };
+    return this.step({ type: 'propose', id: this.#nextInput(), requests: [request] });
   }
 
   /** Proposes values as one batch. Their request ids count up from 1. */

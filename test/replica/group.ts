@@ -1,6 +1,6 @@
 /** Three replicas of one group that share a process, each with its own threads and store. */
 import { join } from 'node:path';
-import type { Mandate } from '../../src/runtime/lease/service-lease.js';
+import type { Mandate } from '../../src/replica/mandate.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { Replica } from '../../src/replica/replica.js';
 import { temporaryFolder, eventually } from '../cluster/support.js';

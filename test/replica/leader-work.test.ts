@@ -25,7 +25,12 @@ function start() {
     end,
     ignored,
     reported,
-    mandate: { term: asTerm(1), signal: end.signal, isCurrent: () => true },
+    mandate: {
+      term: asTerm(1),
+      signal: end.signal,
+      isCurrent: () => true,
+      propose: () => Promise.reject(new Error('unused')),
+    },
   };
 }
 

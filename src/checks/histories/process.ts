@@ -4,7 +4,7 @@
  */
 import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
 import { LeaseManager } from '../../runtime/lease/lease-manager.js';
-import { ServiceLease, type Mandate } from '../../runtime/lease/service-lease.js';
+import { ServiceLease, type Lease } from '../../runtime/lease/service-lease.js';
 import { SharedLease } from '../../runtime/lease/shared-lease.js';
 import type { Term } from '../../raft/brands.js';
 import type { Service } from '../../raft/inputs.js';
@@ -37,7 +37,7 @@ export class SimulatedProcess {
   readonly #world: World;
   #members: ConfigurationInForce | null = null;
 
-  constructor(world: World, scheduler: Scheduler, node: SimulatedNode, onBegun: (mandate: Mandate) => void) {
+  constructor(world: World, scheduler: Scheduler, node: SimulatedNode, onBegun: (lease: Lease) => void) {
     this.#world = world;
     this.node = node;
     this.epoch = node.epoch;

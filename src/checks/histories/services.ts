@@ -1,14 +1,16 @@
 /**
  * Gives each node of a world its own simulated process, which runs the production lease code. Checks that two
- * services never act as leader at the same time, and that their terms only increase.
+ * services never act as leader at the same time, that their terms only increase, and that their
+ * writes enter the log only in their own terms.
  */
-import type { Mandate } from '../../runtime/lease/service-lease.js';
-import type { ObserveEffect } from '../../raft/effects.js';
+import type { Lease } from '../../runtime/lease/service-lease.js';
+import type { ObserveEffect, PersistEffect } from '../../raft/effects.js';
 import type { Input } from '../../raft/inputs.js';
 import { unreachable } from '../../raft/invariant.js';
 import { configurationInForce } from '../../raft/log.js';
 import type { Message } from '../../raft/messages.js';
 import { drawBetween } from '../../raft/random.js';
+import type { Term } from '../../raft/brands.js';
 import { Scheduler, type Run } from './scheduler.js';
 import { pick, type ServiceFault } from './faults.js';
 import type { SimulatedNode } from '../../lab/core-simulator/node.js';
@@ -16,6 +18,7 @@ import { SimulatedProcess } from './process.js';
 import { SafetyViolation } from '../oracles/violation.js';
 import type { Interceptor } from '../../lab/core-simulator/observer.js';
 import type { World } from '../../lab/core-simulator/world.js';
+import { isRecord } from '../../base/guards.js';
 
 export abstract class Services implements Interceptor {
   readonly scheduler: Scheduler;
@@ -25,6 +28,8 @@ export abstract class Services implements Interceptor {
   protected begunMs = 0;
   readonly #world: World;
   #lastTerm = 0;
+  /** The term of each process's latest job. */
+  readonly #jobTerms = new Map<SimulatedProcess, Term>();
 
   /** @param tickMs the interval at which `tick` is called */
   constructor(world: World, tickMs: number) {
@@ -50,8 +55,16 @@ export abstract class Services implements Interceptor {
     if (input.type === 'start') this.processOf(node).reportConfiguration();
   }
 
-  written(node: SimulatedNode): void {
+  written(node: SimulatedNode, { entries }: PersistEffect): void {
     this.processOf(node).reportConfiguration();
+    for (const { term, payload } of entries) {
+      const command: unknown = payload.type === 'command' ? JSON.parse(payload.json) : null;
+      if (isRecord(command) && 'jobTerm' in command && command['jobTerm'] !== term)
+        throw new SafetyViolation(
+          'mandate write',
+          `${node.id} has ${JSON.stringify(command)} in term ${term}`,
+        );
+    }
   }
 
   observed(node: SimulatedNode, { event }: ObserveEffect): void {
@@ -119,14 +132,14 @@ export abstract class Services implements Interceptor {
   processOf(node: SimulatedNode): SimulatedProcess {
     const known = this.processes[node.index];
     if (known?.epoch === node.epoch) return known;
-    const process = new SimulatedProcess(this.#world, this.scheduler, node, (mandate) =>
-      this.#checkBegun(node, mandate),
+    const process = new SimulatedProcess(this.#world, this.scheduler, node, (lease) =>
+      this.#checkBegun(node, lease),
     );
     this.processes[node.index] = process;
     return process;
   }
 
-  #checkBegun(node: SimulatedNode, { term }: Mandate): void {
+  #checkBegun(node: SimulatedNode, { term }: Lease): void {
     const { id } = node;
     if (term <= this.#lastTerm)
       throw new SafetyViolation(
@@ -136,6 +149,18 @@ export abstract class Services implements Interceptor {
     this.#lastTerm = term;
     this.begunMs = this.#world.nowMs;
     this.#checkSingleLeader();
+    this.#writeAsJobs(this.processOf(node), term);
+  }
+
+  /** Lets a new job write, and also each earlier one, as if it had been paused just before its write until now. */
+  #writeAsJobs(process: SimulatedProcess, term: Term): void {
+    const write = ({ node }: SimulatedProcess, jobTerm: Term): boolean =>
+      this.#world.proposeInTerm(node.id, { jobTerm }, jobTerm);
+    write(process, term);
+    for (const [earlier, jobTerm] of this.#jobTerms)
+      if (earlier.isAlive) write(earlier, jobTerm);
+      else this.#jobTerms.delete(earlier);
+    this.#jobTerms.set(process, term);
   }
 
   /** Checks that no service is acting in an earlier term than the latest one that has started. */

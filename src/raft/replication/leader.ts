@@ -313,8 +313,23 @@ export function handlePropose(turn: Turn, requests: readonly ProposalRequest[]):
     for (const { requestId } of requests) reply(turn, requestId, outcome);
     return;
   }
+  const accepted = refuseOtherTerms(turn, requests);
+  if (accepted.length === 0) return;
   recordAppend(turn, leadership);
-  replicateAndPersist(turn, leadership, appendProposals(turn, leadership, requests));
+  replicateAndPersist(turn, leadership, appendProposals(turn, leadership, accepted));
+}
+
+/**
+ * Refuses the proposals for another term, and returns the rest. A proposal waits in several queues, so this node may
+ * have lost that term and won a later one since it was made.
+ */
+function refuseOtherTerms(turn: Turn, requests: readonly ProposalRequest[]): readonly ProposalRequest[] {
+  const { currentTerm, leaderId } = turn.state;
+  const fits = ({ term = currentTerm }: ProposalRequest): boolean => term === currentTerm;
+  if (requests.every(fits)) return requests;
+  for (const request of requests)
+    if (!fits(request)) reply(turn, request.requestId, { type: 'notLeader', leaderId });
+  return requests.filter(fits);
 }
 
 /**

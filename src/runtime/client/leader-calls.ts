@@ -90,6 +90,18 @@ export class LeaderCalls {
     );
   }
 
+  /** Proposes a command once, to one node and for one term. It rejects with the signal's reason only if nothing was sent. */
+  proposeInTerm({ id, term }: Leader, value: unknown, options: CallOptions): Promise<Applied<unknown>> {
+    const json = toJson(value, this.#nodes.options.maxValueBytes);
+    return this.proposals.run(json.length, options.signal, async () => {
+      try {
+        return await this.#nodes.remote(id).propose({ type: 'command', json }, options, term);
+      } catch (error) {
+        throw error === options.signal?.reason ? outcomeUnknown(id, 'the call was cancelled', error) : error;
+      }
+    });
+  }
+
   /** Runs a linearizable query on the leader's state machine. */
   query(query: unknown, options: CallOptions): Promise<unknown> {
     if (this.#reads.isFull) return this.#reads.refuse(options.signal);

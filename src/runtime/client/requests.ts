@@ -73,6 +73,7 @@ export class Requests {
       new Outbox(platform, (rows) => port.postMessage({ type, rows, fetchesSlices: true } satisfies Batch));
     this.#outboxes = {
       propose: outbox('propose'),
+      proposeInTerm: outbox('proposeInTerm'),
       readIndex: outbox('readIndex'),
       query: outbox('query'),
       slice: outbox('slice'),
@@ -83,16 +84,18 @@ export class Requests {
   /**
    * Sends a proposal. Refuses it locally if it would overflow the node's mailbox, because the node could
    * refuse it only after receiving all the data.
+   * @param term The only term in which the node may append it.
    */
-  propose(proposal: Proposal, signal: AbortSignal | undefined): Promise<NodeReply> {
+  propose(proposal: Proposal, signal: AbortSignal | undefined, term?: Term): Promise<NodeReply> {
     const bytes = bytesOf({ payload: proposal });
     // Refuse in the next event loop iteration, or a caller that retries at once would keep the replies out.
     if (this.#bytes + bytes > maxLaneBytes)
       return new Promise((resolve) => this.#platform.soon(() => resolve({ type: 'mailboxFull' })));
     const reply = this.#wait(bytes, 'proposal', signal);
-    const { rows } = this.#outboxes.propose;
+    const { rows } = this.#outboxes[term === undefined ? 'propose' : 'proposeInTerm'];
     rows.push(this.#lastId);
     pushPayload(rows, proposal);
+    if (term !== undefined) rows.push(term);
     return reply;
   }
 

@@ -5,17 +5,8 @@ import type { Term } from '../../raft/brands.js';
 import { offsetsIfAwake, type ClockOffsets, type MachineClocks } from './suspension.js';
 import { endReasons, type EndReason, type SharedLease } from './shared-lease.js';
 
-/**
- * A leader lease: the right of this replica's service to act as the only leader during one term.
- *
- * @example
- * ```js
- * await replica.lead(async (mandate) => {
- *   while (mandate.isCurrent()) await runNextJob({ fencingToken: mandate.term, signal: mandate.signal });
- * });
- * ```
- */
-export interface Mandate {
+/** The leader lease of one term. A job gets it as a `Mandate`. */
+export interface Lease {
   /**
    * The Raft term, which is higher than that of every earlier mandate. Use it as a fencing token: external
    * systems should reject a request with a lower term than one they have seen.
@@ -46,11 +37,11 @@ interface ServiceLeaseDeps {
 /** The longest system suspend that does not end the leader lease, as a fraction of its length. */
 const sleepShare = 0.1;
 
-/** Creates one `Mandate` for each term that the replica leads, and aborts it when the leader lease ends. */
+/** Creates one `Lease` for each term that the replica leads, and aborts it when the leader lease ends. */
 export class ServiceLease {
   readonly #deps: ServiceLeaseDeps;
   #cancelLiveness: Cancel = () => {};
-  #current: { readonly mandate: Mandate; readonly end: AbortController; offsets: ClockOffsets } | null = null;
+  #current: { readonly lease: Lease; readonly end: AbortController; offsets: ClockOffsets } | null = null;
   #cancelCheck: Cancel = () => {};
   /**
    * The latest term that has ended for the service. A delayed `begin` for it may still arrive and must be
@@ -63,18 +54,18 @@ export class ServiceLease {
     this.#reportLiveness();
   }
 
-  get current(): Mandate | null {
-    return this.#current?.mandate ?? null;
+  get current(): Lease | null {
+    return this.#current?.lease ?? null;
   }
 
   /**
-   * Starts the leader lease of a term, and creates its `Mandate`.
+   * Starts the leader lease of a term, and creates its `Lease`.
    * @param offsets the clock offsets from before the first follower lease of the term was requested
    */
   begin(term: Term, offsets: ClockOffsets): void {
     if (term <= this.#endedTerm) return;
     const end = new AbortController();
-    const mandate: Mandate = {
+    const lease: Lease = {
       term,
       signal: end.signal,
       isCurrent: () => {
@@ -83,14 +74,14 @@ export class ServiceLease {
         return !end.signal.aborted;
       },
     };
-    this.#current = { mandate, end, offsets };
+    this.#current = { lease, end, offsets };
     this.#watch();
   }
 
   end(term: Term, reason: EndReason): void {
     this.#endedTerm = Math.max(this.#endedTerm, term);
     const current = this.#current;
-    if (current?.mandate.term === term) {
+    if (current?.lease.term === term) {
       this.#current = null;
       this.#cancelCheck();
       const why = `This replica is no longer the leader of term ${term}: ${endReasons[reason]}`;
@@ -100,7 +91,7 @@ export class ServiceLease {
   }
 
   close(): void {
-    if (this.#current !== null) this.end(this.#current.mandate.term, 'ended');
+    if (this.#current !== null) this.end(this.#current.lease.term, 'ended');
     this.#cancelLiveness();
   }
 
@@ -118,14 +109,14 @@ export class ServiceLease {
     this.#check();
     if (this.#current === null) return;
     const { loop, lease } = this.#deps;
-    const leftMs = lease.untilMsOf(this.#current.mandate.term) - loop.nowMs();
+    const leftMs = lease.untilMsOf(this.#current.lease.term) - loop.nowMs();
     this.#cancelCheck = loop.after(Math.max(0, Math.min(leftMs, lease.lengthMs / 2)), () => this.#watch());
   }
 
   /** Ends the leader lease if it has expired or the machine was suspended, without waiting for the supervisor. */
   #check(): void {
     if (this.#current === null) return;
-    const { term } = this.#current.mandate;
+    const { term } = this.#current.lease;
     const { clocks, loop, lease } = this.#deps;
     const { lengthMs } = lease;
     const leftMs = lease.untilMsOf(term) - loop.nowMs();

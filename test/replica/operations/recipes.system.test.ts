@@ -39,13 +39,21 @@ export async function sendInvoices() {
 }
 `;
 
-/** Runs a recipe as the only replica of its group, with this module in the place of `invoices.mjs`. */
-async function runRecipe(name: string, invoices: string): Promise<{ stdout: string; stderr: string }> {
+/**
+ * Runs a recipe as the only replica of its group, with this module in the place of `invoices.mjs`. Returns the output of
+ * the last run.
+ */
+async function runRecipe(
+  name: string,
+  invoices: string,
+  runs = 1,
+): Promise<{ stdout: string; stderr: string }> {
   await using folder = await temporaryFolder();
   const cwd = folder.path;
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(root, join(cwd, 'node_modules/electorate'));
-  writeFileSync(join(cwd, 'replica.mjs'), shownFile('replica.mjs'));
+  const option = name === 'offsets.mjs' ? /`(stateMachine: .+?)`/u.exec(pages)?.[1] : '';
+  writeFileSync(join(cwd, 'replica.mjs'), shownFile('replica.mjs').replace('MONITOR_AT,\n', `$&${option}`));
   writeFileSync(join(cwd, 'invoices.mjs'), invoices);
   writeFileSync(join(cwd, name), shownFile(name).replace('10_000', '0'));
   const certificates = ['certificates', '--out', 'tls', '--group', 'billing', 'a'];
@@ -53,6 +61,7 @@ async function runRecipe(name: string, invoices: string): Promise<{ stdout: stri
 
   const [port] = await freePorts(1);
   const env = { REPLICA: 'a', MEMBERS: `a=127.0.0.1:${port}` };
+  for (let count = 1; count < runs; count += 1) await run(process.execPath, [name], { cwd, env });
   return await run(process.execPath, [name], { cwd, env });
 }
 
@@ -60,6 +69,22 @@ test('retry.mjs runs the job again after it has thrown, and ends when the replic
   const { stdout, stderr } = await runRecipe('retry.mjs', failsOnce);
   t.is(stdout, 'a has started\nsent\n');
   t.regex(stderr, /The bank is down/u);
+});
+
+const stopsAtOddOffsets = `
+import { replica } from './replica.mjs';
+
+export async function sendInvoices(term, offset) {
+  console.log(offset);
+  if (offset % 2 === 1) void replica.stop();
+}
+`;
+
+test('offsets.mjs saves its offset during a stop, and continues there', async (t) => {
+  t.like(await runRecipe('offsets.mjs', stopsAtOddOffsets, 2), {
+    stdout: 'a has started\n2\n3\n',
+    stderr: '',
+  });
 });
 
 const endsTheThread = `

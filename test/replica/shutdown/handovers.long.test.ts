@@ -1,10 +1,10 @@
-/** A voluntary transfer waits for the job, but not for ever, and not for a job that has asked for it. */
+/** A voluntary transfer waits for the job, but not for ever. */
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import test from 'ava';
 import type { Replica } from '../../../src/replica/replica.js';
 import { Group, nextMandate, settledMandate, steady } from '../group.js';
-import { forms, handOver, removalByFollower, removalByItself, ways } from './handovers.js';
+import { forms, handOver, removalByFollower, removalByItself, ways, type Scene } from './handovers.js';
 
 /** A timeout so long that a test hangs if it wrongly waits for it. */
 const foreverMs = 10 ** 9;
@@ -24,15 +24,17 @@ for (const [formName, form] of Object.entries(forms)) {
         for (let run = 1; run <= maxRuns; run += 1) {
           await using group = await Group.create({ ...brisk, windUpMs: foreverMs });
           const terms = new Set<number>();
-          const result = await handOver(group, way, form, async ({ term }, follower, leader) => {
+          const result = await handOver(group, way, form, async ({ term, propose }, follower, leader) => {
             // A transfer that does not wait has this much time to show.
             await setTimeout(1_000);
             terms.add(term);
-            for (const replica of [follower, leader]) {
-              const last =
-                wayName === 'a halted state machine' ? replica.waitForLeader() : replica.propose('last');
-              terms.add((await last).term);
-            }
+            const calls =
+              wayName === 'a halted state machine'
+                ? [follower.waitForLeader(), leader.waitForLeader()]
+                : [follower.propose('last'), leader.propose('last'), propose('last')];
+            // A write fails only in a disturbed run.
+            for (const last of await Promise.allSettled(calls))
+              terms.add(last.status === 'fulfilled' ? last.value.term : 0);
           });
           if (result.wasDisturbed && run < maxRuns) continue;
           t.like(result, { wasDisturbed: false, overlaps: false });
@@ -58,22 +60,45 @@ for (const [formName, form] of Object.entries(forms)) {
     transferLeadership: (replica) => replica.transferLeadership(),
     changeMembers: (replica, others) => replica.changeMembers(others),
   }))
-    test.serial(`${name} does not wait for the job of ${formName} that calls it`, async (t) => {
+    test.serial(`regression: ${name} waits for the job of ${formName} whose timer calls it`, async (t) => {
       await using group = await Group.create({ ...steady, windUpMs: foreverMs });
       const replicas = await group.startAll();
       const { replica } = await settledMandate(replicas);
       const { [replica.id]: _, ...others } = group.members;
       const next = nextMandate(replicas.filter((each) => each !== replica));
-      const job = new EventTarget();
-      void form(replica, async () => {
-        await setTimeout(1);
-        await ask(replica, others);
-        await next;
-        job.dispatchEvent(new Event('end'));
+      let hasEnded = false;
+      void form(replica, async ({ signal }) => {
+        void setTimeout(1).then(() => ask(replica, others));
+        await once(signal, 'abort');
+        // A transfer that does not wait has this much time to show.
+        await setTimeout(1_000);
+        hasEnded = true;
       });
-      await once(job, 'end');
-      t.not((await next).replica, replica);
+      await next;
+      t.true(hasEnded);
     });
+
+  test.serial(`a job of ${formName} that awaits its own stop() continues after windUpMs`, async (t) => {
+    await using group = await Group.create({ ...steady, windUpMs: 100 });
+    const replica = await group.start('a', { members: { a: group.members['a'] ?? '' } });
+    await t.notThrowsAsync(form(replica, () => replica.stop()));
+  });
+
+  test.serial(`the job of ${formName} outlasts the halt of its state machine while it writes`, async (t) => {
+    await using group = await Group.create({ ...steady, windUpMs: foreverMs });
+    const way = {
+      trouble: ways['a halted state machine']?.trouble ?? '',
+      async begin({ mandate }: Scene) {
+        t.regex((await mandate.propose('trouble')).resultLost ?? '', /waits for/u);
+        const error = await t.throwsAsync(mandate.propose('next'), { code: 'leadershipLost' });
+        t.is(error.cause, mandate.signal.reason);
+      },
+    };
+    t.like(await handOver(group, way, form, () => setTimeout(1_000)), {
+      wasDisturbed: false,
+      overlaps: false,
+    });
+  });
 }
 
 test.serial(
@@ -93,21 +118,15 @@ test.serial('nothing waits for a caller of next(), or for a loop that has exited
   await t.notThrowsAsync(replica.stop());
 });
 
-test.serial(
-  'stop() waits for a loop that its caller has started, but not for a callback whose loop calls it',
-  async (t) => {
-    await using group = await Group.create({ ...steady, windUpMs: foreverMs });
-    const replica = await group.start('a', { members: { a: group.members['a'] ?? '' } });
-    let hasEnded = false;
-    const loop = forms['a loop'](replica, async ({ signal }) => {
-      await once(signal, 'abort');
-      await setTimeout(500);
-      hasEnded = true;
-    });
-    await replica.leadership().next();
-    await Promise.all([replica.stop().then(() => t.true(hasEnded)), loop]);
-
-    const again = await group.start('a', { members: { a: group.members['a'] ?? '' } });
-    await again.lead(() => forms['a loop'](again, () => again.stop()));
-  },
-);
+test.serial('stop() waits for a loop that its caller has started', async (t) => {
+  await using group = await Group.create({ ...steady, windUpMs: foreverMs });
+  const replica = await group.start('a', { members: { a: group.members['a'] ?? '' } });
+  let hasEnded = false;
+  const loop = forms['a loop'](replica, async ({ signal }) => {
+    await once(signal, 'abort');
+    await setTimeout(500);
+    hasEnded = true;
+  });
+  await replica.leadership().next();
+  await Promise.all([replica.stop().then(() => t.true(hasEnded)), loop]);
+});

@@ -5,19 +5,19 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ReplicaOptions } from '../../../src/replica/options.js';
 import type { Replica } from '../../../src/replica/replica.js';
-import type { Mandate } from '../../../src/runtime/lease/service-lease.js';
+import type { Mandate } from '../../../src/replica/mandate.js';
 import { eventually } from '../../cluster/support.js';
 import type { Group } from '../group.js';
 
 /** A group whose replica a runs the job. Only a and b are willing. */
-interface Scene {
+export interface Scene {
   readonly a: Replica;
   readonly b: Replica;
   readonly c: Replica;
   /** The members without a. */
   readonly others: Readonly<Record<string, string>>;
-  /** Aborts with the signal of the job. */
-  readonly signal: AbortSignal;
+  /** The mandate of the job. */
+  readonly mandate: Mandate;
   startJob(replica: Replica): void;
 }
 
@@ -52,8 +52,8 @@ export const ways: Readonly<Record<string, Way>> = {
   'a faster replica': {
     options: { rules: { slowLeaderHandover: true } },
     trouble: 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)',
-    async begin({ b, signal }) {
-      while (!signal.aborted) await b.propose('trouble');
+    async begin({ b, mandate }) {
+      while (!mandate.signal.aborted) await b.propose('trouble');
     },
   },
   'a halted state machine': {
@@ -128,7 +128,8 @@ export async function handOver(
   });
   startJob(b);
   await Promise.all([a, b, c].map((replica) => replica.propose('second')));
-  const { signal } = first as unknown as Mandate;
+  const mandate = first as unknown as Mandate;
+  const { signal } = mandate;
   const { a: _, ...others } = group.members;
   let wasDisturbed = signal.aborted;
   a.subscribe((event) => {
@@ -136,7 +137,7 @@ export async function handOver(
       wasDisturbed = true;
   });
   try {
-    await way.begin({ a, b, c, others, signal, startJob });
+    await way.begin({ a, b, c, others, mandate, startJob });
   } catch (error) {
     if (!wasDisturbed) throw error;
   }

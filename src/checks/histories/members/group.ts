@@ -9,6 +9,7 @@ import { configurationInForce, type ConfigurationInForce } from '../../../raft/l
 import type { Message } from '../../../raft/messages.js';
 import { drawBetween } from '../../../raft/random.js';
 import { storedConfiguration } from '../../../raft/replication/snapshots.js';
+import type { PersistEffect } from '../../../raft/effects.js';
 import { drawInt } from '../faults.js';
 import type { SimulatedNode } from '../../../lab/core-simulator/node.js';
 import { Services } from '../services.js';
@@ -101,8 +102,8 @@ export class Group extends Services {
     });
   }
 
-  override written(node: SimulatedNode): void {
-    super.written(node);
+  override written(node: SimulatedNode, write: PersistEffect): void {
+    super.written(node, write);
     const supervised = this.#supervisedOf(node);
     const members = configurationInForce(node.state.log);
     if (members === supervised.written) return;

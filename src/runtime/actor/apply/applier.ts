@@ -220,9 +220,15 @@ export class Applier {
 
   /** Replies to a committed proposal as soon as the state machine has applied it. */
   reply(requestId: number, outcome: Committed): void {
-    if (this.#waitsFor === null) this.#proposals.set(outcome.index, { requestId, outcome });
+    const { index, term } = outcome;
+    if (this.#waitsFor === null) this.#proposals.set(index, { requestId, outcome });
     // The client will retry, and the next leader returns the result from the client's session.
-    else this.#deps.reply(requestId, { type: 'outcomeUnknown', waitsFor: this.#waitsFor });
+    else
+      this.#deps.reply(requestId, {
+        type: 'outcomeUnknown',
+        waitsFor: this.#waitsFor,
+        entry: { index, term },
+      });
   }
 
   /**
