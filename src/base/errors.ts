@@ -117,7 +117,10 @@ export type ErrorCode =
    * Recovery was refused because a member of the group is still running. Stop that member, or pass `--force`.
    */
   | 'memberAnswers'
-  /** The data folder cannot be created, read or written. Check its path and permissions. */
+  /**
+   * The data folder, or a file in it, cannot be created, read or written. This proves no loss of data. The message names
+   * the system's error, and the owner and mode of the file. Correct the path or the permissions.
+   */
   | 'dataDirUnusable'
   /** A node (`details.node`) failed to start. Nothing is left running. */
   | 'startFailed'

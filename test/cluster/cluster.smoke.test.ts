@@ -126,7 +126,7 @@ test.serial('a temporary folder is used and removed; a kept one stays', async (t
   const kept = await Cluster.start({ ...single, keep: true });
   await kept.stop();
   const keptPath = String(kept.options.dataDir);
-  t.deepEqual(await readdir(keptPath), ['electorate.json', 'n1']);
+  t.deepEqual(await readdir(keptPath), ['.gitignore', 'electorate.json', 'n1']);
   await rm(keptPath, { recursive: true });
 });
 

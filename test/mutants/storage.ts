@@ -5,8 +5,8 @@ export const storage: MutantsByFile = {
   'runtime/storage/halt-file.ts': [
     [
       'a damaged halt file frees a diverged node',
-      "  } catch {\n    return 'unreadable';",
-      '  } catch {\n    return undefined;',
+      "throw error;\n    return 'unreadable';",
+      'throw error;\n    return undefined;',
     ],
   ],
   'runtime/storage/memory-store.ts': [

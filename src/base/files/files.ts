@@ -1,7 +1,6 @@
 /** Creates folders and writes files atomically and durably. */
 import {
   closeSync,
-  existsSync,
   fsyncSync,
   linkSync,
   lstatSync,
@@ -19,6 +18,7 @@ import { open, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { randomId } from '../real-random.js';
+import { isAbsent } from './file-errors.js';
 
 /** The environment variable that selects the temporary folder on this system. */
 export const tmpdirVariable: string = process.platform === 'win32' ? 'TEMP' : 'TMPDIR';
@@ -51,11 +51,12 @@ const noHardLinkCodes = ['EPERM', 'EACCES', 'ENOTSUP', 'ENOSYS', 'EINVAL', 'EISD
  * the system allows no new folders, as in /proc.
  *
  * @param mode Permissions of the folder itself. Parents get the default.
+ * @returns Whether the folder was missing.
  */
-export function makeFolder(path: string, mode = 0o777): void {
+export function makeFolder(path: string, mode = 0o777): boolean {
   const missing: string[] = [];
   // The root is its own parent, and on Windows it may be missing too.
-  for (let folder = resolve(path); folder !== missing[0] && !existsSync(folder); folder = dirname(folder))
+  for (let folder = resolve(path); folder !== missing[0] && isAbsent(folder); folder = dirname(folder))
     missing.unshift(folder);
   for (const [at, folder] of missing.entries()) {
     // Another process may have created the folder since the check above.
@@ -63,6 +64,7 @@ export function makeFolder(path: string, mode = 0o777): void {
     flushFolder(dirname(folder));
   }
   if (!statSync(path).isDirectory()) throw new Error('it is a file');
+  return missing.length > 0;
 }
 
 /**
@@ -100,7 +102,7 @@ function publishUnlessPresent(draft: string, path: string): void {
   } catch (error) {
     if (!hasCode(error, ['EEXIST', ...noHardLinkCodes])) throw error;
     // Without hard links, two processes that come here at the same instant may both succeed.
-    if (!existsSync(path)) replaceFile(draft, path);
+    if (isAbsent(path)) replaceFile(draft, path);
   }
 }
 

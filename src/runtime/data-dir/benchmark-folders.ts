@@ -1,16 +1,18 @@
 /** The subfolders that an experiment creates in `dataDir`, one for each of its clusters. */
 import { once } from 'node:events';
-import { existsSync, readdirSync, renameSync, rmdirSync, statSync } from 'node:fs';
+import { readdirSync, renameSync, rmdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { flushFolder } from '../../base/files/files.js';
+import { isAbsent } from '../../base/files/file-errors.js';
+import { flushFolder, removePath } from '../../base/files/files.js';
 import { ownThreadOptions } from '../../base/process/launch.js';
 import { randomId } from '../../base/real-random.js';
 import { realDateNow } from '../../base/time/real-timers.js';
 import { isSystemFile } from '../../base/files/system-files.js';
 import { packageFiles } from '../../base/package-files.js';
 import { describeMembers, hasStore, storePathOf, unusable } from './data-dir.js';
-import { findIdentity, holdsIdentity, identityFileName, type Identity, type Members } from './identity.js';
+import { ignoreFileName } from './git-ignore.js';
+import { findIdentity, identityFileName, type Identity, type Members } from './identity.js';
 import { isTemporaryInUse } from './process-folder.js';
 
 const subfolderName = /^cluster-\d{8}T\d{9}Z-[\da-f]{8}$/u;
@@ -49,7 +51,7 @@ async function isAnyLocked(paths: readonly string[]): Promise<boolean> {
  * @throws {ElectorateError} `dataDirUnusable`, or `storeForeign` if the subfolder's identity file is damaged.
  */
 export async function adoptLastBenchmark(dataDir: string, members: Members): Promise<void> {
-  if (!existsSync(dataDir) || holdsIdentity(dataDir)) return;
+  if (isAbsent(dataDir) || !isAbsent(join(dataDir, identityFileName))) return;
   try {
     // Opening the folder explains this mistake.
     if (!statSync(dataDir).isDirectory()) return;
@@ -66,7 +68,9 @@ export async function adoptLastBenchmark(dataDir: string, members: Members): Pro
     // An interrupted move has left some stores in `dataDir` already.
     const moved = new Set([...identity.nodes, ...identity.removed].filter((id) => !inside.includes(id)));
     if (!names.every((name) => subfolderName.test(name) || moved.has(name))) return;
-    for (const name of inside)
+    // The ignore file moves with the data that it hides, unless it would replace the user's own.
+    if (!isAbsent(join(dataDir, ignoreFileName))) removePath(join(folder, ignoreFileName));
+    for (const name of readdirSync(folder))
       if (name !== identityFileName) renameSync(join(folder, name), join(dataDir, name));
     flushFolder(dataDir);
     renameSync(join(folder, identityFileName), join(dataDir, identityFileName));

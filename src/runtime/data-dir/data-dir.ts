@@ -2,13 +2,15 @@
  * Manages a cluster's data folder, which has one subfolder per node and an identity file that names the
  * cluster. A folder that belongs to another cluster is never used or overwritten.
  */
-import { accessSync, chmodSync, constants, existsSync, rmSync, statSync } from 'node:fs';
+import { accessSync, chmodSync, constants, rmSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { ElectorateError, isError, messageOf } from '../../base/errors.js';
+import { describeFileError, isAbsent } from '../../base/files/file-errors.js';
 import { makeFolder } from '../../base/files/files.js';
 import { noOlderCopy } from '../storage/store.js';
 import { logFolderName } from '../storage/wal/segment.js';
+import { ignoreNewFolder } from './git-ignore.js';
 import {
   changeIdentity,
   changeIdentityInPool,
@@ -36,9 +38,12 @@ export function storePathOf(dataDir: string, id: string): string {
   return join(dataDir, id);
 }
 
-/** Whether the path holds a store. One in format 1 is a LevelDB database, which always has a `CURRENT` file. */
+/**
+ * Whether the path holds a store. One in format 1 is a LevelDB database, which always has a `CURRENT` file. A path that
+ * cannot be examined counts as a store, so that opening it reports the reason.
+ */
 export function hasStore(path: string): boolean {
-  return existsSync(join(path, logFolderName)) || existsSync(join(path, 'CURRENT'));
+  return !isAbsent(join(path, logFolderName)) || !isAbsent(join(path, 'CURRENT'));
 }
 
 /**
@@ -55,12 +60,13 @@ export async function makeTemporaryDataDir(
   const path = keep
     ? await makeTemporaryFolder('electorate-', parent)
     : await makeProcessFolder('data', parent);
-  if (!keep) removeAtExit(path);
+  if (keep) usable(path, () => ignoreNewFolder(path));
+  else removeAtExit(path);
   return { path, identity: usable(path, () => claim(path, members)), temporary: !keep };
 }
 
 /**
- * Opens the data folder of an earlier run, or initializes an empty or new folder.
+ * Opens the data folder of an earlier run, or initializes an empty or new folder. Git ignores a folder that this creates.
  *
  * @throws {ElectorateError} `dataDirUnusable`, `storeForeign`, `storeLocked` or `storeLost`. Nothing is overwritten.
  */
@@ -68,7 +74,7 @@ export async function openDataDir(dataDir: string, members: Members): Promise<Da
   const path = resolve(dataDir);
   refuseTemporaryInUse(path);
   const identity = usable(path, () => {
-    makeFolder(path, 0o700);
+    if (makeFolder(path, 0o700)) ignoreNewFolder(path);
     accessSync(path, constants.R_OK | constants.W_OK | constants.X_OK);
     return findIdentity(path, [...members.voters, ...members.learners]) ?? claim(path, members);
   });
@@ -199,7 +205,7 @@ export function unusable(path: string, error: unknown): ElectorateError {
     'dataDirUnusable',
     isFlushDenied
       ? `Cannot flush ${path} to disk, because the permission model of Node.js disables fsync. Run Node.js without \`--permission\`, or give a cluster \`store: 'memory'\``
-      : `Expected \`dataDir\` to be a readable and writable folder, got ${path}: ${messageOf(error)}`,
+      : `Expected \`dataDir\` to be a readable and writable folder, got ${path}: ${describeFileError(error, path)}`,
     { details: { path, reason }, cause: error },
   );
 }

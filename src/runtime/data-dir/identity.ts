@@ -6,8 +6,9 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { ElectorateError, messageOf } from '../../base/errors.js';
+import { describeFileError } from '../../base/files/file-errors.js';
 import { putFileOnThread } from '../../base/files/file-writer.js';
-import { flushFolder, putFile, putFileAsync } from '../../base/files/files.js';
+import { flushFolder, hasCode, putFile, putFileAsync } from '../../base/files/files.js';
 import { randomId } from '../../base/real-random.js';
 import { isSystemFile } from '../../base/files/system-files.js';
 import { readSmallText } from '../../base/files/text-file.js';
@@ -91,7 +92,7 @@ export function newGroup(): string {
   return `electorate-${randomId()}`;
 }
 
-/** Whether the folder has an identity file, valid or not. */
+/** Whether the folder is known to have an identity file, valid or not. False does not prove that it has none. */
 export function holdsIdentity(folder: string): boolean {
   return existsSync(join(folder, identityFileName));
 }
@@ -110,7 +111,7 @@ export function findIdentity(folder: string, nodes: readonly string[] = []): Ide
     .filter((name) => !name.startsWith(identityFileName) && !isSystemFile(name))
     .filter((name) => !(nodes.includes(name) && isEmptyFolder(join(folder, name))));
   if (foreign.length === 0) return null;
-  const hasStores = foreign.some((name) => existsSync(join(folder, name, 'CURRENT')));
+  const hasStores = foreign.some((name) => mayBeStore(join(folder, name)));
   const remedy = hasStores ? `. It has no ${identityFileName}. ${checkIdentity}` : '';
   throw new ElectorateError(
     'storeForeign',
@@ -123,7 +124,8 @@ export function findIdentity(folder: string, nodes: readonly string[] = []): Ide
  * Reads the identity of a folder that a user has passed to a command.
  *
  * @param whose What the folder should belong to, such as `a replica`.
- * @throws {ElectorateError} `invalidOption` if the folder has no valid identity file
+ * @throws {ElectorateError} `invalidOption` if the folder has no valid identity file, or `dataDirUnusable` if it cannot
+ * be read
  */
 export function requireIdentity(folder: string, whose: string): Identity {
   let why = 'it is empty';
@@ -131,6 +133,11 @@ export function requireIdentity(folder: string, whose: string): Identity {
     const identity = findIdentity(folder);
     if (identity !== null) return identity;
   } catch (error) {
+    // A path that leads to no folder is a wrong argument.
+    if (!(error instanceof ElectorateError) && !hasCode(error, ['ENOENT', 'ENOTDIR'])) {
+      const message = `Cannot read ${folder}: ${describeFileError(error, folder)}`;
+      throw new ElectorateError('dataDirUnusable', message, { details: { path: folder }, cause: error });
+    }
     // The advice to use an empty folder is for a start, and would be dangerous here.
     why = error instanceof ElectorateError && !holdsIdentity(folder) ? 'it has none' : messageOf(error);
     if (!holdsIdentity(folder) && holdsIdentity(join(folder, '..')))
@@ -141,6 +148,15 @@ export function requireIdentity(folder: string, whose: string): Identity {
     folder,
     `to be the \`dataDir\` of ${whose}, with its electorate.json (${why})`,
   );
+}
+
+/** A folder that cannot be examined may be a store too. */
+function mayBeStore(path: string): boolean {
+  try {
+    return statSync(join(path, 'CURRENT')).isFile();
+  } catch (error) {
+    return !hasCode(error, ['ENOENT', 'ENOTDIR']);
+  }
 }
 
 function isEmptyFolder(path: string): boolean {

@@ -5,7 +5,7 @@
  */
 import { closeSync, fsyncSync, lstatSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { flushFolder } from '../../base/files/files.js';
+import { flushFolder, hasCode } from '../../base/files/files.js';
 import { isDivergence } from './parse-stored.js';
 import type { Divergence, StoredState } from './store.js';
 import { logFolderName } from './wal/segment.js';
@@ -15,13 +15,15 @@ export function haltFileOf(path: string): string {
   return join(path, logFolderName, 'halted');
 }
 
-/** Reads a halt file. Returns undefined if there is none, and throws if the file system cannot tell. */
+/** Reads a halt file. Returns undefined if there is none, and throws if the file system cannot tell or denies access. */
 export function readHaltFile(file: string): StoredState['divergence'] {
   if (lstatSync(file, { throwIfNoEntry: false }) === undefined) return undefined;
   try {
     const content: unknown = JSON.parse(readFileSync(file, 'utf8'));
     return isDivergence(content) ? content : 'unreadable';
-  } catch {
+  } catch (error) {
+    // These errors are damage. Any other, such as a lack of permission, says nothing about the file.
+    if ('syscall' in Object(error) && !hasCode(error, ['ENOENT', 'EISDIR', 'EIO'])) throw error;
     return 'unreadable';
   }
 }

@@ -3,19 +3,11 @@
  * trailer, and the length of the trailer. Every read is verified against checksums in memory, because the file can
  * be damaged long after it was opened. Every call is synchronous.
  */
-import {
-  close,
-  closeSync,
-  existsSync,
-  fdatasyncSync,
-  fstatSync,
-  openSync,
-  readSync,
-  statfsSync,
-} from 'node:fs';
+import { close, closeSync, fdatasyncSync, fstatSync, openSync, readSync, statfsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { ElectorateError, messageOf } from '../../base/errors.js';
+import { isAbsent } from '../../base/files/file-errors.js';
 import { flushFolder, removePath, replaceFile, writeAllAt } from '../../base/files/files.js';
 import { isRecord } from '../../base/guards.js';
 import { snapshotPartBytes } from '../../base/limits.js';
@@ -136,7 +128,7 @@ export class SnapshotFile {
   #replace(): void {
     // Windows cannot replace a file that is open.
     const isLarge = process.platform !== 'win32' && (this.#stored?.snapshot.bytes ?? 0) > maxFreedBytes;
-    const old = isLarge && existsSync(this.#path) ? openSync(this.#path, 'r') : null;
+    const old = isLarge && !isAbsent(this.#path) ? openSync(this.#path, 'r') : null;
     try {
       replaceFile(`${this.#path}.new`, this.#path);
     } finally {
@@ -159,7 +151,7 @@ export class SnapshotFile {
 /**
  * Verifies the snapshot file, and returns its metadata, or null if there is no such file.
  *
- * @throws {ElectorateError} `storeLost` if the file is corrupt
+ * @throws {ElectorateError} `storeLost` if the file is corrupt. File system errors are passed on.
  */
 export function verifySnapshot(path: string): Snapshot | null {
   return verify(path)?.snapshot ?? null;
@@ -176,6 +168,8 @@ function verify(path: string): Verified | null {
   try {
     return check(file);
   } catch (error) {
+    // A failed read says nothing about the content.
+    if ('syscall' in Object(error)) throw error;
     const message = `The snapshot at ${path} is damaged: ${messageOf(error)}. ${noOlderCopy}`;
     throw new ElectorateError('storeLost', message, { details: { path }, cause: error });
   } finally {

@@ -2,10 +2,11 @@
  * Locks a store's folder for one process. Node.js has no file locks, so the lock is an open LevelDB database in
  * that folder. A store in format 1 has its data in the same database.
  */
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClassicLevel } from 'classic-level';
 import { ElectorateError, messageOf } from '../../base/errors.js';
+import { describeFileError, isAbsent } from '../../base/files/file-errors.js';
 import { errnoOf } from '../../base/errno.js';
 import { flushFolder, hasCode, removePath } from '../../base/files/files.js';
 import { checkLevelFiles, hasNoRecords, isLevelDamage } from './format-1/level-files.js';
@@ -40,7 +41,7 @@ export async function lockStore(path: string, founded: boolean): Promise<Classic
 
 async function openLevel(Level: typeof ClassicLevel, path: string, founded: boolean): Promise<ClassicLevel> {
   // With `createIfMissing`, classic-level first creates the folder, in two more jobs of the thread pool.
-  const createIfMissing = !existsSync(join(path, 'CURRENT'));
+  const createIfMissing = isAbsent(join(path, 'CURRENT'));
   const level = new Level(path, { ...levelOptions, createIfMissing });
   try {
     await level.open();
@@ -82,8 +83,9 @@ function reasonOf(error: unknown): unknown {
 function openError(path: string, error: unknown): ElectorateError {
   const reason = reasonOf(error);
   const why = messageOf(reason);
+  if (isLevelDamage(reason)) return openFailure('storeLost', path, why, error);
   if (!hasCode(reason, ['LEVEL_LOCKED']))
-    return openFailure(isLevelDamage(reason) ? 'storeLost' : 'dataDirUnusable', path, why, error);
+    return openFailure('dataDirUnusable', path, describeFileError(reason, path), error);
   // LevelDB uses that code for every failure of the lock.
   if (['ENOLCK', 'ENOTSUP', 'ENOSYS'].includes(errnoOf(reason) ?? '')) {
     const remedy = 'Use a folder on a local disk';

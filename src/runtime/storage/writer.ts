@@ -5,6 +5,7 @@
  */
 import { join } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
+import { describeFileError } from '../../base/files/file-errors.js';
 import { failureOf, type Failure } from '../../base/failure.js';
 import { segmentBytes } from '../../base/limits.js';
 import type { Snapshot } from '../../raft/log.js';
@@ -67,7 +68,7 @@ export function runWriter(port: MessagePort): void {
       else if (files !== null) reply = serve(files, request);
       else if (request.type !== 'close') reply = failureOf('store', 'the store is not open');
     } catch (error) {
-      reply = failureOf('store', error);
+      reply = { ...failureOf('store', error), reason: describeFileError(error) };
     }
     port.postMessage(reply);
     if (request.type === 'close') port.close();

@@ -39,9 +39,9 @@ test('a new directory is created, claimed, and reopened with the same group', as
   t.false(first.temporary);
   const again = await openDataDir(path, { ...members, voters: nodes.toReversed() });
   t.deepEqual(again.identity, first.identity);
-  t.deepEqual(await readdir(path), ['electorate.json']);
+  t.deepEqual(await readdir(path), ['.gitignore', 'electorate.json']);
   await removeTemporary(again);
-  t.deepEqual(await readdir(path), ['electorate.json']);
+  t.deepEqual(await readdir(path), ['.gitignore', 'electorate.json']);
 });
 
 test('rejected and left unchanged: a directory of other nodes', async (t) => {
@@ -180,7 +180,7 @@ test('a temporary directory is removed with its cluster, unless it is set to be 
   await removeTemporary(going);
   await removeTemporary(kept);
   await t.throwsAsync(readdir(going.path), { code: 'ENOENT' });
-  t.deepEqual(await readdir(kept.path), ['electorate.json']);
+  t.deepEqual(await readdir(kept.path), ['.gitignore', 'electorate.json']);
   t.is(process.listenerCount('exit'), exitListeners);
   await rm(kept.path, { recursive: true });
 });

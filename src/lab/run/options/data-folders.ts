@@ -2,17 +2,19 @@
  * The data folders of an experiment. Each cluster gets a new subfolder of the option `dataDir`, with a copy of the
  * data that was prepared in that folder.
  */
-import { constants, existsSync, lstatSync, mkdtempSync, rmdirSync } from 'node:fs';
+import { constants, lstatSync, mkdtempSync, rmdirSync } from 'node:fs';
 import { chmod, copyFile, mkdir, open, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { AbsolutePaths } from '../../../base/options/paths.js';
 import { ElectorateError, messageOf } from '../../../base/errors.js';
+import { describeFileError, isAbsent } from '../../../base/files/file-errors.js';
 import { isSystemFile } from '../../../base/files/system-files.js';
 import { stateFormOf } from '../../../runtime/machine/state-machine-host.js';
 import type { ResolvedClusterOptions } from '../../../base/options/cluster-options.js';
 import { refuseOption } from '../../../base/options/option-table.js';
 import { freshSubfolder, whyUnfit } from '../../../runtime/data-dir/benchmark-folders.js';
-import { findIdentity, holdsIdentity, identityFileName } from '../../../runtime/data-dir/identity.js';
+import { ignoreNewFolder } from '../../../runtime/data-dir/git-ignore.js';
+import { findIdentity, identityFileName } from '../../../runtime/data-dir/identity.js';
 import type { Cell } from '../../model/cell.js';
 
 /** Returns the URL of the state machine of a case with `writes`. */
@@ -39,12 +41,13 @@ export async function nextDataDir(
   if (names.length === 0) return folder;
   try {
     await mkdir(folder, { mode: 0o700 });
+    ignoreNewFolder(folder);
     for (const name of names) await copy(join(dataDir, name), join(folder, name), signal);
     return folder;
   } catch (error) {
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });
     signal?.throwIfAborted();
-    const what = `Cannot copy the data in \`dataDir\` to ${folder}: ${messageOf(error)}`;
+    const what = `Cannot copy the data in \`dataDir\` to ${folder}: ${describeFileError(error)}`;
     throw new ElectorateError('dataDirUnusable', what, { details: { path: folder }, cause: error });
   }
 }
@@ -68,7 +71,7 @@ async function findPreparedData(
   cluster: ResolvedClusterOptions,
 ): Promise<{ readonly names: readonly string[]; readonly obstacle: string | null }> {
   try {
-    const identity = holdsIdentity(dataDir) ? findIdentity(dataDir) : null;
+    const identity = isAbsent(join(dataDir, identityFileName)) ? null : findIdentity(dataDir);
     if (identity === null) return { names: [], obstacle: null };
     const obstacle =
       (await whyUnfit(dataDir, identity, cluster)) ??
@@ -79,7 +82,7 @@ async function findPreparedData(
       obstacle,
     };
   } catch (error) {
-    return { names: [], obstacle: messageOf(error) };
+    return { names: [], obstacle: describeFileError(error) };
   }
 }
 
@@ -89,7 +92,7 @@ async function whyUnrestorable(
   nodes: readonly string[],
   { stateMachine }: ResolvedClusterOptions,
 ): Promise<string | null> {
-  for (const path of nodes.map((id) => join(dataDir, id, 'snapshot')).filter((each) => existsSync(each))) {
+  for (const path of nodes.map((id) => join(dataDir, id, 'snapshot')).filter((each) => !isAbsent(each))) {
     const file = await open(path, 'r');
     const { buffer } = await file.read(new Uint8Array(1), 0, 1, 0).finally(() => file.close());
     const form = stateFormOf(buffer[0]);

@@ -4,9 +4,9 @@
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { ElectorateError, messageOf } from '../../../base/errors.js';
+import { ElectorateError } from '../../../base/errors.js';
 import { startOfLog, type Entry } from '../../../raft/log.js';
-import { openFailure } from '../open-failure.js';
+import { openFailure, unusableStore } from '../open-failure.js';
 import { continues } from '../parse-stored.js';
 import type { StoredState } from '../store.js';
 import { readEnd, type KnownEnd } from './end-file.js';
@@ -39,9 +39,7 @@ export function readLog(path: string, options: ReadOptions = {}): LogContent {
   try {
     return read(path, options);
   } catch (error) {
-    throw error instanceof ElectorateError
-      ? error
-      : openFailure('dataDirUnusable', path, messageOf(error), error);
+    throw unusableStore(path, error);
   }
 }
 

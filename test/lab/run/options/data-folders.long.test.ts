@@ -79,7 +79,7 @@ for (const [kind, cellsOf] of Object.entries(kinds)) {
     t.true([options.dataDir, elsewhere].flatMap(filesOf).join() === before.join());
     t.is(subfoldersOf(options.dataDir).length, 2);
     for (const dataDir of subfoldersOf(options.dataDir)) {
-      t.deepEqual(readdirSync(dataDir).toSorted(), ['electorate.json', 'n1', 'n2', 'n3']);
+      t.deepEqual(readdirSync(dataDir).toSorted(), ['.gitignore', 'electorate.json', 'n1', 'n2', 'n3']);
       t.is(await markOf({ ...options, dataDir }), 'prepared');
     }
     t.deepEqual(warnings, []);
