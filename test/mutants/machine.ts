@@ -23,7 +23,7 @@ export const machine: MutantsByFile = {
     ['§6.3 sessions never expire', 'this.#sessions.size <= limit', 'true'],
   ],
   'runtime/machine/machine-thread.ts': [
-    ['a used instance is restored', "message.type === 'restore' && this.#instance === 'used'", 'false'],
+    ['a used instance is restored', "next.needsNewInstance === true && this.#instance === 'used'", 'false'],
     ['a stuck query is retried at the next leader', 'json === running', 'false'],
   ],
   'runtime/machine/machine-parent.ts': [
@@ -41,14 +41,28 @@ export const machine: MutantsByFile = {
     ['a queue of quick calls counts as stuck', 'count !== this.#count', 'false'],
   ],
   'runtime/actor/apply/outcome-comparison.ts': [
-    ['a diverged follower keeps serving', 'this.#deps.diverged({ leader, firstIndex, lastIndex });', ''],
+    ['a diverged follower keeps serving', 'halt.halt({ leader, firstIndex, lastIndex });', ''],
     ['a leader halts for a diverged follower', 'if (!isLeaderChecksum) return;', ''],
-    ['a deposed leader halts a follower', '!this.#deps.isFromLeader(message)', 'false'],
-    ['a diverged leader halts its followers', 'this.#hasDiverged = true;', ''],
+    ['a deposed leader halts a follower', '!isFromLeader(message)', 'false'],
+    ['a diverged leader halts its followers', "if (message.type === 'appendEntries') return message;", ''],
+    ['repair: a node replays under the leader that has halted it', 'this.#repair.haltedBy(message);', ''],
+  ],
+  'runtime/actor/apply/divergence-repair.ts': [
+    ['repair: a replay counts whatever its results', 'own === checksum', 'own !== null'],
+    ['repair: the leader need not cover the difference', 'firstIndex > divergence.firstIndex || ', ''],
+    ['repair: a snapshot with the difference is replayed', 'base >= divergence.firstIndex', 'false'],
+    ['repair: later commands are not compared', ', applier.commitIndex, message.leaderCommit)', ')'],
+    ['repair: a former leader confirms a replay', 'if (this.#leader !== leader) return;', ''],
+    ['repair: a node replays again and again', 'this.#settled.add(leader.key);', ''],
+    ['repair: the difference of a replay is forgotten', 'halt.widen(range);', ''],
+  ],
+  'runtime/actor/apply/replay.ts': [
+    ['repair: a replay keeps the old instance', 'await machine.reset?.();', '{}'],
   ],
   'runtime/actor/apply/divergence-halt.ts': [
     ['a restart ends the halt of a diverged node', 'this.#deps.store.recordDivergence(divergence);', ''],
     ['a refused record of a halt is given up', 'void this.#record(divergence)', '{}'],
+    ['repair: the record outlasts the halt', 'this.#deps.store.clearDivergence();', ''],
   ],
   'runtime/machine/digest.ts': [['a value differs from its restored copy', 'plainJsonOf(text)', 'text']],
   'runtime/machine/outcomes.ts': [
@@ -59,6 +73,11 @@ export const machine: MutantsByFile = {
     ['outcomes are compared across a snapshot', 'index === this.#lastIndex + 1', 'true'],
   ],
   'runtime/machine/state-machine-host.ts': [
+    [
+      'a snapshot drops the sign of zero',
+      'snapshotToJson(state)',
+      'snapshotToJson(JSON.parse(JSON.stringify(state)))',
+    ],
     ['an async restore is not awaited', 'await this.#machine?.restore(', 'void this.#machine?.restore('],
     ['an unknown command is skipped', "error.code === 'unknownCommand'", 'false'],
     ['§6.3 a snapshot forgets the sessions', 'JSON.stringify(this.#sessions.write())', "'[]'"],

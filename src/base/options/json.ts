@@ -26,26 +26,44 @@ export type Jsonable<T> = T extends JsonValue
  * `valueTooLarge` if the JSON has more than `maxBytes` characters.
  */
 export function toJson(value: unknown, maxBytes: number, name = 'value'): string {
-  let bytes = 0;
-  const count: Count = (more) => {
-    bytes += more;
-    if (bytes > maxBytes) throw tooLarge(maxBytes);
-  };
-  checkPart(value, name, 0, count);
+  checkPart(value, name, 0, { bytes: 0, maxBytes, hasNegativeZero: false });
   checkCondition(value, name);
   const json = JSON.stringify(value);
-  count(json.length - bytes);
+  if (json.length > maxBytes) throw tooLarge(maxBytes);
   return json;
 }
 
 /**
- * Adds a lower bound for the serialized size of one part, and throws once the total exceeds the limit.
- * Stopping early matters: a value with shared references can expand to more parts than could ever be visited.
+ * Serializes the state that `snapshot` has returned. Unlike `JSON.stringify`, it keeps the sign of `-0`, because a node
+ * that restores the state must compute the same results as one that does not. Every release can parse the text.
+ *
+ * @throws {ElectorateError} `invalidOption`, with the path of the part that JSON would drop or change
  */
-type Count = (bytes: number) => void;
+export function snapshotToJson(state: unknown): string {
+  const survey: Survey = { bytes: 0, maxBytes: Infinity, hasNegativeZero: false };
+  checkPart(state, 'snapshot()', 0, survey);
+  // A replacer makes serializing several times slower.
+  if (!survey.hasNegativeZero) return JSON.stringify(state);
+  const negativeZero = (JSON as JSON & { rawJSON(text: string): object }).rawJSON('-0');
+  return JSON.stringify(state, (_, part: unknown) => (Object.is(part, -0) ? negativeZero : part));
+}
 
-function checkPart(part: unknown, path: string, depth: number, count: Count): void {
-  count(typeof part === 'string' ? part.length + '""'.length : 1);
+/** What the check of a value has found so far. */
+interface Survey {
+  /** A lower bound for the serialized size. */
+  bytes: number;
+  readonly maxBytes: number;
+  hasNegativeZero: boolean;
+}
+
+/** Stopping early matters: a value with shared references can expand to more parts than could ever be visited. */
+function count(survey: Survey, bytes: number): void {
+  survey.bytes += bytes;
+  if (survey.bytes > survey.maxBytes) throw tooLarge(survey.maxBytes);
+}
+
+function checkPart(part: unknown, path: string, depth: number, survey: Survey): void {
+  count(survey, typeof part === 'string' ? part.length + '""'.length : 1);
   if (depth > maxValueDepth) refuseOption(path, '…', `to be nested at most ${maxValueDepth} deep`);
   switch (typeof part) {
     case 'string':
@@ -53,27 +71,28 @@ function checkPart(part: unknown, path: string, depth: number, count: Count): vo
       return;
     case 'number':
       if (!Number.isFinite(part)) refuseOption(path, part, 'to be JSON, which has finite numbers only');
+      if (Object.is(part, -0)) survey.hasNegativeZero = true;
       return;
     case 'object':
-      if (part !== null) checkChildren(part, path, depth + 1, count);
+      if (part !== null) checkChildren(part, path, depth + 1, survey);
       return;
     default:
       refuseOption(path, part, 'to be JSON');
   }
 }
 
-function checkChildren(part: object, path: string, depth: number, count: Count): void {
+function checkChildren(part: object, path: string, depth: number, survey: Survey): void {
   if (Array.isArray(part)) {
     // An index loop also visits the holes of a sparse array, which `forEach` skips.
     for (let index = 0; index < part.length; index += 1)
-      checkPart(part[index], `${path}[${index}]`, depth, count);
+      checkPart(part[index], `${path}[${index}]`, depth, survey);
     return;
   }
   if (!isPlain(part)) refuseOption(path, part, 'to be plain JSON data');
   for (const [name, child] of Object.entries(part)) {
     if (child === undefined) continue;
-    count(name.length + '"":'.length);
-    checkPart(child, `${path}.${name}`, depth, count);
+    count(survey, name.length + '"":'.length);
+    checkPart(child, `${path}.${name}`, depth, survey);
   }
 }
 

@@ -56,5 +56,7 @@ function describeRepair({ divergence, file, isInSnapshot, writeError }: Diverged
   if (file !== null && writeError !== null)
     sentences.push(`Do not restart it before that file exists: the first write failed (${writeError})`);
   sentences.push('If all followers halt, suspect the leader');
+  if (divergence !== null && !isInSnapshot)
+    sentences.push('During a rollout, finish it first: a new leader may end the halt');
   return sentences.join('. ');
 }

@@ -154,7 +154,10 @@ const formatters: { readonly [K in ClusterEvent['type']]?: (event: EventOf<K>) =
   mailboxFull: ({ dropped }) => `dropped ${counted(dropped, 'message')}: its mailbox is full`,
   machineHalted: ({ waitsFor }) => `paused its state machine, waiting for ${waitsFor}`,
   machineStuck: ({ waitsFor }) => `waits for ${waitsFor}`,
-  machineResumed: () => 'resumed: its state machine is no longer stuck',
+  machineResumed: ({ wasDiverged }) =>
+    wasDiverged === true
+      ? "resumed: its results agree with its leader's"
+      : 'resumed: its state machine is no longer stuck',
   written: ({ discarded }) =>
     discarded === undefined
       ? null

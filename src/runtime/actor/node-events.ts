@@ -95,8 +95,12 @@ export type ActorEvent =
       /** A description of what the node waits for. */
       readonly waitsFor: string;
     }
-  /** The call that `machineStuck` reported has returned, and the node serves clients again. */
-  | { readonly type: 'machineResumed' }
+  /** The call that `machineStuck` reported has returned, or a diverged node has repaired itself. */
+  | {
+      readonly type: 'machineResumed';
+      /** Set if the node has applied its log again with the same results as its leader, which ends its halt. */
+      readonly wasDiverged?: true;
+    }
   /**
    * The state machine's `snapshot` threw or returned something other than JSON data or bytes, or the store could not
    * save a snapshot. The node keeps its log, which grows until a later snapshot succeeds.

@@ -8,7 +8,7 @@ import { MachineThread } from '../machine/machine-thread.js';
 import { withSiblingThreads } from '../machine/sibling-thread.js';
 import type { Halt, Machine } from '../machine/state-machine.js';
 import type { Store } from '../storage/store.js';
-import { restoreSnapshot } from './apply/applier.js';
+import { restoreSnapshot } from './apply/replay.js';
 import type { NodeSettings } from './node-ports.js';
 import type { Runtime } from './runtime.js';
 import type { VoteLog } from './vote-log.js';

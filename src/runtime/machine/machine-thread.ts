@@ -47,6 +47,8 @@ interface Request extends Waiting<unknown> {
   readonly message: ToMachine;
   /** Whether the request calls a method of the user's instance. */
   readonly usesInstance: boolean;
+  /** Whether the request must be the first call of an instance. */
+  readonly needsNewInstance?: boolean;
   /** The callers of a batch of queries. */
   readonly queries?: readonly Query[];
 }
@@ -66,7 +68,7 @@ export class MachineThread implements Machine {
   #watch: CallWatch | null = null;
   #listener: StuckListener | null = null;
   readonly #sent: Request[] = [];
-  /** A `restore` that waits for a new thread, and the requests behind it. */
+  /** A request that waits for a new thread, and the requests behind it. */
   readonly #unsent: Request[] = [];
   /** The queries of the current event loop turn, which are sent as one batch. */
   #queries: Query[] = [];
@@ -102,7 +104,11 @@ export class MachineThread implements Machine {
   }
 
   restore(parts: readonly Uint8Array[]): Promise<Halt | void> {
-    return this.#call({ type: 'restore', parts }, true);
+    return this.#call({ type: 'restore', parts }, true, true);
+  }
+
+  reset(): Promise<unknown> {
+    return this.#call({ type: 'apply', entries: flattenEntries([]), awaited: [1, 0] }, false, true);
   }
 
   watch(timeoutMs: number, listener: StuckListener): void {
@@ -142,10 +148,12 @@ export class MachineThread implements Machine {
     return worker;
   }
 
-  #call<T>(message: ToMachine, usesInstance: boolean): Promise<T> {
+  #call<T>(message: ToMachine, usesInstance: boolean, needsNewInstance: boolean = false): Promise<T> {
     // Send queued queries first, so that the state machine sees all calls in order.
     this.#flushQueries();
-    return new Promise<T>((resolve, reject) => this.#enqueue({ message, usesInstance, resolve, reject }));
+    return new Promise<T>((resolve, reject) =>
+      this.#enqueue({ message, usesInstance, needsNewInstance, resolve, reject }),
+    );
   }
 
   #flushQueries(): void {
@@ -177,7 +185,7 @@ export class MachineThread implements Machine {
   #send(): void {
     for (let next; this.#instance !== 'ending' && (next = this.#unsent[0]) !== undefined;) {
       const { message, usesInstance } = next;
-      if (message.type === 'restore' && this.#instance === 'used') return this.#replaceWhenIdle();
+      if (next.needsNewInstance === true && this.#instance === 'used') return this.#replaceWhenIdle();
       if (usesInstance && this.#instance === 'new') this.#instance = 'used';
       this.#unsent.shift();
       this.#sent.push(next);
@@ -188,7 +196,7 @@ export class MachineThread implements Machine {
   }
 
   /**
-   * Ends the thread, so that `restore` gets a new instance on a new one. A second instance on the same thread
+   * Ends the thread, so that the next request gets a new instance on a new one. A second instance on the same thread
    * would share the module's variables with the first, and find its ports and files still open.
    */
   #replaceWhenIdle(): void {

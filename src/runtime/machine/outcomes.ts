@@ -38,11 +38,10 @@ interface Peer {
   asked: Comparison['asked'];
 }
 
-/**
- * Checksums are kept for this many entries. A request covers at most half as many, so that they are still
- * available when the reply arrives.
- */
+/** Checksums are kept for this many entries. */
 const keptEntries = 2 ** 17;
+/** A request covers at most this many entries, so that their checksums are still available when the reply arrives. */
+export const maxAskedEntries: number = keptEntries / 2;
 /** The buffers start this small, because a simulation starts thousands of nodes that apply only a few entries. */
 const initialEntries = 256;
 
@@ -73,15 +72,29 @@ export class Outcomes {
     add(this.#strictSums, index, strictHashIn(digest));
   }
 
+  /** Forgets all results, and how far they were compared, because the state machine applies its entries again. */
+  clear(): void {
+    this.#firstIndex = 1;
+    this.#lastIndex = 0;
+    this.#lastExtendedIndex = 0;
+    this.#peers.clear();
+  }
+
+  /** Returns the checksum that a peer sends as `values`, or null unless all results in the range are known. */
+  checksumOf(firstIndex: number, lastIndex: number): number | null {
+    return this.#knows(firstIndex, lastIndex) ? checksumOf(this.#sums, firstIndex, lastIndex) : null;
+  }
+
   /**
    * Adds a checksum request and reply to an outgoing heartbeat or heartbeat reply, if there is anything to
    * send.
+   *
+   * @param request replaces the request for the entries that are not compared yet
    */
-  addTo(message: Message): Message {
+  addTo(message: Message, request?: Comparison['asked']): Message {
     const peer = isHeartbeatOrReply(message) ? this.#peers.get(message.to) : undefined;
     if (peer === undefined) return message;
-    const fromIndex = Math.max(peer.comparedIndex, this.#lastIndex - keptEntries / 2) + 1;
-    const asked = peer.differedInTerm === null ? this.#known(fromIndex, Infinity) : null;
+    const asked = request === undefined ? this.#uncompared(peer) : request;
     const shared = peer.asked === null ? null : this.#known(...peer.asked);
     peer.asked = null;
     if (asked === null && shared === null) return message;
@@ -94,25 +107,46 @@ export class Outcomes {
    * Checks an incoming message for a checksum mismatch. Reports at most one difference per term and incarnation
    * of the sender.
    */
-  compare({ from, fromStore, incarnation, term, outcomes }: Message): Difference | null {
-    let peer = this.#peers.get(from);
-    if (peer?.incarnation !== incarnation || peer.store !== fromStore) {
-      peer = { incarnation, store: fromStore, comparedIndex: 0, differedInTerm: null, asked: null };
-      this.#peers.set(from, peer);
-    }
+  compare(message: Message): Difference | null {
+    const { from, term, outcomes } = message;
+    const peer = this.#senderOf(message);
     if (peer.differedInTerm !== null && term > peer.differedInTerm) peer.differedInTerm = null;
     if (outcomes === undefined) return null;
     peer.asked = outcomes.asked;
     if (outcomes.told === null || peer.differedInTerm !== null) return null;
     const [firstIndex, lastIndex] = outcomes.told;
     if (lastIndex <= peer.comparedIndex) return null;
-    if (firstIndex < this.#firstIndex || lastIndex > this.#lastIndex) return null;
+    if (!this.#knows(firstIndex, lastIndex)) return null;
     if (this.#differs(outcomes, outcomes.told)) {
       peer.differedInTerm = term;
       return { peer: from, firstIndex, lastIndex };
     }
     peer.comparedIndex = lastIndex;
     return null;
+  }
+
+  /** Takes the request in an incoming message, and compares nothing. */
+  noteRequest(message: Message): void {
+    const peer = this.#senderOf(message);
+    if (message.outcomes !== undefined) peer.asked = message.outcomes.asked;
+  }
+
+  #senderOf({ from, fromStore, incarnation }: Message): Peer {
+    let peer = this.#peers.get(from);
+    if (peer?.incarnation !== incarnation || peer.store !== fromStore) {
+      peer = { incarnation, store: fromStore, comparedIndex: 0, differedInTerm: null, asked: null };
+      this.#peers.set(from, peer);
+    }
+    return peer;
+  }
+
+  #uncompared({ comparedIndex, differedInTerm }: Peer): Comparison['asked'] {
+    if (differedInTerm !== null) return null;
+    return this.#known(Math.max(comparedIndex, this.#lastIndex - maxAskedEntries) + 1, Infinity);
+  }
+
+  #knows(firstIndex: number, lastIndex: number): boolean {
+    return firstIndex >= this.#firstIndex && lastIndex <= this.#lastIndex;
   }
 
   #differs({ values, extended = 0 }: Comparison, told: NonNullable<Comparison['told']>): boolean {

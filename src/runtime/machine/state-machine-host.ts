@@ -4,7 +4,7 @@
  */
 import { types } from 'node:util';
 import type { JsonValue } from '../../base/json-value.js';
-import { toJson } from '../../base/options/json.js';
+import { snapshotToJson } from '../../base/options/json.js';
 import type { Entry } from '../../raft/log.js';
 import type { CurrentCall } from './call-watch.js';
 import { lengthOf } from './large-result.js';
@@ -154,7 +154,7 @@ export class StateMachineHost {
       new Uint8Array(header.buffer),
       sessions,
       // Copy the bytes, even from a `Buffer`, because the parts are transferred to another thread.
-      isBytes ? new Uint8Array(state) : encoder.encode(toJson(state, Infinity, 'snapshot()')),
+      isBytes ? new Uint8Array(state) : encoder.encode(snapshotToJson(state)),
     ];
   }
 }

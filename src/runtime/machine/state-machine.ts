@@ -153,6 +153,8 @@ export interface Machine {
   /** Returns the whole state in parts, or no parts if the state machine has halted. */
   snapshot(): Promise<readonly Uint8Array[] | NoSnapshot>;
   restore(parts: readonly Uint8Array[]): Promise<Halt | void>;
+  /** Replaces the instance by a new one, as `restore` does first. Absent if no user code runs. */
+  reset?(): Promise<unknown>;
   /** A number that changes with each call of the user's class. Absent if no user code runs. */
   readonly progress?: number;
   /** Starts to watch for calls that run longer than `timeoutMs`. Absent if no user code runs. */

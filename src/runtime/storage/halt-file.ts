@@ -3,7 +3,7 @@
  * or damaged file halts the node too. It is in `wal`, because 1.4.0 refuses a store with an unknown file beside that
  * folder.
  */
-import { closeSync, fsyncSync, lstatSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, fsyncSync, lstatSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { flushFolder, hasCode } from '../../base/files/files.js';
 import { isDivergence } from './parse-stored.js';
@@ -43,5 +43,11 @@ export function writeHaltFile(file: string, divergence: Divergence): void {
   } finally {
     closeSync(descriptor);
   }
+  flushFolder(dirname(file));
+}
+
+/** Deletes a halt file, if it exists. The deletion is durable on return. */
+export function deleteHaltFile(file: string): void {
+  rmSync(file, { force: true });
   flushFolder(dirname(file));
 }

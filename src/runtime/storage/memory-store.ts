@@ -1,6 +1,6 @@
 /**
  * A node's in-memory store, on a {@link Journal}. The first record names the owner. A batch takes three records, a
- * snapshot two and a divergence one. On log compaction, the journal is rewritten beside the old one, so that it does
+ * snapshot two and a divergence or its end one. On log compaction, the journal is rewritten beside the old one, so that it does
  * not grow forever.
  */
 import { Buffer } from 'node:buffer';
@@ -92,6 +92,10 @@ export function openMemoryStore(
       content.divergence = found;
       journal.append([JSON.stringify({ divergence: found })]);
     },
+    clearDivergence(): void {
+      journal.append([JSON.stringify({ divergence: null })]);
+      content.divergence = null;
+    },
     close: () => Promise.resolve(),
   };
 }
@@ -173,7 +177,7 @@ function replay(records: readonly Buffer[]): Content {
     } else if (isRecord(record) && isSnapshot(record['snapshot'])) {
       at += 1;
       content.saved = { snapshot: record['snapshot'], data: new Uint8Array(records[at] ?? []) };
-    } else if (isRecord(record) && isDivergence(record['divergence'])) {
+    } else if (isRecord(record) && (record['divergence'] === null || isDivergence(record['divergence']))) {
       content.divergence = record['divergence'];
     } else throw corrupt('a record is neither a batch nor a snapshot');
   }

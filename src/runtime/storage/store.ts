@@ -101,10 +101,15 @@ export interface Store {
    */
   readSnapshot(snapshot: Snapshot, offset: number, length: number): Promise<Uint8Array | null>;
   /**
-   * Records a divergence for every later open. It blocks until the record is durable, which a node does at most once.
+   * Records a divergence for every later open. It blocks until the record is durable, and replaces an earlier one.
    * @throws if nothing was recorded
    */
   recordDivergence(divergence: Divergence): void;
+  /**
+   * Deletes that record, if there is one. It blocks until the deletion is durable.
+   * @throws if the record may remain
+   */
+  clearDivergence(): void;
   /** The file that holds that record. A memory store has none. */
   readonly haltFile?: string;
   /** Calls the listener, at most once, if the store's files are deleted or replaced. Every later write fails. */

@@ -44,3 +44,17 @@ test.serial('a diverged leader sends its snapshot to no follower', async (t) => 
   t.like(watch.all('elected'), [{ node: diverged }]);
   t.deepEqual(watch.all('snapshotInstalled'), []);
 });
+
+test.serial('a leader that has restored a negative zero halts no follower', async (t) => {
+  fakeRealLimits(t);
+  const stateMachine = new URL('../../state-machines/negated.js', import.meta.url);
+  await using cluster = await Cluster.start({ ...simulated, stateMachine, snapshotAfter: 1 });
+  const { id } = await cluster.settle();
+  await cluster.propose('negate');
+  await cluster.sleep(1_000);
+  await cluster.restart(id);
+  await cluster.settle();
+  await cluster.transferLeadership(id);
+  t.like(await cluster.propose('invert'), { result: -Infinity });
+  await cluster.sleep(1_000);
+});

@@ -1,5 +1,5 @@
 /** A replica whose class has skipped a command. */
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { planRecovery } from '../../../src/replica/recovery.js';
@@ -37,22 +37,40 @@ async function divergeC(group: Group): Promise<string> {
 }
 
 test.serial(
-  'a diverged follower stays halted through a restart of the whole group, until its file is deleted',
+  'a diverged follower stays halted through a restart of the whole group, until its class is fixed',
   async (t) => {
     collectWarnings(t);
     await using group = await Group.create();
     const file = await divergeC(group);
     await group.stopAll();
-    // Only the file can halt this class, which has been fixed.
-    const [, , halted] = await deployAll(group, 'new');
+    const [, , halted] = await deployAll(group, 'careless');
     t.is(await haltFileOf(halted), file);
     t.like(await halted.status(), { node: { appliedIndex: 0 } });
     t.is(await read(halted), 0);
 
-    rmSync(file);
     const repaired = await deploy(group, 'c', 'new', options);
     await makeLeader(group, repaired);
     t.is(await read(repaired), 0);
+    t.is((await repaired.status()).waitsFor, null);
+    t.false(existsSync(file));
+  },
+);
+
+test.serial(
+  'a follower whose record is unreadable stays halted with a fixed class, until its file is deleted',
+  async (t) => {
+    collectWarnings(t);
+    await using group = await Group.create();
+    const file = await divergeC(group);
+    await group.stopAll();
+    writeFileSync(file, '');
+    const [, , halted] = await deployAll(group, 'new');
+    t.is(await read(halted), 0);
+    t.is(await haltFileOf(halted), file);
+
+    rmSync(file);
+    const repaired = await deploy(group, 'c', 'new', options);
+    await makeLeader(group, repaired);
     t.is((await repaired.status()).waitsFor, null);
   },
 );

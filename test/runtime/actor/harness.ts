@@ -287,6 +287,7 @@ export class HeldStore implements Store {
   }
 
   recordDivergence(): void {}
+  clearDivergence(): void {}
 
   succeed(): void {
     this.#settle?.(null);

@@ -206,3 +206,19 @@ test('a state machine whose snapshot is typed by an interface compiles and is re
   await copy.restore(parts);
   t.deepEqual(await copy.query(['null']), ['5']);
 });
+
+test('a snapshot restores all JSON data exactly, including the sign of zero', async (t) => {
+  const states: unknown[] = [
+    -0,
+    [0, -0, '-0', -5e-324, 1e21, Number.MAX_VALUE],
+    { a: { b: -0, rawJSON: '1' }, zero: 0 },
+    ['\ud800', '\ufeff', '\u2028', -0],
+    JSON.parse('{"__proto__":-0,"b":1,"a":2}'),
+  ];
+  for (const state of states) {
+    let restored: unknown;
+    const machine = { apply: () => {}, snapshot: () => state, restore: (from: unknown) => (restored = from) };
+    await new StateMachineHost(machine).restore(await snapshotOf(new StateMachineHost(machine)));
+    t.deepEqual(restored, state);
+  }
+});

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 import test from 'ava';
 import { openDiskStore } from '../../../src/runtime/storage/disk-store.js';
-import { haltFileOf } from '../../../src/runtime/storage/halt-file.js';
+import { haltFileOf, readHaltFile } from '../../../src/runtime/storage/halt-file.js';
 import { ownerOf, type StoredState } from '../../../src/runtime/storage/store.js';
 import { temporaryFolder } from '../../cluster/support.js';
 
@@ -27,6 +27,18 @@ test('a divergence lasts until its file is deleted, and adds no file that 1.4.0 
   t.deepEqual(await reopen(path), divergence);
   t.true(existsSync(store.haltFile ?? ''));
   rmSync(haltFileOf(path));
+  t.is(await reopen(path), undefined);
+});
+
+test('a store replaces and clears its record of a divergence', async (t) => {
+  await using folder = await temporaryFolder();
+  const path = join(folder.path, 'n1');
+  const store = await openDiskStore(path, owner);
+  store.clearDivergence();
+  for (const firstIndex of [300, 3]) store.recordDivergence({ leader: 'n2', firstIndex, lastIndex: 400 });
+  t.like(readHaltFile(haltFileOf(path)), { firstIndex: 3 });
+  store.clearDivergence();
+  await store.close();
   t.is(await reopen(path), undefined);
 });
 

@@ -1,7 +1,7 @@
 /** One of the audit's own instances of a state machine, with what its latest call returned and left behind. */
 import { inspect, types } from 'node:util';
 import { deserialize } from 'node:v8';
-import { toJson } from '../../../base/options/json.js';
+import { snapshotToJson } from '../../../base/options/json.js';
 import type { MachineClass } from '../../../runtime/machine/load-class.js';
 import {
   describe,
@@ -174,7 +174,7 @@ function contentOf(saved: Saved): unknown {
 function save(state: unknown): Saved {
   if (types.isUint8Array(state)) return Buffer.from(state);
   try {
-    return toJson(state ?? null, Infinity, 'snapshot()');
+    return snapshotToJson(state ?? null);
   } catch (error) {
     const path = promiseIn(state, 'state');
     throw path === null ? error : new SnapshotError(promiseAt(path));

@@ -2,35 +2,26 @@
  * Applies committed entries to the state machine, runs queries, and replies to their clients. This work runs
  * concurrently with the turns of the core.
  */
-import { snapshotPartBytes } from '../../../base/limits.js';
 import type { Outcomes } from '../../machine/outcomes.js';
 import {
   deferred,
   isHalt,
   type AwaitedRange,
   type Halt,
-  type Machine,
   type QueryResult,
 } from '../../machine/state-machine.js';
 import { recordApplyLag } from '../../../raft/extensions/apply-lag.js';
 import { asLogIndex, type LogIndex } from '../../../raft/brands.js';
 import type { KeepPartEffect, Outcome, SendPartEffect } from '../../../raft/effects.js';
 import { invariant } from '../../../raft/invariant.js';
-import {
-  bytesOf,
-  entriesFrom,
-  firstBatchOf,
-  lastIndexOf,
-  type Entry,
-  type RaftLog,
-} from '../../../raft/log.js';
+import { bytesOf, lastIndexOf, type Entry, type RaftLog } from '../../../raft/log.js';
 import type { RaftState } from '../../../raft/state.js';
 import type { Time } from '../../../raft/time.js';
-import type { Store } from '../../storage/store.js';
 import { waits } from '../../../base/text/waits.js';
 import type { Reply } from '../node-requests.js';
 import { ApplyLag } from './apply-lag.js';
 import type { Cancel } from '../../../base/time/event-loop.js';
+import { batchAfter, noneAwaited, replay } from './replay.js';
 import { Snapshotter, type SnapshotDeps } from './snapshotter.js';
 
 type Committed = Extract<Outcome, { type: 'committed' }>;
@@ -50,28 +41,6 @@ interface ApplierDeps extends SnapshotDeps {
  * once would block the node for many election timeouts.
  */
 const maxSubmitted = { entries: 8_192, bytes: 4 * 2 ** 20 };
-const maxBatchEntries = 2_048;
-const noneAwaited: AwaitedRange = [1, 0];
-
-/**
- * Restores the stored snapshot into a new state machine. Resolves when the machine is ready or has halted,
- * even if there is no snapshot.
- */
-export async function restoreSnapshot(
-  machine: Machine,
-  { initial, readSnapshot }: Store,
-): Promise<Halt | null> {
-  const { snapshot } = initial;
-  if (snapshot === null) {
-    await machine.apply([]);
-    return null;
-  }
-  const parts: Uint8Array[] = [];
-  for (let offset = 0; offset < snapshot.bytes; offset += snapshotPartBytes) {
-    parts.push((await readSnapshot(snapshot, offset, snapshotPartBytes)) ?? new Uint8Array());
-  }
-  return (await machine.restore(parts)) ?? null;
-}
 
 export class Applier {
   readonly #deps: ApplierDeps;
@@ -105,6 +74,8 @@ export class Applier {
   readonly #queries = new Map<number, LogIndex>();
   #waitsFor: string | null = null;
   #isDiverged = false;
+  /** Whether the state machine has met a command or snapshot that it does not know. Only a restart changes that. */
+  #isOutdated = false;
   #stuck: string | null = null;
 
   constructor(deps: ApplierDeps) {
@@ -133,6 +104,16 @@ export class Applier {
 
   get appliedIndex(): LogIndex {
     return this.#appliedIndex;
+  }
+
+  get commitIndex(): LogIndex {
+    return this.#commitIndex;
+  }
+
+  /** The index after which a {@link replay} would begin, or null if none is possible now. */
+  get replayBase(): number | null {
+    if (this.#log === null || this.#isOutdated || this.#snapshots.isSaving) return null;
+    return this.#snapshots.stored?.position.index ?? 0;
   }
 
   /** The last index in the latest snapshot that the node has started with or has taken itself, or 0. */
@@ -197,6 +178,7 @@ export class Applier {
     // A sole voter advances its commit index before its own write. If that write failed, the entries must not
     // be applied.
     if (!state.participating) return this.#failPending();
+    this.#log = state.log;
     const { commitIndex } = state;
     if (commitIndex > this.#commitIndex) {
       this.#commitIndex = commitIndex;
@@ -208,7 +190,6 @@ export class Applier {
       if (this.#submittedIndex < commitIndex) this.#submittedIndex = commitIndex;
       return;
     }
-    this.#log = state.log;
     if (this.#submittedIndex < this.#commitIndex) this.#submit();
     this.#snapshots.takeIfDue(state, time, this.#submittedIndex);
   }
@@ -236,6 +217,7 @@ export class Applier {
    * for it.
    */
   halt({ unknown }: Halt, before: 'command' | 'snapshot', index: LogIndex): void {
+    this.#isOutdated = true;
     if (this.#waitsFor !== null) return;
     this.#waitsFor = waits.newerClass(before, index, unknown);
     this.#deps.halted(index, this.#waitsFor);
@@ -247,6 +229,37 @@ export class Applier {
     this.#waitsFor = waitsFor;
     this.#isDiverged = true;
     this.#releaseClients();
+  }
+
+  /**
+   * Rebuilds the state of a diverged node up to `lastIndex`, which must be committed. The node stays halted.
+   *
+   * @param done Runs at the end, before anything else can change. If the replay is complete, it may call {@link resume}.
+   */
+  async replay(lastIndex: LogIndex, done: (isComplete: boolean) => void): Promise<void> {
+    const snapshot = this.#snapshots.stored;
+    // A snapshot from the leader replaces the entries that the replay needs.
+    const log = (): RaftLog | null => (this.#snapshots.stored === snapshot ? this.#log : null);
+    const applied = (entry: Entry): void => {
+      if (entry.index > this.#appliedIndex) this.#snapshots.count(1, bytesOf(entry));
+    };
+    const isComplete = await replay({ ...this.#deps, snapshot, lastIndex, log, applied }).catch(
+      (error: unknown) => {
+        // A node that stops ends its state machine in the middle of the replay.
+        if (this.#log === null) return false;
+        throw error;
+      },
+    );
+    done(isComplete && log() !== null);
+  }
+
+  /** Ends the halt of a diverged node, whose state a {@link replay} has rebuilt up to `index`. */
+  resume(index: LogIndex): void {
+    this.#waitsFor = null;
+    this.#isDiverged = false;
+    this.#submittedIndex = index;
+    this.#appliedIndex = index;
+    this.#lag.applied(index);
   }
 
   #releaseClients(): void {
@@ -306,8 +319,7 @@ export class Applier {
       this.#submittedIndex - this.#appliedIndex < maxSubmitted.entries &&
       this.#submittedBytes < maxSubmitted.bytes
     ) {
-      const count = Math.min(maxBatchEntries, this.#commitIndex - this.#submittedIndex);
-      const entries = firstBatchOf(entriesFrom(this.#log, this.#submittedIndex + 1, count));
+      const entries = batchAfter(this.#log, this.#submittedIndex, this.#commitIndex);
       invariant(entries.length > 0, 'the log has every committed entry that was not submitted');
       this.#submittedIndex = asLogIndex(this.#submittedIndex + entries.length);
       this.#apply(entries).catch(this.#deps.failed);

@@ -5,7 +5,8 @@
 import { messageOf } from '../../../base/errors.js';
 import { waits } from '../../../base/text/waits.js';
 import type { Cancel, EventLoop } from '../../../base/time/event-loop.js';
-import { asLogIndex } from '../../../raft/brands.js';
+import { asLogIndex, type LogIndex } from '../../../raft/brands.js';
+import type { Difference } from '../../machine/outcomes.js';
 import type { Divergence, Store } from '../../storage/store.js';
 import type { ActorEvent } from '../node-events.js';
 import type { Applier } from './applier.js';
@@ -15,16 +16,20 @@ const retryMs = 1_000;
 
 interface HaltDeps {
   readonly loop: Pick<EventLoop, 'after'>;
-  readonly store: Pick<Store, 'initial' | 'haltFile' | 'recordDivergence'>;
-  readonly applier: Pick<Applier, 'appliedIndex' | 'snapshotIndex' | 'haltDiverged'>;
+  readonly store: Pick<Store, 'initial' | 'haltFile' | 'recordDivergence' | 'clearDivergence'>;
+  readonly applier: Pick<Applier, 'appliedIndex' | 'snapshotIndex' | 'haltDiverged' | 'resume'>;
   report(event: ActorEvent): void;
 }
 
-/** The halt of one node for a divergence. It lasts until the node starts with a store that has no record of it. */
+/**
+ * The halt of one node for a divergence. It lasts until `DivergenceRepair` ends it, or the node starts with a store that
+ * has no record of it.
+ */
 export class DivergenceHalt {
   readonly #deps: HaltDeps;
   /** The event that describes the halt, or null if the node has not diverged. */
   #event: ActorEvent | null = null;
+  #divergence: Divergence | null = null;
   #cancelRetry: Cancel | null = null;
 
   /** Halts at once if the store has a record, because a query can arrive before the node begins. */
@@ -32,6 +37,15 @@ export class DivergenceHalt {
     this.#deps = deps;
     const { divergence } = deps.store.initial;
     if (divergence !== undefined) this.#haltApplier(divergence === 'unreadable' ? null : divergence, null);
+  }
+
+  get isHalted(): boolean {
+    return this.#event !== null;
+  }
+
+  /** The recorded range, or null if the node has not diverged or the record is unreadable. */
+  get divergence(): Divergence | null {
+    return this.#divergence;
   }
 
   /** Reports a halt of an earlier incarnation. The actor calls this when the node begins. */
@@ -45,6 +59,32 @@ export class DivergenceHalt {
     this.#deps.report(this.#haltApplier(divergence, this.#record(divergence)));
   }
 
+  /** Adds a range in which a replay has differed to the record, so that a later leader must cover it too. */
+  widen({ firstIndex, lastIndex }: Difference): void {
+    const recorded = this.#divergence;
+    if (recorded === null) return;
+    this.#divergence = {
+      leader: recorded.leader,
+      firstIndex: Math.min(recorded.firstIndex, firstIndex),
+      lastIndex: Math.max(recorded.lastIndex, lastIndex),
+    };
+    this.#record(this.#divergence);
+  }
+
+  /** Resumes the node after `index`. It stays halted if the record cannot be deleted, because a restart would halt it. */
+  end(index: LogIndex): void {
+    try {
+      this.#deps.store.clearDivergence();
+    } catch {
+      return;
+    }
+    this.#cancelRetry?.();
+    this.#event = null;
+    this.#divergence = null;
+    this.#deps.applier.resume(index);
+    this.#deps.report({ type: 'machineResumed', wasDiverged: true });
+  }
+
   close(): void {
     this.#cancelRetry?.();
   }
@@ -54,6 +94,7 @@ export class DivergenceHalt {
    * incarnation would not be halted.
    */
   #record(divergence: Divergence): string | null {
+    this.#cancelRetry?.();
     try {
       this.#deps.store.recordDivergence(divergence);
       return null;
@@ -69,6 +110,7 @@ export class DivergenceHalt {
     const isInSnapshot = applier.snapshotIndex >= index;
     const waitsFor = waits.repair({ divergence, file: store.haltFile ?? null, isInSnapshot, writeError });
     applier.haltDiverged(waitsFor);
+    this.#divergence = divergence;
     this.#event = { type: 'machineHalted', index, waitsFor, isDiverged: true };
     return this.#event;
   }

@@ -78,6 +78,16 @@ export class Snapshotter {
     return this.#lastIndex;
   }
 
+  /** The snapshot in the store, which may be a leader's. */
+  get stored(): Snapshot | null {
+    return this.#stored.snapshot;
+  }
+
+  /** Whether a snapshot is being taken or installed. */
+  get isSaving(): boolean {
+    return this.#saving !== null;
+  }
+
   /** Counts entries that were submitted to the state machine. */
   count(entries: number, bytes: number): void {
     this.#since.entries += entries;
