@@ -87,7 +87,7 @@ export type ErrorCode =
   | 'unknownCommand'
   /**
    * The state machine's `query` threw or its thread died (see `cause`), it got stuck or returned a value that
-   * cannot be serialized, or the class has no such method.
+   * cannot be serialized, the class has no such method, or the leader has no state machine yet.
    */
   | 'queryFailed'
   /**

@@ -276,7 +276,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * the call. It can be called on any replica.
    *
    * @throws {ElectorateError} `invalidOption` if the replica has no `stateMachine`.
-   * @throws {ElectorateError} `queryFailed` if the state machine's `query` throws.
+   * @throws {ElectorateError} `queryFailed` if the state machine's `query` throws, or the leader has no state machine.
    * @throws {ElectorateError} `mailboxFull` if too many reads are pending. Retry later.
    */
   async read(query: QueryOf<M>, options: CallOptions = {}): Promise<AnswerOf<M>> {

@@ -57,11 +57,12 @@ export async function closeNode({ machine, store, voteLog }: Opened): Promise<vo
  * snapshot.
  */
 async function openMachine(
-  { id, stateMachine }: NodeSettings,
+  { id, stateMachine, isReplica = false }: NodeSettings,
   store: Store,
   threads: Platform,
 ): Promise<Pick<Opened, 'machine' | 'halt'>> {
-  const machine = stateMachine === null ? createLogOnly() : new MachineThread(stateMachine, id, threads);
+  const machine =
+    stateMachine === null ? createLogOnly(isReplica) : new MachineThread(stateMachine, id, threads);
   try {
     return { machine, halt: await restoreSnapshot(machine, store) };
   } catch (error) {

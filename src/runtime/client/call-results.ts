@@ -21,7 +21,8 @@ export interface Applied<Result> extends Committed {
   readonly result: Result;
   /**
    * Present only if the command took effect but its return value could not be serialized, for example because
-   * it has a cycle. It gives the reason, and `result` is undefined.
+   * it has a cycle, or if the caller has a state machine and the leader has none yet.
+   * It gives the reason, and `result` is undefined.
    */
   readonly resultLost?: string;
 }
@@ -80,6 +81,11 @@ export function logEntryOf({ index, term, payload }: Entry, commitIndex: LogInde
   return { ...place, value: JSON.parse(json) as JsonValue, ...rest };
 }
 
+/** Explains why a leader has no result for a caller that has a state machine. */
+export function describeAbsence(leader: NodeId): string {
+  return `The leader ${leader} has no \`stateMachine\`: restart it with that option, or transfer leadership to a replica that has it`;
+}
+
 /**
  * Parses the state machine's result.
  *
@@ -97,6 +103,7 @@ export function resultOf(
     if (isRefusedResult(result)) return { value: undefined, lost: result.error };
     const details = { node: id, ...(entry && { index: entry.index, term: entry.term }) };
     if (result.isStuck === true) throw new ElectorateError(code, result.error, { details });
+    if (result.isAbsent === true) throw new ElectorateError(code, describeAbsence(id), { details });
     const context = { details, cause: readThrown(result) };
     const what = result.isFatal === true ? 'died while it ran this query' : 'threw';
     throw new ElectorateError(code, `The state machine ${what}: ${result.error}`, context);

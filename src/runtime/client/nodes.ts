@@ -113,6 +113,7 @@ export class Nodes {
       ports,
       this.#keepAlive,
       {
+        expectsResults: this.options.stateMachine !== null,
         onEvents: (events) => this.publish(events),
         onResult: (length) => this.toLeader.proposals.recordResult(length),
         onClosed: () => onClosed(remote, this.#remotes.get(node) === remote),

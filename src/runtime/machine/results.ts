@@ -13,6 +13,12 @@ import type { MachineResult, Thrown } from './state-machine.js';
 
 const extendedMark = ' ';
 
+/**
+ * The result of a command on a replica without a state machine. It reads as undefined, also in earlier releases, but
+ * `writeResult` never returns this text.
+ */
+export const absentResult: string = `${extendedMark}{"$type":"undefined"}`;
+
 /** Serializes a return value. The text depends only on the value, so it is the same on every node. */
 export function writeResult(value: unknown): string | null {
   if (value === undefined) return null;

@@ -112,6 +112,8 @@ export type Thrown = {
   readonly isStuck?: boolean;
   /** Set if the state machine's thread died with this error while it ran the query. */
   readonly isFatal?: boolean;
+  /** Set if the query did not run, because the node has no state machine. */
+  readonly isAbsent?: boolean;
 };
 
 /** The reply of a state machine that could not take a snapshot. */
