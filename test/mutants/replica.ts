@@ -40,6 +40,24 @@ export const replica: MutantsByFile = {
   ],
   'replica/joining/discovery.ts': [
     ['identity rule 7: an emptied founder forms a second group', 'if (wasCalled())', 'if (false)'],
+    [
+      'a refusal at the first start is silent',
+      'if (refusal !== null) refusals.set',
+      'if (false) refusals.set',
+    ],
+  ],
+  'replica/joining/later-members.ts': [
+    [
+      'a sole voter takes a refusing member for absent',
+      "!== 'notUp') return reply;",
+      "!== 'notUp') return 'silent';",
+    ],
+    [
+      'a sole voter leads while a member reads its log',
+      "refusalIn(error) ?? 'starting'",
+      "refusalIn(error) ?? 'notLater'",
+    ],
+    ['a sole voter leads while a refusing member restarts', "response === 'silent' && isRefusing", 'false'],
     ['identity rule 1: a sole voter believes another group', 'if (isOtherGroup(theirs, own))', 'if (false)'],
     [
       'identity rule 1: an old copy takes its successor for itself',

@@ -26,6 +26,8 @@ export const waits = {
   node: (failure: string): string => `its Raft node: ${failure}`,
   others: (): string =>
     'the other `members`: this replica is the only voter in its own log, and asks whether the membership has changed',
+  refusingMember: (id: string, why: string): string =>
+    `${id}: this replica is the only voter in its own log, and cannot ask whether the group has grown. ${why}`,
   laterMembers: (other: string, id: string): string =>
     `${other}: it has a newer membership than ${id}, whose \`dataDir\` is an old copy. ${oldCopyRemedy(id)}`,
   newestFolder: (by: string, refusal: string): string => `${by}: ${refusal}`,

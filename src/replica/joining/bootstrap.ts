@@ -20,6 +20,7 @@ import type { EventPort } from '../event-port.js';
 import type { LocalNode } from '../local-node.js';
 import { outsider, type Introduction } from './founding.js';
 import type { OldCopyGuard } from './old-copy.js';
+import { StartRefusals } from './start-refusals.js';
 import type { ResolvedReplicaOptions } from '../options.js';
 import type { Ports } from '../ports.js';
 
@@ -99,12 +100,16 @@ export class Bootstrap {
   }
 
   async #form(): Promise<void> {
-    const { options, network, signal } = this.#deps;
+    const { options, network, events, signal } = this.#deps;
+    const refusals = new StartRefusals(events);
     const founding = await awaitFounding(
       this.#introduction,
       options,
       signal,
-      (why) => (this.#waitsFor = why),
+      (why, refused) => {
+        this.#waitsFor = why;
+        for (const [by, refusal] of refused) refusals.report(by, refusal);
+      },
       () => network.wasCalled,
     );
     await this.#retrying(() => recordReplica(options.dataDir, { founding }));
@@ -133,8 +138,12 @@ export class Bootstrap {
     };
     const status = await ports.nodeStatus();
     if (status === null || !oldCopy.needsCheck(status)) return takePart();
-    this.#waitsFor = waits.others();
-    this.inBackground(oldCopy.checkWithPeers(status, (write) => this.#retrying(write)).then(takePart));
+    const checked = oldCopy.checkWithPeers(
+      status,
+      (why) => (this.#waitsFor = why),
+      (write) => this.#retrying(write),
+    );
+    this.inBackground(checked.then(takePart));
   }
 
   /** Runs a step of a start in the background, and repeats it for as long as its failure may pass. */

@@ -9,6 +9,7 @@ import { plainText } from '../../base/text/plain-text.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Configuration } from '../../raft/configuration.js';
 import { isRecord } from '../../base/guards.js';
+import { RefusedError } from '../../runtime/network/refusal.js';
 import { isConfiguration } from '../../runtime/storage/parse-stored.js';
 import { waits } from '../../base/text/waits.js';
 import { firstTermAt } from './first-term.js';
@@ -78,22 +79,23 @@ export function decideFounding(
   return { configuration };
 }
 
-/** @throws {Error} If the value is malformed, or comes from a different replica or group. */
+/** @throws {RefusedError} If the value is malformed, or comes from a different replica or group. */
 export function readIntroduction(value: unknown, id: NodeId, group: string): Introduction {
   if (!isRecord(value) || !Array.isArray(value['members']))
-    throw new Error('the server at that address is not a replica');
+    throw new RefusedError({ reason: 'malformed', detail: 'the server at that address is not a replica' });
   const { founding, store, members, configuration, oldCopy } = value;
-  if (value['group'] !== group || value['id'] !== id)
-    throw new Error(
-      plainText(`the address belongs to ${String(value['id'])} of group ${String(value['group'])}`),
-    );
+  const owner = plainText(`the address belongs to ${String(value['id'])} of group ${String(value['group'])}`);
+  if (value['group'] !== group)
+    throw new RefusedError({ reason: 'otherGroup', detail: `${owner}: correct \`group\` or the address` });
+  if (value['id'] !== id)
+    throw new RefusedError({ reason: 'otherName', detail: `${owner}: correct the address` });
   if (
     typeof store !== 'string' ||
     !members.every(isNodeId) ||
     !(founding === null || isConfiguration(founding)) ||
     !(configuration === undefined || isConfiguration(configuration))
   )
-    throw new Error("the replica's response is malformed");
+    throw new RefusedError({ reason: 'malformed', detail: "the replica's response is malformed" });
   return {
     id,
     group,

@@ -7,8 +7,11 @@ import { isSoleVoter } from '../../raft/configuration.js';
 import type { NodeStatus } from '../../runtime/actor/node-status.js';
 import { recordReplica } from '../../runtime/data-dir/data-dir.js';
 import type { NodeSupervisor } from '../../runtime/supervision/node-supervisor.js';
+import { plainText } from '../../base/text/plain-text.js';
 import { waits } from '../../base/text/waits.js';
-import { findLaterMembers } from './discovery.js';
+import { findLaterMembers } from './later-members.js';
+import { StartRefusals } from './start-refusals.js';
+import type { NodeId } from '../../raft/brands.js';
 import type { EventPort } from '../event-port.js';
 import type { LocalNode } from '../local-node.js';
 import type { MetadataWriter } from '../metadata-writer.js';
@@ -68,15 +71,28 @@ export class OldCopyGuard {
   /**
    * Asks the peers whether the group has changed since the end of this node's log, and stops the node if it has.
    *
+   * @param onWaiting Called with the reason for the wait, whenever that may have changed.
    * @param retrying Repeats a write for as long as its failure may pass.
    * @throws {ElectorateError} `storeLost` if the folder is an old copy.
    */
   async checkWithPeers(
     status: NodeStatus,
+    onWaiting: (why: string) => void,
     retrying: (write: () => unknown) => Promise<unknown>,
   ): Promise<void> {
-    const { options, store, node, signal } = this.#deps;
-    const other = await findLaterMembers(status, store, options, signal);
+    const { options, store, node, events, signal } = this.#deps;
+    const refusals = new StartRefusals(events);
+    const refusing = new Map<NodeId, string>();
+    onWaiting(waits.others());
+    const other = await findLaterMembers(status, store, options, signal, (by, refusal) => {
+      if (refusal === null) refusing.delete(by);
+      else {
+        refusing.set(by, waits.refusingMember(by, plainText(refusal.detail)));
+        refusals.report(by, refusal);
+      }
+      const [why = waits.others()] = refusing.values();
+      onWaiting(why);
+    });
     if (other === null) return;
     const reason = waits.laterMembers(other, status.id);
     // Persist the verdict, because the peers may be unreachable at the next start.

@@ -1,5 +1,6 @@
 /** Explains why a connection to another process could not be made: the cause, a colon, and the remedy. */
 import { messageOf } from '../../base/errors.js';
+import { RefusedError, type Refusal } from './refusal.js';
 import { isUntrusted, otherName, remedyFor } from './tls/tls.js';
 
 export const timedOut: string =
@@ -34,8 +35,22 @@ export function explainFailure(error: unknown): string {
   const code = String(error.code);
   if (code === otherName) return `${message}: correct the address, or give that process its own certificate`;
   if (isUntrusted(error)) return `${message}: ${remedyFor(code)}`;
-  // OpenSSL reports an HTTP response in place of a TLS record in these words, depending on its version.
-  if (/wrong version number|packet length too long/u.test(message))
+  if (lacksTls(error))
     return 'the peer does not use TLS, but this process does: give all processes certificates, or none';
   return explanations.get(code) ?? `${message.trim()}: check the address and the network`;
+}
+
+/** Returns the refusal behind the error of a WebSocket or HTTP request, or null if no server has responded. */
+export function refusalIn(error: unknown): Refusal | null {
+  if (error instanceof RefusedError) return error.refusal;
+  if (!(error instanceof Error)) return null;
+  const why = explainFailure(error);
+  if (isUntrusted(error))
+    return { reason: 'untrusted', detail: `The peer's certificate was rejected: ${why}` };
+  return lacksTls(error) ? { reason: 'untrusted', detail: why } : null;
+}
+
+/** OpenSSL reports an HTTP response in place of a TLS record in these words, depending on its version. */
+function lacksTls({ message }: Error): boolean {
+  return /wrong version number|packet length too long/u.test(message);
 }

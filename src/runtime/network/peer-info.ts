@@ -5,6 +5,7 @@ import { handshakeMs, maxIntroductionBytes } from '../../base/limits.js';
 import { readBody } from './body.js';
 import { parseUntrustedJson } from './frames.js';
 import { readRefusal } from './peer-connection.js';
+import { RefusedError } from './refusal.js';
 import { lookup } from './addresses/lookup.js';
 import { secretOptions } from './secret/challenge.js';
 import type { Credentials } from './tls/credentials.js';
@@ -34,6 +35,6 @@ export async function fetchPeerInfo(
           );
     request.on('error', reject);
   });
-  if (response.statusCode !== 200) throw new Error((await readRefusal(response)).detail);
+  if (response.statusCode !== 200) throw new RefusedError(await readRefusal(response));
   return parseUntrustedJson(await readBody(response, maxIntroductionBytes));
 }

@@ -32,7 +32,7 @@ export interface Refusal {
   readonly detail: string;
 }
 
-/** A connection attempt failed because this process does not trust the server. */
+/** A connection attempt has reached a server, and one of the two has refused the other. */
 export class RefusedError extends Error {
   readonly refusal: Refusal;
 

@@ -152,8 +152,9 @@ export const eventClasses: {
   refused: {
     class: 'trouble',
     describe: ({ by, detail }) => `This replica cannot connect to ${by}: ${brief(detail)}`,
-    // Strangers call, and membership changes cause refusals that pass. These two reasons need an operator.
-    isExpected: ({ by, reason }) => by === null || (reason !== 'untrusted' && reason !== 'otherVersion'),
+    // Strangers call, and membership changes cause refusals that pass. The others need an operator.
+    isExpected: ({ by, reason, blocksStart }) =>
+      by === null || !(blocksStart === true || reason === 'untrusted' || reason === 'otherVersion'),
     repeatKey: ({ by, reason }) => [by, reason],
   },
   workErrorIgnored: {

@@ -293,6 +293,8 @@ export type SupervisorObservation =
       readonly detail: string;
       /** The peer that refused this replica, or null if this replica refused the connection. */
       readonly by: NodeId | null;
+      /** Set if this replica cannot take part in its group until that peer accepts it. */
+      readonly blocksStart?: true;
     }
   /**
    * The supervisor thread has died, and every call now rejects with `clusterFailed`. No further event

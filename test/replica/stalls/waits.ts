@@ -18,12 +18,8 @@ import { readBody } from '../../../src/runtime/network/body.js';
 import { watchLiveness } from '../../../src/runtime/network/liveness.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { gatherHealth } from '../../../src/replica/health/health.js';
-import {
-  awaitFounding,
-  exchangeHello,
-  findLaterMembers,
-  introductionOf,
-} from '../../../src/replica/joining/discovery.js';
+import { awaitFounding, exchangeHello, introductionOf } from '../../../src/replica/joining/discovery.js';
+import { findLaterMembers } from '../../../src/replica/joining/later-members.js';
 import { outsider } from '../../../src/replica/joining/founding.js';
 import { awaitPredecessor } from '../../../src/replica/joining/predecessor.js';
 import { resolveReplicaOptions, type ReplicaOptions } from '../../../src/replica/options.js';
@@ -78,7 +74,7 @@ export const waits: Readonly<Record<string, Wait>> = {
     run({ alone, silent }) {
       const options = resolveReplicaOptions({ ...alone, members: { ...alone.members, b: silent } });
       const status = { id: a, incarnation: 1, lastLogTerm: 1, lastLogIndex: 1, configuration: outsider };
-      return findLaterMembers(partial(status), 'store', options, signal);
+      return findLaterMembers(partial(status), 'store', options, signal, ignore);
     },
   },
   'a predecessor': {
