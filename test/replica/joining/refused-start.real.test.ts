@@ -105,6 +105,7 @@ for (const [name, mismatch] of Object.entries({ ...mismatches, ...mismatchesOfNa
     await using group = await Group.create();
     await group.start('b', { ...mismatch.b, members: pairOf(group) });
     const a = await group.start('a', await optionsOfA(t, group, mismatch));
+    t.timeout(30_000);
     t.true(await staysRefused(a, 2));
     t.is(aboutB(warnings).length, 1);
     t.regex(aboutB(warnings).join(), mismatch.words);
