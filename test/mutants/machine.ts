@@ -76,7 +76,7 @@ export const machine: MutantsByFile = {
     [
       'a snapshot drops the sign of zero',
       'snapshotToJson(state)',
-      'snapshotToJson(JSON.parse(JSON.stringify(state)))',
+      "snapshotToJson(state).replaceAll(/-0\\b/gu, '0')",
     ],
     ['an async restore is not awaited', 'await this.#machine?.restore(', 'void this.#machine?.restore('],
     ['an unknown command is skipped', "error.code === 'unknownCommand'", 'false'],
