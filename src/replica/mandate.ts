@@ -1,7 +1,7 @@
 /** The leader lease as a job gets it, with the write that only the leader of its term can make. */
 import { ElectorateError, type ErrorCode } from '../base/errors.js';
 import { checked } from '../base/options/arguments.js';
-import type { NodeId, Term } from '../raft/brands.js';
+import type { NodeId } from '../raft/brands.js';
 import { limits, type CallOptions } from '../runtime/client/call-options.js';
 import type { Applied } from '../runtime/client/call-results.js';
 import { limitedCall } from '../runtime/client/limited-call.js';
@@ -41,13 +41,14 @@ interface MandateOwner {
   readonly id: NodeId;
   readonly nodes: Nodes;
   readonly lease: ServiceLease;
-  endTermForNode(term: Term): Promise<void>;
+  /** Aborts the signal, waits for the jobs, and transfers leadership. */
+  endTerm(to: null): Promise<void>;
 }
 
 /** The errors with which a node that no longer leads, or no longer runs, refuses a proposal. */
 const refusals: ReadonlySet<ErrorCode> = new Set([
   'notLeader',
-  // A replica's node replies so only if it has planned or begun a transfer.
+  // A replica's node replies so during a transfer, or if its state machine cannot apply and another voter can take over.
   'leaderUnconfirmed',
   'nodeDown',
   'storeFailed',
@@ -74,7 +75,7 @@ export function mandateOf(lease: Lease, owner: MandateOwner): Mandate {
       const isUnknown = error.code === 'outcomeUnknown' && !isCancelled;
       if (!isUnknown && !refusals.has(error.code)) throw error;
       // The reply may overtake the notice that the term is ending.
-      if (!signal.aborted && error.code === 'leaderUnconfirmed') void owner.endTermForNode(term);
+      if (!signal.aborted && error.code === 'leaderUnconfirmed') owner.endTerm(null).catch(() => {});
       else if (!signal.aborted) owner.lease.end(term, 'deposed');
       throw lost(isUnknown ? 'outcomeUnknown' : 'leadershipLost');
     }

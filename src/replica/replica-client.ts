@@ -210,7 +210,7 @@ export class ReplicaClient {
   }
 
   /** Ends a term for a transfer that the node has planned. The node begins it when the shutdown is over. */
-  async endTermForNode(term: Term): Promise<void> {
+  async #endTermForNode(term: Term): Promise<void> {
     if ((this.lease.current?.term ?? 0) > term) return;
     // The node's events have their own port, so this replica may not know yet that it leads the term.
     await this.#windUp(
@@ -289,7 +289,7 @@ export class ReplicaClient {
         this.lease.begin(message.term, message.offsets);
         return this.work.notify();
       case 'transferPlanned':
-        return void this.endTermForNode(message.term);
+        return void this.#endTermForNode(message.term);
       case 'leaseEnded':
         return this.lease.end(message.term, message.reason);
       default:

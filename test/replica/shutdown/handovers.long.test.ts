@@ -67,8 +67,9 @@ for (const [formName, form] of Object.entries(forms)) {
       const { [replica.id]: _, ...others } = group.members;
       const next = nextMandate(replicas.filter((each) => each !== replica));
       let hasEnded = false;
+      let asked: unknown;
       void form(replica, async ({ signal }) => {
-        void setTimeout(1).then(() => ask(replica, others));
+        asked = setTimeout(1).then(() => ask(replica, others));
         await once(signal, 'abort');
         // A transfer that does not wait has this much time to show.
         await setTimeout(1_000);
@@ -76,6 +77,7 @@ for (const [formName, form] of Object.entries(forms)) {
       });
       await next;
       t.true(hasEnded);
+      await asked;
     });
 
   test.serial(`a job of ${formName} that awaits its own stop() continues after windUpMs`, async (t) => {
