@@ -76,6 +76,11 @@ export class LeaderWork {
     };
   }
 
+  /** Whether a callback or the body of a loop is running, in its term or after it. */
+  get hasJob(): boolean {
+    return this.#jobs().length > 0;
+  }
+
   /** Whether a callback or the body of a loop still runs after its term. */
   get isOverdue(): boolean {
     return this.#jobs().some(({ signal }) => signal.aborted);

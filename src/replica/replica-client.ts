@@ -19,11 +19,13 @@ import type { NodeId, Term } from '../raft/brands.js';
 import { unreachable } from '../raft/invariant.js';
 import { longestTimeout } from '../raft/options.js';
 import { ServiceLease, type Lease } from '../runtime/lease/service-lease.js';
+import { claimResources } from './claims.js';
 import { atExit } from './exit.js';
 import { machineClocks } from '../runtime/lease/suspension.js';
 import { LeaderWork } from './leader-work.js';
 import { resolveReplicaOptions, type ReplicaOptions, type ResolvedReplicaOptions } from './options.js';
 import type { FromReplica, ReplicaInit } from './supervisor-messages.js';
+import { noteNewStart, watchAfterSignal, type SignalledReplica } from './signal-reports.js';
 import { stopOnSignal } from './signals.js';
 import { checkCertificate, CertificateRenewal, withFirstCertificate } from './renewal.js';
 import type { ReplicaSupervisor } from './supervisor.js';
@@ -51,12 +53,16 @@ export class ReplicaClient {
   readonly #mandates = new WeakMap<Lease, Mandate>();
   readonly #exitSockets = new ExitSocketHolder();
   readonly #forgetExit: () => void;
+  /** Keeps other replicas of this process away from the ports and the folder. */
+  readonly #claim: DisposableStack;
   readonly #cancelWait: Int32Array = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   #forgetSignals: (() => void) | null = null;
   #renewal: CertificateRenewal | null = null;
   #stopped: Promise<void> | null = null;
 
   private constructor(options: ResolvedReplicaOptions, store: string, nodePaths: AbsolutePaths) {
+    using claim = new DisposableStack();
+    claim.defer(claimResources(options, () => this.#isStopping()));
     this.id = options.id;
     this.options = options;
     this.store = store;
@@ -86,6 +92,7 @@ export class ReplicaClient {
         onMessage: (message) => this.#receive(message),
         onExited: (error) => {
           this.#forgetExit();
+          this.#claim.dispose();
           this.#end(error);
           // The signal has aborted and no leader lease can follow, so the peers may elect a leader at once.
           this.#exitSockets.close();
@@ -97,15 +104,19 @@ export class ReplicaClient {
     );
     this.nodes = new Nodes(options.node, this.thread.keepAlive, options.id);
     this.#forgetExit = atExit((isLast) => this.#endByExit(isLast));
+    this.#claim = claim.move();
   }
 
   /** Resolves once the replica is listening. After a failure, nothing is left running. */
   static async start(given: ReplicaOptions, signal: AbortSignal | undefined): Promise<ReplicaClient> {
     signal?.throwIfAborted();
+    noteNewStart();
     // There is nothing to stop yet, but Linux drops a signal for PID 1 that has no listener, so remember it.
     const signalled = new AbortController();
     using _ =
-      given?.stopOnSigterm === false ? null : { [Symbol.dispose]: stopOnSignal(() => signalled.abort()) };
+      given?.stopOnSigterm === false
+        ? null
+        : { [Symbol.dispose]: stopOnSignal((name) => signalled.abort(name)) };
     const { dataDir, ...nodePaths } = absolutePaths(given);
     const options = resolveReplicaOptions(await withFirstCertificate(given));
     await checkRuntime();
@@ -128,14 +139,14 @@ export class ReplicaClient {
           onRenewed: (renewed) => client.#notify((supervisor) => supervisor.renew(renewed)),
           onEvent: (observation) => client.#notify((supervisor) => supervisor.announce(observation)),
         });
-      if (options.stopOnSigterm)
-        client.#forgetSignals = stopOnSignal(
-          () => client.onSignal(),
-          () => (client.work.isOverdue ? [client.id] : []),
-        );
+      const replica: SignalledReplica = { id: client.id, windUpMs: options.windUpMs, work: client.work };
+      if (options.stopOnSigterm) client.#forgetSignals = stopOnSignal(() => client.onSignal(), replica);
       // A signal arrived during the start. The process is still alive only because the service handles that
       // signal itself.
-      if (signalled.signal.aborted) await client.stop();
+      if (signalled.signal.aborted) {
+        await client.stop();
+        watchAfterSignal(signalled.signal.reason, [replica]);
+      }
       return client;
     } catch (error) {
       await client.stop();
@@ -181,6 +192,7 @@ export class ReplicaClient {
     // needed.
     this.#forgetExit();
     await this.thread.stop();
+    this.#claim.dispose();
     this.nodes.close();
     this.#forgetSignals?.();
   }
@@ -255,6 +267,11 @@ export class ReplicaClient {
     // Waiting longer than an election timeout is pointless, because the peers time out by then.
     // Their timeouts run during a stall of this process, so wall time is safe.
     Atomics.wait(goodbyeSent, 0, 0, Math.min(this.options.node.electionTimeoutMs, longestExitMs));
+  }
+
+  /** Whether `stop` was called, or the start was aborted. */
+  #isStopping(): boolean {
+    return this.#stopped !== null || Atomics.load(this.#cancelWait, 0) === 1;
   }
 
   /** Ends the supervisor's wait for a predecessor, if it is still waiting. */

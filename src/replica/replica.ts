@@ -90,6 +90,9 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * `signal` ends that wait, and the call rejects with the signal's reason. If the service handles SIGTERM or
    * SIGINT itself and one arrives during the start, the call resolves with a stopped replica.
    *
+   * If a replica of this process uses the port or the `dataDir`, as after a hot reload, the call rejects at once and
+   * names that replica. It waits only for one that is stopping.
+   *
    * @throws {ElectorateError} `invalidOption` before anything is written. `dataDirUnusable`, `storeForeign`,
    * `storeLocked`, `storeLost` or `startFailed` if the start fails; nothing is left running.
    */

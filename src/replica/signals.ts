@@ -2,10 +2,10 @@
  * Stops all replicas of a process on SIGTERM or SIGINT. The signal then ends the process as usual, unless the
  * service has its own handler.
  */
-import { writeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { sharedNowMs } from '../base/time/clock.js';
 import { signalExitCopies } from './exit.js';
+import { reportUnfinished, watchAfterSignal, watchJobs, type SignalledReplica } from './signal-reports.js';
 
 const signals = ['SIGTERM', 'SIGINT'] as const;
 
@@ -15,22 +15,24 @@ const signals = ['SIGTERM', 'SIGINT'] as const;
  */
 const repeatMs = 300;
 
-/** Returns the ids of the replicas whose job still runs. */
-type Unfinished = () => readonly string[];
+type Stop = (signal: NodeJS.Signals) => unknown;
 
-const stops = new Map<() => unknown, Unfinished>();
+/** What a signal stops. The replica is null while it is starting. */
+const stops = new Map<Stop, SignalledReplica | null>();
 
-/** The replicas that the current signal stops. Each leaves `stops` once it has stopped, even if its job still runs. */
-const signalled = new Set<Unfinished>();
+/** The listeners that {@link stayFirst} has seen. */
+const passed = new WeakSet<object>();
 
 /** When the signal arrived for which the replicas are stopping, or null if they are not stopping. */
 let stoppingSinceMs: number | null = null;
 
 /** Calls and awaits `stop` on SIGTERM or SIGINT. Returns a function that unregisters it. */
-export function stopOnSignal(stop: () => unknown, unfinished: Unfinished = () => []): () => void {
-  // Prepend the listener, so that it still sees the service's `once` handlers before they remove themselves.
-  if (stops.size === 0) for (const signal of signals) process.prependListener(signal, onSignal);
-  stops.set(stop, unfinished);
+export function stopOnSignal(stop: Stop, replica: SignalledReplica | null = null): () => void {
+  if (stops.size === 0) {
+    for (const signal of signals) process.prependListener(signal, onSignal);
+    process.on('newListener', stayFirst);
+  }
+  stops.set(stop, replica);
   return () => {
     stops.delete(stop);
     if (stops.size === 0) stopListening();
@@ -47,10 +49,11 @@ async function onSignal(signal: NodeJS.Signals): Promise<void> {
 
   const isHandledOnce = process.rawListeners(signal).some((raw) => 'listener' in raw);
   stoppingSinceMs ??= sharedNowMs();
-  for (const unfinished of stops.values()) signalled.add(unfinished);
-  await Promise.allSettled([...stops.keys()].map((stop) => stop()));
+  const replicas = [...stops.values()].filter((replica) => replica !== null);
+  watchJobs(signal, replicas);
+  await Promise.allSettled([...stops.keys()].map((stop) => stop(signal)));
   stoppingSinceMs = null;
-  if (isHandledOnce || hasHandler(signal)) return signalled.clear();
+  if (isHandledOnce || hasHandler(signal)) return watchAfterSignal(signal, replicas);
 
   reportUnfinished(signal);
   stopListening();
@@ -60,20 +63,26 @@ async function onSignal(signal: NodeJS.Signals): Promise<void> {
   process.exit(exitCodeOf(signal));
 }
 
-function reportUnfinished(cause: string): void {
-  const ids = [...signalled].flatMap((unfinished) => unfinished());
-  if (ids.length === 0) return;
-  const line = `electorate: ${cause} ends the process with the job of replica ${ids.join(', ')} unfinished. See "Shut down" in docs/replicas/replicas.md\n`;
-  try {
-    // A stream might not write the line before the process ends.
-    writeSync(2, line);
-  } catch {
-    // The signal must end the process even if stderr is closed.
-  }
+/**
+ * Keeps {@link onSignal} ahead of the other listeners. It must see one that exits at once, and a `once` handler before
+ * that removes itself.
+ */
+function stayFirst(event: string | symbol, listener: object): void {
+  // A second copy of this package also moves its listener, and the two would take turns forever.
+  if (!signals.some((signal) => signal === event) || listener === onSignal || passed.has(listener)) return;
+  passed.add(listener);
+  // Node.js adds the new listener only after emitting `newListener`.
+  void Promise.resolve().then(moveFirst);
+}
+
+function moveFirst(): void {
+  const overtaken = signals.filter((signal) => process.listeners(signal).indexOf(onSignal) > 0);
+  for (const signal of overtaken) process.off(signal, onSignal).prependListener(signal, onSignal);
 }
 
 function stopListening(): void {
   for (const signal of signals) process.off(signal, onSignal);
+  process.off('newListener', stayFirst);
 }
 
 /**

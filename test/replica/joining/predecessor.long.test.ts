@@ -67,16 +67,21 @@ for (const held of ['peer port', 'monitor port', 'store'] as const) {
   });
 }
 
-test.serial('waiting for a store in the same process does not release its lock', async (t) => {
+test.serial('waiting for a stopping replica of the same process does not release its lock', async (t) => {
   await using group = await Group.create();
-  const old = await group.start('a', alone(group));
+  const old = await group.start('a', { ...alone(group), windUpMs: 120_000 });
   await old.propose({ set: 'x', to: 1 });
+  const [began, job] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  void old.lead(() => (began.resolve(), job.promise));
+  await began.promise;
+  const stopped = old.stop();
   const warning = nextWarning();
   const starting = group.start('a', { ...alone(group), ...patient, listen: await freeAddress() });
   await warning;
   await using third = startElsewhere(group, { listen: group.members['b'] ?? '', predecessorTimeoutMs: 0 });
   await third.prints('storeLocked');
-  await old.stop();
+  job.resolve();
+  await stopped;
   t.deepEqual(await (await starting).read({ get: 'x' } as never), { x: 1 } as never);
 });
 
@@ -97,11 +102,13 @@ test.serial('the wait is bounded, and ends with the error of the port or the sto
 
 test.serial('an abort signal ends the wait', async (t) => {
   await using group = await Group.create();
-  const { options } = await group.start('a', alone(group));
-  const { id, members, dataDir } = options;
+  await using old = startElsewhere(group, {});
+  await old.prints('started');
+  const members = { a: group.members['a'] ?? '' };
+  const options = { id: 'a', group: 'g', members, dataDir: join(group.path, 'a') };
   const cancel = new AbortController();
   const warning = nextWarning();
-  const starting = Replica.start({ id, group: 'g', members, dataDir, ...patient }, { signal: cancel.signal });
+  const starting = Replica.start({ ...options, ...patient }, { signal: cancel.signal });
   await warning;
   const reason = new Error('no longer needed');
   cancel.abort(reason);
