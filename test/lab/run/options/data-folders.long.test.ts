@@ -174,6 +174,6 @@ test.serial(
     }
     writeFileSync(join(options.dataDir, 'notes'), '');
     await t.throwsAsync(Cluster.start(options), { code: 'storeForeign' });
-    t.is(readdirSync(dataDir).length, 4);
+    t.deepEqual(readdirSync(dataDir).toSorted(), ['.gitignore', 'electorate.json', 'n1', 'n2', 'n3']);
   },
 );
