@@ -70,7 +70,7 @@ test('regression: the time in which an adaptive timeout learns its load on threa
 });
 
 function comparisonOf(a: CellResult, b: CellResult): string {
-  return renderText(comparisonReport(compareCases([resultWith(a)], [resultWith(b)], 0), 0), {
+  return renderText(comparisonReport(compareCases([resultWith(a)], [resultWith(b)], null), 0), {
     columns: 1000,
   });
 }

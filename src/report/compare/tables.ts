@@ -130,7 +130,7 @@ function valuesOf(compared: ComparedFigure, table: Table, unit: RateUnit): strin
   const figure = isRate(compared) ? inUnit(compared, unit) : compared;
   const counts = isRate(figure) ? countsOf(figure, table) : [];
   const isExcused = !figure.decides && specOf(figure.figure).decides !== null;
-  const verdict = isOnlyDoubled(figure) ? 'doubled' : figure.shown === 'none' ? '' : figure.shown;
+  const verdict = verdictOf(figure);
   return [
     ...[figure.a, figure.b].map(
       (value, side) => `${digits(value)}${counts[side] ? ` (${counts[side]})` : ''}`,
@@ -138,6 +138,12 @@ function valuesOf(compared: ComparedFigure, table: Table, unit: RateUnit): strin
     table.isExact && table.sampled === 'run' ? formatSigned(figure.difference) : formatDifference(figure),
     verdict && !figure.decides ? `(${verdict})` : verdict || (isExcused ? 'not judged' : ''),
   ];
+}
+
+function verdictOf(figure: ComparedFigure): string {
+  if (isOnlyDoubled(figure)) return 'doubled';
+  if (figure.shown === 'worse' && figure.decides && !figure.regressed) return 'tolerated';
+  return figure.shown === 'none' ? '' : figure.shown;
 }
 
 function shownOf({ figures }: ComparedCells): ComparedFigure[] {

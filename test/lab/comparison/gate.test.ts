@@ -28,7 +28,7 @@ function written(...rates: number[]): Result {
   return bench(cellOf({ writes: true }, [], [], runs));
 }
 
-function outcomeOf(a: readonly Result[], b: readonly Result[], maxRegression = 0): string {
+function outcomeOf(a: readonly Result[], b: readonly Result[], maxRegression: number | null = null): string {
   const { cells, problems } = compareCases(a, b, maxRegression);
   if (cells.some(({ figures }) => figures.some(({ regressed }) => regressed))) return 'regressed';
   return problems.find(({ type }) => type !== 'note')?.type ?? 'passed';

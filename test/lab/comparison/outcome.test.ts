@@ -23,7 +23,8 @@ for (const engine of engines) {
     `regression: on ${engine}, a comparison fails if only the second result keeps losing leaders`,
     (t) => {
       watchWarnings(t);
-      const many = engine === 'threads' ? 7 : 3;
+      // A tolerance judges simulations with the same seed by their values.
+      const many = engine === 'threads' ? 7 : 1;
       for (const [first, second, passes] of [
         [0, many, false],
         [0, many - 1, true],

@@ -58,10 +58,12 @@ const few = (ms: number, seed = 1): Result[] => {
   return [resultOf('bench', [cellOf({ engine: 'simulation', cluster: { seed } }, elections)])];
 };
 
-test('a tolerance above 0 judges the mean of a few simulated elections with the same seed', (t) => {
+test('a tolerance judges the mean of a few simulated elections with the same seed', (t) => {
   t.is(outcome(few(150), few(170), 0.05), 'regressed');
   t.is(outcome(few(150), few(155), 0.05), 'notWorse');
-  t.is(outcome(few(150), few(155), 0), 'notWorse');
+  t.is(outcome(few(150), few(155), 0), 'regressed');
+  t.is(outcome(few(150), few(150), 0), 'notWorse');
+  t.is(outcome(few(150), few(170), null), 'notWorse');
   t.is(outcome(few(150), few(170, 2), 0.05), 'notWorse');
 });
 
@@ -72,6 +74,12 @@ test('the report of two simulations says whether their seeds let the tolerance j
   t.notRegex(textOf(simulated(460)), /cannot rule out|--seed/u);
   t.regex(textOf(simulated(480, 2)), /beyond the tolerance in longest client wait.*--seed/u);
   t.notRegex(textOf(simulated(452, 2)), /--seed/u);
+  t.regex(textOf(simulated(460)), /\+8\S* +tolerated/u);
+  t.regex(textOf(simulated(480)), /\+28\S* +worse/u);
+});
+
+test('regression: short simulated writes have no noise that excuses them', (t) => {
+  t.is(outcome([simulated(2)], [simulated(3.5, 2)], 0.05), 'incomparable');
 });
 
 const onThreads: Record<string, (runs: number) => CellResult> = {
