@@ -3,6 +3,8 @@ import { withLabels } from '../lab/result/cases/labels.js';
 import { casesOutsideLayout, layoutOf } from '../lab/result/cases/layout.js';
 import type { Result } from '../lab/result/format/result.js';
 import { describeCoverage } from '../lab/verdict/coverage.js';
+import { hasFinding } from '../lab/verdict/findings.js';
+import { verdictIfStress } from '../lab/verdict/stress-verdict.js';
 import { ablationReport } from './experiments/ablate.js';
 import { adviceReport } from './experiments/advise.js';
 import { benchReport } from './bench/bench.js';
@@ -19,6 +21,7 @@ import { describeIdleOptions } from './setup/protocol-options.js';
 import { simulationLimits } from './setup/simulation-limits.js';
 import { markSharedLoad } from './shared-load.js';
 import { stressReport } from './stress/stress.js';
+import { verdictBlocks } from './stress/verdict.js';
 import { sweepReport } from './sweep/sweep.js';
 import { throughputReport } from './bench/throughput.js';
 import { wideAreaReport } from './experiments/wide-area.js';
@@ -28,7 +31,12 @@ export function reportOf(given: Result): Report {
   const result = withLabels(given);
   const cells = result.cells.filter(isMeasured);
   if (cells.length === 0 && !(result.complete && result.advice)) {
-    const blocks = [...failedCases(result), say('Nothing was measured.', 'answer'), ...memberExits(result)];
+    const verdict = result.cells.some((each) => hasFinding(each, 'neverElected'))
+      ? verdictIfStress(result)
+      : null;
+    const answer =
+      verdict === null ? [say('Nothing was measured.', 'answer')] : verdictBlocks(result, verdict, []);
+    const blocks = [...failedCases(result), ...answer, ...memberExits(result)];
     return {
       title: result.complete ? 'No measurements' : 'Ended early',
       cells,

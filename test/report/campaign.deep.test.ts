@@ -44,7 +44,7 @@ for (const fault of ['crash', 'start', 'transfer', 'shutdown'] as const)
     for (const text of [single, sweep]) t.is(/failure detection/iu.test(text), fault === 'crash', text);
   });
 
-test('regression: a limit on the campaign applies to its p50, and counts a fault without a leader as infinite', (t) => {
+test('regression: a limit on the campaign applies to its p50, and fails after a fault without a leader', (t) => {
   t.like(checkResult(sizes(10), 'campaign=7ms'), {
     passed: false,
     message: '✗ Campaign p50 of 10.0 ms exceeds the limit of 7 ms (nodes 9).',
@@ -58,7 +58,7 @@ test('regression: a limit on the campaign applies to its p50, and counts a fault
   const lost = Array.from({ length: 21 }, () => electionOf(0, { ...unwon, outcome: 'nobody' }));
   t.regex(
     checkResult(resultOf('bench', [cellOf({}, [...campaigning(3), ...lost])]), 'campaign=1s').message,
-    /of ∞ exceeds/u,
+    /had a fault without a new leader/u,
   );
 });
 

@@ -92,7 +92,7 @@ test('loads are on one axis if they differ in one number', (t) => {
     ['quota:10,quota:100m,quota:20%,quota:30/100', [['quota:N', '% of one CPU', 10, 10, 20, 30]]],
     ['quota:10,quota:100m/500', [['quota:10/N', 'ms', 100, 500]]],
     ['disk:5,disk:20@all', [['disk:N', 'ms', 5, 20]]],
-    ['disk:5+pool:2,pool:1x+disk:9', [['disk:N+pool:2', 'ms', 5, 9]]],
+    ['disk:5+pool:2,pool:2+disk:9', [['disk:N+pool:2', 'ms', 5, 9]]],
     ['flood:0.1x,flood:0.2x', [['flood:Nx', 'mailbox capacities', 0.1, 0.2]]],
     ['none,burners:4,burners:2x', []],
     ['quota:10,quota:20@all', []],

@@ -4,7 +4,7 @@ import { medianDelayMs, type Delay } from '../../base/options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
 import { longestTimeout } from '../../raft/options.js';
 import { delayBetween, longestRoundTripMs, preferredLeader } from '../model/network.js';
-import type { Cell } from '../model/cell.js';
+import { isStressCase, type Cell } from '../model/cell.js';
 import { withTimeout } from '../result/cases/case-design.js';
 import { timeoutFor } from '../result/cases/timeout-margin.js';
 import { toleratedShare } from '../result/cases/tolerance.js';
@@ -63,16 +63,18 @@ export function timedOut(cell: Cell, what: string, otherwise?: string): Electora
   return new ElectorateError('trialTimedOut', message);
 }
 
-/** Names the timeout that the links and the store need, if that of the case is shorter. A vote waits for its write. */
+/** Whether a round trip and a write of a case use up its timeout. A vote waits for its write. */
+export function isTimeoutTooShort(cell: Cell): boolean {
+  const roundMs = typicalMs(cell.storeDelay) + longestRoundTripMs(cell);
+  return cell.system === undefined && roundMs >= toleratedShare(cell.cluster) * longestTimeout(cell.cluster);
+}
+
+/** Names the timeout that the links and the store need. The verdict of a stress test does that itself, for its loads too. */
 function describeTimeoutToUse(cell: Cell): string {
+  if (isStressCase(cell) || !isTimeoutTooShort(cell)) return '';
   const disturbance = { pauseMs: typicalMs(cell.storeDelay), roundTripMs: longestRoundTripMs(cell) };
   const timeoutMs = timeoutFor(disturbance, (each) => withTimeout(cell.cluster, each));
-  const isTooShort =
-    disturbance.pauseMs + disturbance.roundTripMs >=
-    toleratedShare(cell.cluster) * longestTimeout(cell.cluster);
-  return isTooShort && timeoutMs !== null
-    ? ` Use a timeout of at least ${timeoutMs.toLocaleString('en')} ms.`
-    : '';
+  return timeoutMs === null ? '' : ` Use a timeout of at least ${timeoutMs.toLocaleString('en')} ms.`;
 }
 
 /** Returns the typical time until a node has the replies of a quorum, from the voters that are up. */

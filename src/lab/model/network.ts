@@ -60,3 +60,8 @@ export function heartbeatsToLearnLinks(cell: Cell): number {
   const roundTripMs = 2 * Math.max(0, ...delays.map(medianDelayMs));
   return 12 + Math.ceil((3 * roundTripMs) / heartbeatMs);
 }
+
+/** Whether the link delay applies between any two nodes, which is so unless each region has one node. */
+export function hasLocalLinks({ regions }: Pick<Cell, 'regions'>): boolean {
+  return regions === undefined || Object.values(regions).some(({ length }) => length > 1);
+}

@@ -41,14 +41,16 @@ const maxWaitedPeriods = 3;
  * writes then succeed, and would only look slow. A fault or a false election explains such a wait by itself.
  */
 export function whyNoProgress(measured: CellResult): string | null {
-  const { cell, runs } = measured;
+  const { cell, runs, throughput } = measured;
   const periodMs = Math.max(0, ...loadsOf(cell).map(meanPeriodMs));
   if (periodMs === 0 || cell.fault !== null || falseElectionsOf(measured).count > 0) return null;
-  for (const { clients, durationMs } of runs) {
-    const waitMs = clients?.longestWaitMs ?? 0;
+  const waits = [
+    ...runs.map(({ clients, durationMs }) => [clients?.longestWaitMs ?? 0, durationMs] as const),
+    ...throughput.map(({ writes }) => [writes.longestGapMs, cell.durationMs ?? 0] as const),
+  ];
+  for (const [waitMs, durationMs] of waits)
     if (waitMs > Math.max(durationMs / 2, maxWaitedPeriods * periodMs))
       return `no write was acknowledged for ${inMs(waitMs)}, which is most of a run and several periods of the load`;
-  }
   return null;
 }
 

@@ -49,6 +49,7 @@ import {
   describeOlderInterruptions,
   describeUnworkableTiming,
   whyIdleClusterFails,
+  whyNeverElected,
 } from './stability.js';
 import {
   countTrouble,
@@ -134,10 +135,17 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
   // The next three leave the outcome of `stress` to `partial`, because the other runs may show that the case broke.
   failed: {
     what: 'failed',
-    find: ({ failure }) => failure?.message ?? null,
+    find: (measured) => whyNeverElected(measured) === null && (measured.failure?.message ?? null),
     fails: ['command', 'limits', 'comparison', 'ranking'],
     warns: true,
     isError: true,
+  },
+  neverElected: {
+    what: 'never had a stable leader',
+    find: whyNeverElected,
+    fails: ['limits', 'comparison', 'ranking'],
+    outcome: 'failed',
+    warns: true,
   },
   skipped: {
     what: 'was skipped',
@@ -280,7 +288,7 @@ export const caseRules: Readonly<Record<CaseFindingType, FindingRule<CellResult>
     fails: ['limits', 'comparison'],
     outcome: 'notTested',
     isError: true,
-    impliedBy: ['failed', 'endedEarly'],
+    impliedBy: ['failed', 'neverElected', 'endedEarly'],
   },
   partial: {
     what: 'did not complete its runs',

@@ -10,6 +10,7 @@ export type CaseFindingType =
   | 'snapshotFailed'
   | 'nodeStuck'
   | 'failed'
+  | 'neverElected'
   | 'skipped'
   | 'runFailed'
   | 'stoppedServing'

@@ -1,7 +1,7 @@
 /** Words the leaders and members that a case lost although no fault had hit them. No side effects. */
 import { isDeepStrictEqual } from 'node:util';
 import { counted, inMs } from '../../base/text/format.js';
-import { whyNoLeader } from '../analysis/no-leader.js';
+import { isTimeoutTooShort, whyNoLeader } from '../analysis/no-leader.js';
 import { caseDefaults } from '../model/case-defaults.js';
 import { isLoadedBench, isStressCase } from '../model/cell.js';
 import { falseElectionsOf } from '../result/figures/false-elections.js';
@@ -58,4 +58,10 @@ export function whyIdleClusterFails(measured: CellResult): string | null {
   if (doesEveryPauseTimeOut(measured) && count > 0) return null;
   const pauseMs = longestLeaderPauseMs(measured);
   return `their writes act as heartbeats, and a pause of ${inMs(pauseMs)} plus a heartbeat interval exceeds the timeout${count > 0 ? `, so the count of ${count} may be too low` : ''}`;
+}
+
+/** Detects a case of a stress test that could not begin, because its links or disks are too slow for its timeout. */
+export function whyNeverElected({ cell, failure, runs }: CellResult): string | null {
+  const hasTimedOut = failure?.code === 'trialTimedOut' && runs.length === 0;
+  return hasTimedOut && isStressCase(cell) && isTimeoutTooShort(cell) ? failure.message : null;
 }

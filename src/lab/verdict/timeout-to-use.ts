@@ -2,7 +2,7 @@
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import { writeDeadlineMs } from '../client/scheduled-client.js';
 import { isPause } from '../load/load.js';
-import { lacksSafepoints, loadsOf, replaysFile } from '../load/loads.js';
+import { lacksSafepoints, loadsOf, replaysFile, pausesOf } from '../load/loads.js';
 import type { Cell } from '../model/cell.js';
 import { longestRoundTripMs } from '../model/network.js';
 import { designDefaults, withTimeout } from '../result/cases/case-design.js';
@@ -75,7 +75,12 @@ function testsTimeout({ measured, outcome }: JudgedCase): boolean {
 
 function isTooShort({ measured, outcome, reason }: JudgedCase): boolean {
   const { count, inRecovery } = falseElectionsOf(measured);
-  return outcome === 'noMargin' || reason === 'savedByClients' || count + inRecovery > 0;
+  return (
+    outcome === 'noMargin' ||
+    reason === 'savedByClients' ||
+    reason === 'neverElected' ||
+    count + inRecovery > 0
+  );
 }
 
 function longestCandidate(cases: readonly JudgedCase[]): Candidate | undefined {
@@ -94,7 +99,7 @@ function longestCandidate(cases: readonly JudgedCase[]): Candidate | undefined {
 function forDisturbance(judged: JudgedCase, cluster: ResolvedClusterOptions): Candidate | null {
   const { measured } = judged;
   const { cell } = measured;
-  const pauseMs = longestLeaderPauseMs(measured);
+  const pauseMs = judged.reason === 'neverElected' ? plannedPauseMs(cell) : longestLeaderPauseMs(measured);
   // A leader outlasts some stalls of its disk, so those count only in a file or if they did harm.
   const countsDisk = (isTooShort(judged) || replaysFile(cell)) && coveredWriteMs(cluster) < Infinity;
   const writeMs = countsDisk ? longestDiskStallMs(measured) : 0;
@@ -107,6 +112,11 @@ function forDisturbance(judged: JudgedCase, cluster: ResolvedClusterOptions): Ca
   if (timeoutMs === null) return null;
   if (pauseMs === 0 && writeMs < roundTripMs) return { timeoutMs, basis: 'links', basisMs: roundTripMs };
   return { timeoutMs, basis: 'pause', basisMs: Math.max(pauseMs, writeMs) };
+}
+
+/** A case that never began has no record of its pauses. */
+function plannedPauseMs(cell: Cell): number {
+  return Math.max(0, ...pausesOf(cell).map(({ file, cycle }) => file?.longestMs ?? cycle?.forMs ?? 0));
 }
 
 /** Returns the longest run of lost heartbeats that the timeout of a case must allow for. */

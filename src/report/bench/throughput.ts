@@ -111,8 +111,8 @@ function throughputTables(sweep: ComparedSweep): Block[] {
   const shown = { ...sweep, cells: named };
   const table = sweepTable(shown, columns, expendable, {
     pageOnlyParts: ['max outage'],
-    note: `${runs === 1 ? 'One run' : `Medians of ${runs} runs`}; latencies in ms. ${describeLoadModel(cells)}`,
-    glossary: `Reads are linearizable.${runs === 2 ? ' The median of two runs is the lower value.' : ''}${cells.some(countHandovers) ? ' The figures include the handovers to a node with a higher priority.' : ''}`,
+    note: `${['One run', 'The lower value of 2 runs'][runs - 1] ?? `Medians of ${runs} runs`}; latencies in ms. ${describeLoadModel(cells)}`,
+    glossary: `Reads are linearizable.${cells.some(countHandovers) ? ' The figures include the handovers to a node with a higher priority.' : ''}`,
   });
   return [table, ...differencesTable(shown)];
 }

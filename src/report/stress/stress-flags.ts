@@ -12,6 +12,7 @@ import { shellWord } from '../../base/text/shell-word.js';
 import { isRecord } from '../../base/guards.js';
 import { caseDefaults } from '../../lab/model/case-defaults.js';
 import type { Cell } from '../../lab/model/cell.js';
+import { hasLocalLinks } from '../../lab/model/network.js';
 import { designDefaults } from '../../lab/result/cases/case-design.js';
 import { scalarOf } from '../../lab/result/cases/varied.js';
 
@@ -114,7 +115,12 @@ function flagsOf(cell: Cell): Flag[] {
     ...tableFlags(cluster),
     flagOf('clients', '--clients', clients?.count ?? 0, mustNameClients ? null : stressClients.count),
     flagOf('clientIntervalMs', '--client-interval', clients?.intervalMs, stressClients.intervalMs),
-    flagOf('linkDelay', '--link-delay', cell.linkDelay, fixedDelay(simulatedMs.linkDelay)),
+    flagOf(
+      'linkDelay',
+      '--link-delay',
+      hasLocalLinks(cell) ? cell.linkDelay : undefined,
+      fixedDelay(simulatedMs.linkDelay),
+    ),
     flagOf('storeDelay', '--store-delay', cell.storeDelay, fixedDelay(simulatedMs.storeDelay)),
     flagOf('linkLoss', '--link-loss', cell.linkLoss, 0),
     flagOf('regions', '--regions', cell.regions, undefined),

@@ -170,7 +170,11 @@ function controlWarning(cells: readonly Contended[]): Block[] {
   const controls = cells.filter((each) => !loaded.includes(each));
   const [worst] = controls.toSorted((a, b) => b.falseElections - a.falseElections);
   if (worst === undefined) return [];
-  const text = `The control had ${describeCount(worst.of)}, so the load alone does not explain these figures. Close other programs, or raise \`--election-timeout\`.`;
+  const remedy =
+    worst.of.cell.engine === 'simulation'
+      ? 'Its links or disks need a longer'
+      : 'Close other programs, or raise';
+  const text = `The control had ${describeCount(worst.of)}, so the load alone does not explain these figures. ${remedy} \`--election-timeout\`.`;
   return caseAlert(controls, ['unstable'], text);
 }
 

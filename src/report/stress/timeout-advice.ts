@@ -1,6 +1,7 @@
 /** Words the stable timeout, the timeout to use and its price. */
 import { isDeepStrictEqual } from 'node:util';
 import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
+import { longestDelayMs } from '../../base/options/delay.js';
 import { writeDeadlineMs } from '../../lab/client/scheduled-client.js';
 import { loadsOf } from '../../lab/load/loads.js';
 import type { Cell } from '../../lab/model/cell.js';
@@ -64,7 +65,7 @@ function cellsOf({ cells }: Result, { cellIndexes }: TimeoutVerdict): Cell[] {
 /** Names at most one timeout. */
 function describeVariant(result: Result, variant: TimeoutVerdict, scope: string): string[] {
   const advised = advisedTimeout(variant);
-  const sentences = advised === null ? [] : [describeAdvice(advised, scope)];
+  const sentences = advised === null ? [] : [describeAdvice(advised, scope, cellsOf(result, variant))];
   // An injected fault hides false elections.
   const undisturbed = cellsOf(result, variant).filter(({ fault }) => fault === null);
   const tested = new Set(undisturbed.map(({ cluster }) => cluster.electionTimeoutMs));
@@ -75,17 +76,22 @@ function describeVariant(result: Result, variant: TimeoutVerdict, scope: string)
   return sentences;
 }
 
-function describeAdvice(advised: TimeoutToUse, scope: string): string {
+function describeAdvice(advised: TimeoutToUse, scope: string, cells: readonly Cell[]): string {
   const { timeoutMs, basis, basisMs, isLowerBound, isAdaptive } = advised;
   const value = `${isLowerBound ? 'at least ' : ''}${inWholeMs(timeoutMs)}`;
   const timeout = isAdaptive ? `a lower bound of ${value} (\`--adaptive-min\`)` : `a timeout of ${value}`;
-  return `Use ${timeout}${scope} for ${basisNouns[basis]} of up to ${inWholeMs(basisMs)}.`;
+  const hasSlowStore = cells.some((cell) => longestWriteMs(cell) >= 1);
+  const noun = basis === 'pause' && hasSlowStore ? 'pauses and disk writes' : basisNouns[basis];
+  return `Use ${timeout}${scope} for ${noun} of up to ${inWholeMs(basisMs)}.`;
 }
 
 function describePrice({ timeoutMs, basis, failsWrites }: TimeoutToUse, cells: readonly Cell[]): string {
   // Without ranked successors, a random wait adds to the timeout.
   const isRanked = cells.every(({ cluster }) => cluster.rules.rankedSuccessors);
-  const failover = `A failover then takes about ${inWholeMs(timeoutMs)}${isRanked ? '' : ' or longer'}`;
+  // Over slow links or disks, the election itself takes a noticeable time.
+  const votingMs = Math.max(...cells.map((cell) => 2 * longestRoundTripMs(cell) + longestWriteMs(cell)));
+  const election = votingMs > timeoutMs / 20 ? `, plus up to ${inWholeMs(votingMs)} for the votes` : '';
+  const failover = `A failover then takes about ${inWholeMs(timeoutMs)}${isRanked ? '' : ' or longer'}${election}`;
   if (failsWrites)
     return `${failover}, and writes fail, because a pause outlasts their deadline of ${writeDeadlineMs / 1000} s.`;
   return basis === 'pause' ? `${failover}, and writes wait out each pause.` : `${failover}.`;
@@ -109,6 +115,10 @@ function describeConditions(result: Result, variant: TimeoutVerdict, advised: Ti
   if (stableMs !== null && stableMs < advised.timeoutMs)
     sentences.push('A shorter timeout was stable, but leaves no room for a busy machine.');
   return sentences;
+}
+
+function longestWriteMs({ storeDelay }: Cell): number {
+  return storeDelay === null ? 0 : longestDelayMs(storeDelay);
 }
 
 function inWholeMs(ms: number): string {

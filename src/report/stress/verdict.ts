@@ -7,6 +7,7 @@ import type { Result } from '../../lab/result/format/result.js';
 import type { StressVerdict, Threshold } from '../../lab/result/format/stress-verdict.js';
 import { describeOutcome, withOptions } from '../../lab/verdict/outcome-words.js';
 import { lossNoun } from '../../lab/verdict/words.js';
+import { isSimulatedControl } from '../../lab/model/cell.js';
 import { say, type Block } from '../blocks.js';
 import { describeRecordedTime, describeShortRun, isTooShortForBound } from '../false-election-rate.js';
 import { describeTimeouts } from './timeout-advice.js';
@@ -59,6 +60,10 @@ function describeEvidence({ cells }: Result, { outcome, cellIndex, cases }: Stre
   if (outcome !== 'held' || measured === undefined || cases[cellIndex ?? -1]?.limitation !== null) return [];
   const { counting, observedMs } = falseElectionsOf(measured);
   if (counting !== 'exact' || measured.cell.fault !== null || replaysFile(measured.cell)) return [];
+  if (isSimulatedControl(measured.cell))
+    return [
+      'Without a load or anything random, each round of heartbeats repeats the last, so the run was brief.',
+    ];
   const minutes = observedMs / 60_000;
   const event = lossNoun([measured]);
   if (isTooShortForBound(measured)) return [describeShortRun(minutes, event)];

@@ -43,6 +43,7 @@ const outcomes = `
 unsafe                ELCWR   ELCWR   ELCWR   ELCWR   ELCWRS  ELCWRS  inside  inside  inside  inside  ELCWR
 severalLeaders        runs    runs    runs    system  system  system  runs    ELCWR   ELCWRS  ELCWRS  runs
 failed                ELCWR   ELCWR   ELCWR   ELCWR   ELCWRS  ELCWRS  ELCWR   ELCWR   ELCWRS  ELCWRS  ELCWR
+neverElected          bench   bench   speed   bench   ELCWRS   ELCWRS   inside  inside  inside  inside  bench
 skipped               runs    runs    runs    ELCW    ELCWS   ELCWS   runs    ELCW    ELCWS   ELCWS   runs
 runFailed             runs    runs    runs    ELCWR   ELCWRS  ELCWRS  runs    ELCWR   ELCWRS  ELCWRS  runs
 stoppedServing        runs    runs    runs    system  system  system  runs    ELCWR   ELCWRS  ELCWRS  runs
@@ -117,6 +118,7 @@ const impossible: Record<string, readonly [reason: string, holds: (of: CellResul
   writes: ['the case measures no throughput', ({ cell }) => cell.writes === null],
   stress: ['a stress test counts interruptions', ({ cell }) => cell.runs !== null],
   bench: ['a benchmark has no recovery and no default clients', ({ cell }) => cell.runs === null],
+  speed: ['a throughput case is no stress test', ({ cell }) => cell.writes !== null],
   faulted: ['the fault explains it', ({ cell }) => cell.fault !== null],
   load: ['the case does not expect an idle machine', (of) => !expectsIdleMachine(of)],
   virtual: ['a simulation uses no thread and no disk', ({ cell }) => cell.engine === 'simulation'],
@@ -192,6 +194,10 @@ const defects: Record<string, readonly [plant: (of: CellResult) => CellResult | 
       ],
     }),
     /`snapshot` failed.*planted/u,
+  ],
+  neverElected: [
+    (of) => failed({ ...withCell(of, { linkDelay: fixedDelay(5_000) }), runs: [], elections: [] }),
+    /planted/u,
   ],
   mostWritesFailed: [(of) => withClients(of, { sent: 304, acknowledged: 49 }), /255 of 304 writes/u],
   noProgress: [
@@ -385,7 +391,7 @@ async function outcomeOf(result: Result, sound: CellResult, warnings: string[]):
   const isStress = stressRunsOf(sound).length > 0;
   const limit = isStress ? 'false-elections=9' : sound.cell.writes === null ? 'p50=9s' : undefined;
   await warningOfFailures(() => Promise.resolve(result))();
-  const comparison = compareCases([resultWith(sound, ...result.cells.slice(1))], [result], 0);
+  const comparison = compareCases([resultWith(sound, ...result.cells.slice(1))], [result], null);
   // The two runs of a stress test without a fault are too few to pass, whatever their findings.
   const problems = comparison.problems.filter(({ type }) => type !== 'unjudged' || sound.cell.fault !== null);
   const effects = {

@@ -51,10 +51,37 @@ for (const [title, design, options] of [
     t.is(await outcomeAt(timeoutMs, mix), 'held');
   });
 
-test('links over which no leader is elected name a timeout that holds', async (t) => {
-  const mix = { linkDelay: 400, cluster: { nodes: 3, seed: 1 } };
-  await t.throwsAsync(namedTimeoutMs(mix), { message: /Use a timeout of at least 1,500 ms\.$/u });
-  t.is(await outcomeAt(1500, mix), 'held');
+for (const contentions of [['none'], ['stop:1000/5000@current-leader']])
+  test(`regression: links over which no leader is elected name one timeout, which holds under ${contentions.join()}`, async (t) => {
+    const mix = { contentions, linkDelay: 400, cluster: { nodes: 3, seed: 1 } };
+    t.is(await outcomeAt(await namedTimeoutMs(mix), mix), 'held');
+    t.is(textOf(await stress({ ...mix, engine: 'simulation' })).match(/Use a timeout/gu)?.length, 1);
+  });
+
+test('regression: a timeout that is too short for a first election fails its setting, and not the sweep', async (t) => {
+  const mix = { engine: 'simulation', linkDelay: 200 } as const;
+  const result = await stress(
+    [150, 800].map((electionTimeoutMs) => ({ ...mix, cluster: { electionTimeoutMs, seed: 1 } })),
+  );
+  t.like(result.verdict, {
+    passed: true,
+    cases: [{ reason: 'neverElected' }],
+    timeouts: [{ stableMs: 800 }],
+  });
+  t.notRegex(textOf(result), /Use a timeout|--duration/u);
+});
+
+test('regression: the advice over regions counts the votes, and its command has no idle link delay', async (t) => {
+  const result = await stress({
+    engine: 'simulation',
+    contentions: ['hog:300/4000@current-leader'],
+    regions,
+    regionDelay: 70,
+    linkDelay: 20,
+    cluster: { nodes: 3, seed: 1 },
+  });
+  t.regex(textOf(result), /plus up to 280 ms for the votes.*--region-delay/su);
+  t.notRegex(textOf(result), /--link-delay/u);
 });
 
 for (const design of designNames)

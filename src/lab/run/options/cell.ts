@@ -17,6 +17,7 @@ import { checkDataDir } from './data-folders.js';
 import { resolveNetwork, withNodesOfRegions } from './network-options.js';
 import { readCellOptions, type CellOptions, type GivenOptions } from './cell-options.js';
 import { caseDefaults } from '../../model/case-defaults.js';
+import { hasLocalLinks } from '../../model/network.js';
 import { checkOnThreads, checkSimulated } from '../../load/engine-limits.js';
 import { needsProcess, meanPeriodMs, type Load } from '../../load/load.js';
 import { loadsOf } from '../../load/loads.js';
@@ -94,14 +95,8 @@ export function resolveCell(
   loads.forEach(isSimulated ? checkSimulated : checkOnThreads);
   checkNodes(contention ?? 'none', isSimulated ? cluster.voters : [...cluster.voters, ...cluster.learners]);
   const network = resolveNetwork(given, cluster);
-  const hasNoLocalLinks = Object.values(network.regions ?? {}).every(({ length }) => length === 1);
   // Simulated clients reach the nodes with the link delay.
-  if (
-    network.regions !== undefined &&
-    hasNoLocalLinks &&
-    given.linkDelay !== null &&
-    !(isSimulated && given.clients)
-  )
+  if (!hasLocalLinks(network) && given.linkDelay !== null && !(isSimulated && given.clients))
     refuseOption(
       'linkDelay',
       given.linkDelay,

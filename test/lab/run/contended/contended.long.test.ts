@@ -10,6 +10,7 @@ import type { Run } from '../../../../src/lab/result/format/run.js';
 import type { Result } from '../../../../src/lab/result/format/result.js';
 import { runExperiment } from '../../../../src/lab/run/experiment.js';
 import { stress } from '../../../../src/lab/experiments/stress.js';
+import { checkResult } from '../../../../src/lab/verdict/check-result.js';
 import type { ClusterOptions } from '../../../../src/base/options/cluster-options.js';
 import { eventually, temporaryFolder } from '../../../cluster/support.js';
 import { childrenOf, runsOf, watchdogsOf } from '../../processes.js';
@@ -158,6 +159,19 @@ test.serial('a run takes the CPU count from its command, because a quota changes
   const cell = { contention: 'burners:1x+main:1/100', durationMs: 500, cluster: { ...cluster, nodes: 1 } };
   const [run] = runsIn(await runExperiment('stress', [cell]));
   t.regex(run?.evidence ?? '', new RegExp(`^burners:${cores}\\b`, 'u'));
+});
+
+test.serial('regression: a load that blocks all writes fails the limits of a throughput case', async (t) => {
+  const cluster = { nodes: 3, electionTimeoutMs: 5000 };
+  const cell = {
+    writes: true,
+    runs: 1,
+    durationMs: 3000,
+    contention: 'stop:499.9/500',
+    linkDelay: 20,
+    cluster,
+  };
+  t.like(checkResult(await runExperiment('bench', [cell]), 'false-elections=0'), { passed: false });
 });
 
 test.serial(
