@@ -162,14 +162,14 @@ test.serial('a run takes the CPU count from its command, because a quota changes
 });
 
 test.serial('regression: a load that blocks all writes fails the limits of a throughput case', async (t) => {
-  const cluster = { nodes: 3, electionTimeoutMs: 5000 };
+  const patient = { nodes: 3, electionTimeoutMs: 5000 };
   const cell = {
     writes: true,
     runs: 1,
     durationMs: 3000,
     contention: 'stop:499.9/500',
     linkDelay: 20,
-    cluster,
+    cluster: patient,
   };
   t.like(checkResult(await runExperiment('bench', [cell]), 'false-elections=0'), { passed: false });
 });
