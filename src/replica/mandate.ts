@@ -1,6 +1,7 @@
 /** The leader lease as a job gets it, with the write that only the leader of its term can make. */
 import { ElectorateError, type ErrorCode } from '../base/errors.js';
 import { checked } from '../base/options/arguments.js';
+import { onAbort, timeLimit } from '../base/pending-calls.js';
 import type { NodeId } from '../raft/brands.js';
 import { limits, type CallOptions } from '../runtime/client/call-options.js';
 import type { Applied } from '../runtime/client/call-results.js';
@@ -31,7 +32,7 @@ export interface Mandate<M = any> extends Lease {
    * take that error for a failure of the job.
    *
    * @throws {ElectorateError} `leadershipLost` if leadership is gone and the value was not committed. `outcomeUnknown` if
-   * it may or may not be committed. `valueTooLarge`, `commandFailed` and `mailboxFull` as for `replica.propose`.
+   * it may or may not be committed. `valueTooLarge`, `commandFailed`, `mailboxFull` and `unknownCommand` as for `replica.propose`.
    */
   propose<T>(value: CommandOf<M, T>, options?: CallOptions): Promise<Applied<ResultOf<M>>>;
 }
@@ -39,6 +40,7 @@ export interface Mandate<M = any> extends Lease {
 /** The parts of a replica that its mandates use. */
 interface MandateOwner {
   readonly id: NodeId;
+  readonly options: { readonly windUpMs: number };
   readonly nodes: Nodes;
   readonly lease: ServiceLease;
   /** Aborts the signal, waits for the jobs, and transfers leadership. */
@@ -60,7 +62,7 @@ const refusals: ReadonlySet<ErrorCode> = new Set([
 export function mandateOf(lease: Lease, owner: MandateOwner): Mandate {
   const { id, nodes } = owner;
   const { term, signal } = lease;
-  const expired = expiryOf(lease);
+  const expired = expiryOf(lease, owner.options.windUpMs);
 
   const send = async (value: unknown, limit: AbortSignal | undefined): Promise<Applied<unknown>> => {
     const either = limit === undefined ? expired : AbortSignal.any([limit, expired]);
@@ -98,12 +100,13 @@ export function mandateOf(lease: Lease, owner: MandateOwner): Mandate {
   return { ...lease, propose: checked('mandate.propose', { parameters: ['value', limits] }, propose, lease) };
 }
 
-/** Returns a signal that aborts with the lease, except in a voluntary transfer, during which the node still leads. */
-function expiryOf({ signal }: Lease): AbortSignal {
+/** Returns a signal that aborts with the lease. In a voluntary transfer, the node still leads for up to `windUpMs`. */
+function expiryOf({ signal }: Lease, windUpMs: number): AbortSignal {
   const expiry = new AbortController();
   const follow = (): void => {
     const reason = signal.reason as ElectorateError;
     if (reason.details['reason'] !== 'handedOver') expiry.abort(reason);
+    else onAbort(timeLimit(windUpMs), () => expiry.abort(reason));
   };
   if (signal.aborted) follow();
   else signal.addEventListener('abort', follow, { once: true });

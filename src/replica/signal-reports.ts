@@ -13,6 +13,9 @@ export interface SignalledReplica {
   readonly work: { readonly hasJob: boolean };
 }
 
+/** A service may set `windUpMs` to 0, and still need time for its own clean-up. */
+const minWaitMs = 1_000;
+
 /** The replicas that a signal has stopped or is stopping, and whose job may still run. */
 let signalled: readonly SignalledReplica[] = [];
 let forgetExit: (() => void) | null = null;
@@ -42,12 +45,12 @@ export function reportUnfinished(cause: string): void {
 /** Call this when a signal has stopped these replicas, and another listener has to end the process. */
 export function watchAfterSignal(signal: NodeJS.Signals, replicas: readonly SignalledReplica[]): void {
   if (replicas.length === 0) return;
-  const windUpMs = Math.max(...replicas.map((replica) => replica.windUpMs));
+  const waitMs = Math.max(minWaitMs, ...replicas.map(({ windUpMs }) => windUpMs));
   cancelWatch?.();
-  cancelWatch = realTimeout(windUpMs, () => {
+  cancelWatch = realTimeout(waitMs, () => {
     if (hasNewStart) return;
     print(
-      `${signal} has stopped replica ${idsOf(replicas)}, but the process still runs after \`windUpMs\` (${windUpMs} ms). ` +
+      `${signal} has stopped replica ${idsOf(replicas)}, but the process still runs ${waitMs} ms later. ` +
         `The service or a library listens for ${signal}, and so has to end the process. See "Signals" in docs/replicas/deploying.md`,
     );
   });

@@ -81,6 +81,24 @@ test.serial('a job saves its last offset during stop(), and cannot write afterwa
   t.deepEqual(await offsetAt(await startAlone(group)), { offset: 5 });
 });
 
+test.serial(
+  'regression: after windUpMs, a write does not wait behind calls that wait for a leader',
+  async (t) => {
+    await using group = await Group.create({ ...steady, windUpMs: 100 });
+    const replicas = await group.startAll();
+    const { replica, mandate } = await settledMandate(replicas);
+    await replica.transferLeadership();
+    await Promise.all(replicas.filter((each) => each !== replica).map((each) => each.stop()));
+    const end = new AbortController();
+    const waiting = Promise.allSettled(
+      Array.from({ length: 200 }, () => replica.propose(offset(1), { signal: end.signal })),
+    );
+    await t.throwsAsync(mandate.propose(offset(2)), { code: 'leadershipLost' });
+    end.abort();
+    await waiting;
+  },
+);
+
 test.serial('a bad call is refused as by replica.propose, and leaves the lease alone', async (t) => {
   await using group = await Group.create({ ...steady, maxValueBytes: 1_000 });
   const { mandate } = await nextMandate([await startAlone(group)]);

@@ -50,6 +50,12 @@ export function refusalIn(error: unknown): Refusal | null {
   return lacksTls(error) ? { reason: 'untrusted', detail: why } : null;
 }
 
+/** Returns the error for a status with which a proxy says that it cannot reach the peer. That is no refusal. */
+export function gatewayError(status: number | undefined): Error | null {
+  if (status !== 502 && status !== 503 && status !== 504) return null;
+  return new Error(`a proxy answered ${status}: start the process behind it, or correct its address`);
+}
+
 /** OpenSSL reports an HTTP response in place of a TLS record in these words, depending on its version. */
 function lacksTls({ message }: Error): boolean {
   return /wrong version number|packet length too long/u.test(message);

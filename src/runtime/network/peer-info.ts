@@ -4,6 +4,7 @@ import { get as getOverTls } from 'node:https';
 import { handshakeMs, maxIntroductionBytes } from '../../base/limits.js';
 import { readBody } from './body.js';
 import { parseUntrustedJson } from './frames.js';
+import { gatewayError } from './failure.js';
 import { readRefusal } from './peer-connection.js';
 import { RefusedError } from './refusal.js';
 import { lookup } from './addresses/lookup.js';
@@ -35,6 +36,9 @@ export async function fetchPeerInfo(
           );
     request.on('error', reject);
   });
-  if (response.statusCode !== 200) throw new RefusedError(await readRefusal(response));
+  if (response.statusCode !== 200) {
+    const refusal = await readRefusal(response);
+    throw gatewayError(response.statusCode) ?? new RefusedError(refusal);
+  }
   return parseUntrustedJson(await readBody(response, maxIntroductionBytes));
 }

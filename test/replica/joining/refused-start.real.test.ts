@@ -1,6 +1,8 @@
 /** A replica whose start depends on a member that refuses it waits for that member, and warns. */
 import { once } from 'node:events';
 import { cp } from 'node:fs/promises';
+import { createServer as createHttpServer, type ServerResponse } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
@@ -196,10 +198,28 @@ for (const [name, member] of [
 
 function ignore(): void {}
 
+function badGateway(_request: unknown, response: ServerResponse): void {
+  response.writeHead(502).end('Bad Gateway');
+}
+
 for (const [name, a, b] of [
   ['without TLS', {}, {}],
   ['with TLS', tlsOfA, tlsOfB],
 ] as const) {
+  test.serial(
+    `regression: a sole voter ${name} leads although a proxy answers for a dead member`,
+    async (t) => {
+      const warnings = watchWarnings(t);
+      await using group = await Group.create();
+      const proxy = 'tls' in b ? createHttpsServer(b.tls, badGateway) : createHttpServer(badGateway);
+      t.teardown(() => void proxy.close());
+      const members = pairOf(group);
+      await once(proxy.listen(Number(members.b.split(':')[1]), '127.0.0.1'), 'listening');
+      await nextMandate([await group.found('a', members, a)]);
+      t.deepEqual(warnings, []);
+    },
+  );
+
   test.serial(`a first start ${name} does not warn of a member that starts late`, async (t) => {
     const warnings = watchWarnings(t);
     await using group = await Group.create();

@@ -8,7 +8,7 @@ const entry = new URL('../../../src/index.js', import.meta.url).href;
 
 const outlives = (signal: string): RegExp =>
   new RegExp(
-    `^electorate: ${signal} has stopped replica a, but the process still runs after \`windUpMs\` \\(1 ms\\)\\..*\\n$`,
+    `^electorate: ${signal} has stopped replica a, but the process still runs 1000 ms later\\..*\\n$`,
     'u',
   );
 const cuts =
@@ -45,6 +45,14 @@ const services: readonly (readonly [what: string, code: string, windUpMs: number
     `${lead}(() => process.prependListener('SIGTERM', exit) && kill() && never)`,
     600_000,
     cuts,
+  ],
+  [
+    'cleans up for a moment after a `windUpMs` of 0',
+    `const replica = await start();
+    process.on('SIGTERM', () => replica.stop().then(() => setTimeout(exit, 20)));
+    await replica.lead(() => kill())`,
+    0,
+    nothing,
   ],
   [
     'exits while no job runs',

@@ -10,6 +10,7 @@ import { callbackify } from 'node:util';
 import { messageOf } from '../../../base/errors.js';
 import { endpointsOf } from '../addresses/endpoints.js';
 import { parseRefusal, RefusedError, writeRefusal, type Refusal } from '../refusal.js';
+import { gatewayError } from '../failure.js';
 import { readUserSecret, type UserSecret } from './secret-file.js';
 
 /** The types of `ws` lack the form with a callback, although it passes the function on to Node.js. */
@@ -49,10 +50,11 @@ export function connectWithSecret(options: TcpNetConnectOpts): Promise<Socket> {
     const onEnd = (): void => reject(Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' }));
     socket.on('error', reject).once('end', onEnd);
     socket.once('data', (reply: Buffer) => {
-      const refusal = answerServer(socket, nonce, reply.toString());
+      const text = reply.toString();
+      const refusal = answerServer(socket, nonce, text);
       if (refusal === null) return resolve(socket);
       socket.destroy();
-      reject(new RefusedError(refusal));
+      reject(gatewayError(Number(/^HTTP\/\S+ (\d+)/u.exec(text)?.[1])) ?? new RefusedError(refusal));
     });
   });
 }
