@@ -52,6 +52,8 @@ class Group {
       (world) => (this.#replicas = new Replicas(world)),
     );
     this.run(T);
+    // The first job has written.
+    this.replies.length = 0;
   }
 
   /** The services that act as leader, as `id@term`. */
@@ -212,7 +214,7 @@ test('a follower that becomes the sole voter honours its granted lease across a 
   const group = new Group(2);
   group.change([n2]);
   const last = () => group.world.node(n2).disk.entries.at(-1);
-  group.run(T, () => last()?.index === 3);
+  group.run(T, () => last()?.index === 4);
   group.strike(cutFirst);
   group.strike({ type: 'redeploy', node: 1, timeoutMs: T }, T / 4);
   t.is(group.acting, 'n1@1');

@@ -97,7 +97,7 @@ test('results are compared case by case', async (t) => {
 
 test('two elections give no verdict, and fewer than 300 give no p99', async (t) => {
   const [first, second] = await measured();
-  const [few = t.fail()] = compareCases([await simulate(2, { seed: 1 })], [first], 0).cells;
+  const [few = t.fail()] = compareCases([await simulate(2, { seed: 1 })], [first], null).cells;
   t.true(few.figures.every(({ shown, interval }) => shown === 'none' && interval === null));
   t.false(few.figures.some(({ statistic }) => statistic === 'p99'));
   t.true(only(first, second).figures.some(({ statistic }) => statistic === 'p99'));
