@@ -38,7 +38,7 @@ export function reportUnfinished(cause: string): void {
   signalled = [];
   if (unfinished.length === 0) return;
   print(
-    `${cause} ends the process with the job of replica ${idsOf(unfinished)} unfinished. See "Shut down" in docs/replicas/replicas.md`,
+    `${cause} ends the process with the job of replica ${idsOf(unfinished)} unfinished. The job may be slow, or a library may listen for the signal. See "Signals" in docs/replicas/deploying.md`,
   );
 }
 

@@ -43,7 +43,7 @@ export function describeFileError(error: unknown, fallback?: string): string {
   const octal = (mode & 0o7777).toString(8).padStart(4, '0');
   const facts = `${message}. ${found.path} belongs to user ${uid} and group ${gid}, and has mode ${octal}`;
   if (errno !== 'EACCES' && errno !== 'EPERM') return facts;
-  return `${facts}. This process runs as user ${user}: give that user access with \`chown\` or \`chmod\``;
+  return `${facts}. This process runs as user ${user}: give that user the whole data folder with \`chown -R ${user}\`, or correct the mode`;
 }
 
 function pathOf(error: unknown): string | undefined {

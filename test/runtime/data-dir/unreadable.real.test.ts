@@ -56,7 +56,7 @@ asUser.serial('a start and a recovery name each file of a replica that is closed
   // These folders can be listed, but not entered.
   for (const name of ['.', 'a', 'a/wal']) await checkNamed(t, join(dataDir, name), '0600', [start, recover]);
   // Root leaves files that others can read, but not write.
-  for (const name of ['.', 'a', segment]) await checkNamed(t, join(dataDir, name), '0500', [start]);
+  for (const name of ['.', 'a', 'a/wal', segment]) await checkNamed(t, join(dataDir, name), '0500', [start]);
   for (const name of ['a/snapshot', 'a/wal/halted']) {
     writeFileSync(join(dataDir, name), '');
     await checkNamed(t, join(dataDir, name), '0000', [start, recover]);
