@@ -5,7 +5,7 @@
  */
 import { closeSync, fsyncSync, lstatSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { flushFolder, hasCode } from '../../base/files/files.js';
+import { flushFolder, hasCode, putFile } from '../../base/files/files.js';
 import { isDivergence } from './parse-stored.js';
 import type { Divergence, StoredState } from './store.js';
 import { logFolderName } from './wal/segment.js';
@@ -29,21 +29,27 @@ export function readHaltFile(file: string): StoredState['divergence'] {
 }
 
 /**
- * Creates a halt file, which is durable on return.
+ * Creates a halt file, or replaces it atomically. It is durable on return.
  *
- * @throws the file system's error if not even an empty file can be created
+ * @throws the file system's error if not even an empty file can be created, or if the old file remains
  */
 export function writeHaltFile(file: string, divergence: Divergence): void {
-  const descriptor = openSync(file, 'w');
+  const text = `${JSON.stringify(divergence)}\n`;
+  if (lstatSync(file, { throwIfNoEntry: false }) === undefined) createAtLeastEmpty(file, text);
+  else putFile(file, [text]);
+  flushFolder(dirname(file));
+}
+
+function createAtLeastEmpty(file: string, text: string): void {
+  const descriptor = openSync(file, 'wx');
   try {
-    writeFileSync(descriptor, `${JSON.stringify(divergence)}\n`);
+    writeFileSync(descriptor, text);
     fsyncSync(descriptor);
   } catch {
     // A full disk usually has room for an empty file, which is enough.
   } finally {
     closeSync(descriptor);
   }
-  flushFolder(dirname(file));
 }
 
 /** Deletes a halt file, if it exists. The deletion is durable on return. */
