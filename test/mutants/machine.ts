@@ -41,11 +41,10 @@ export const machine: MutantsByFile = {
     ['a queue of quick calls counts as stuck', 'count !== this.#count', 'false'],
   ],
   'runtime/actor/apply/outcome-comparison.ts': [
-    ['a diverged follower keeps serving', 'halt.halt({ leader, firstIndex, lastIndex });', ''],
+    ['a diverged follower keeps serving', 'this.#repair.halt(message, difference);', ''],
     ['a leader halts for a diverged follower', 'if (!isLeaderChecksum) return;', ''],
     ['a deposed leader halts a follower', '!isFromLeader(message)', 'false'],
     ['a diverged leader halts its followers', "if (message.type === 'appendEntries') return message;", ''],
-    ['repair: a node replays under the leader that has halted it', 'this.#repair.haltedBy(message);', ''],
   ],
   'runtime/actor/apply/divergence-repair.ts': [
     ['repair: a replay counts whatever its results', 'own === checksum', 'own !== null'],
@@ -54,7 +53,14 @@ export const machine: MutantsByFile = {
     ['repair: later commands are not compared', ', applier.commitIndex, message.leaderCommit)', ')'],
     ['repair: a former leader confirms a replay', 'if (this.#leader !== leader) return;', ''],
     ['repair: a node replays again and again', 'this.#settled.add(leader.key);', ''],
-    ['repair: the difference of a replay is forgotten', 'halt.widen(range);', ''],
+    [
+      'repair: the difference of a replay is forgotten',
+      'halt.update(withRefutation(divergence, this.#refutationOf(range)));',
+      '',
+    ],
+    ['repair: a node replays under the leader that has halted it', 'this.#settled.add(key);', ''],
+    ['repair: any leader confirms refuted results', 'canConfirm(divergence, range.peer, outcomes)', 'true'],
+    ['repair: a difference is not narrowed', 'return firstHalfOf(bisection.difference);', 'return null;'],
   ],
   'runtime/actor/apply/replay.ts': [
     ['repair: a replay keeps the old instance', 'await machine.reset?.();', '{}'],

@@ -1,5 +1,5 @@
 /** A counter for rollouts in a simulation, whose nodes share this module with the test. */
-export type Release = 'old' | 'moreFields' | 'careless' | 'guarded' | 'random';
+export type Release = 'old' | 'moreFields' | 'rareField' | 'careless' | 'guarded' | 'random';
 
 export const deployment: Deployment = { release: 'old', instances: 0, onMark: () => undefined };
 
@@ -30,7 +30,9 @@ export default class RolledOut {
       throw Object.assign(new Error('needs version 2'), { code: 'unknownCommand' });
     this.#count = command === 'double' ? 2 * this.#count : this.#count + 1;
     if (this.#release === 'random') return Math.random();
-    return this.#release === 'moreFields' ? { count: this.#count, command } : { count: this.#count };
+    const namesCommand =
+      this.#release === 'moreFields' || (this.#release === 'rareField' && command === 'double');
+    return namesCommand ? { count: this.#count, command } : { count: this.#count };
   }
 
   query(): number {

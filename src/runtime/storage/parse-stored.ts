@@ -59,7 +59,18 @@ export function isSnapshot(value: unknown): value is Snapshot {
 
 /** Whether a value is a valid record of a halt. */
 export function isDivergence(value: unknown): value is Divergence {
-  if (!isRecord(value)) return false;
+  if (!isRecord(value) || !hasLeaderAndRange(value)) return false;
+  const { refutations } = value;
+  if (refutations === undefined) return true;
+  return Array.isArray(refutations) && refutations.length > 0 && refutations.every(isRefutation);
+}
+
+function isRefutation(value: unknown): boolean {
+  if (!isRecord(value) || !hasLeaderAndRange(value)) return false;
+  return value['checksum'] === null || isCount(value['checksum']);
+}
+
+function hasLeaderAndRange(value: Readonly<Record<string, unknown>>): boolean {
   return typeof value['leader'] === 'string' && isCount(value['firstIndex']) && isCount(value['lastIndex']);
 }
 

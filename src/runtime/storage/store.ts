@@ -22,6 +22,17 @@ export interface Divergence {
   readonly leader: string;
   readonly firstIndex: number;
   readonly lastIndex: number;
+  /** The differences that make up the range, oldest first. 2.0.0 writes none, and ignores them. */
+  readonly refutations?: readonly Refutation[];
+}
+
+/** A range of this node's results that has differed from one leader's. */
+export interface Refutation {
+  readonly leader: string;
+  readonly firstIndex: number;
+  readonly lastIndex: number;
+  /** This node's checksum of the range at that time, or null if it is unknown. */
+  readonly checksum: number | null;
 }
 
 /**
@@ -102,7 +113,7 @@ export interface Store {
   readSnapshot(snapshot: Snapshot, offset: number, length: number): Promise<Uint8Array | null>;
   /**
    * Records a divergence for every later open. It blocks until the record is durable, and replaces an earlier one.
-   * @throws if nothing was recorded
+   * @throws if nothing was recorded. An earlier record then remains.
    */
   recordDivergence(divergence: Divergence): void;
   /**

@@ -1,89 +1,8 @@
 /** A diverged follower resumes by itself if a new leader proves that its replay is right, and only then. */
-import test, { type ExecutionContext } from 'ava';
-import { Cluster, type ClusterOptions } from '../../../src/index.js';
+import test from 'ava';
 import type { NodeId } from '../../../src/raft/brands.js';
-import type RolledOut from '../../state-machines/rolled-out.js';
-import { deployment, type Command, type Release } from '../../state-machines/rolled-out.js';
-import { fakeRealLimits } from '../fake-limits.js';
-import { simulated, Watch } from '../support.js';
-import { collectWarnings } from '../warnings.js';
-
-const stateMachine = new URL('../../state-machines/rolled-out.js', import.meta.url);
-/** Long enough in virtual time for many heartbeats, and so for any replay. */
-const quietMs = 2_000;
-
-/** A cluster whose first leader is `a`. */
-class Rollout {
-  readonly cluster: Cluster<RolledOut>;
-  readonly watch: Watch;
-  readonly a: NodeId;
-  readonly b: NodeId;
-  readonly c: NodeId;
-
-  static async start(t: ExecutionContext, release: Release, more: ClusterOptions = {}): Promise<Rollout> {
-    collectWarnings(t);
-    fakeRealLimits(t);
-    Object.assign(deployment, { release, onMark: () => undefined });
-    const cluster = await Cluster.start<RolledOut>({ ...simulated, stateMachine, audit: false, ...more });
-    const { id } = await cluster.settle();
-    return new Rollout(
-      cluster,
-      id,
-      cluster.nodeIds.filter((each) => each !== id),
-    );
-  }
-
-  constructor(cluster: Cluster<RolledOut>, a: NodeId, [b = a, c = a]: readonly NodeId[]) {
-    this.cluster = cluster;
-    this.watch = new Watch(cluster);
-    [this.a, this.b, this.c] = [a, b, c];
-  }
-
-  async write(command: Command, times: number = 1): Promise<void> {
-    for (let count = 0; count < times; count += 1) await this.cluster.propose(command);
-  }
-
-  /** Restarts a node. Replays get `replayed`, because an instance does not know its node. */
-  async deploy(id: NodeId, release: Release, replayed: Release = release): Promise<void> {
-    deployment.release = release;
-    // The instance of a restart is no replay.
-    deployment.instances -= 1;
-    await this.cluster.restart(id);
-    deployment.release = replayed;
-  }
-
-  async untilHalted(id: NodeId, cause: () => Promise<unknown>): Promise<void> {
-    await Promise.all([this.cluster.waitFor('machineHalted', { node: id }), cause()]);
-  }
-
-  /** Returns how many replays a change causes. The first one after a restart needs no new instance, and is missed. */
-  async replaysAfter(change: () => Promise<unknown>): Promise<number> {
-    const before = deployment.instances;
-    await change();
-    await this.cluster.sleep(quietMs);
-    return deployment.instances - before;
-  }
-
-  async transfer(id: NodeId): Promise<void> {
-    await this.cluster.transferLeadership(id);
-  }
-
-  /** Returns what each node answers by itself, or `'halted'`. */
-  async served(): Promise<unknown[]> {
-    await this.cluster.sleep(quietMs);
-    const read = (id: NodeId): Promise<unknown> =>
-      this.cluster
-        .node(id)
-        .read(null as never, { consistency: 'local' })
-        .then(({ answer }) => answer)
-        .catch((error: Error) => (/a repair.*replace the/u.test(error.message) ? 'halted' : error));
-    return await Promise.all([this.a, this.b, this.c].map(read));
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.cluster.stop();
-  }
-}
+import { deployment } from '../../state-machines/rolled-out.js';
+import { quietMs, Rollout } from './rollout.js';
 
 /** Upgrades both followers, which halt. */
 async function upgradeFollowers(rollout: Rollout): Promise<void> {
@@ -256,3 +175,72 @@ test.serial('a learner resumes like a voter', async (t) => {
   await rollout.deploy(rollout.c, 'old');
   t.deepEqual(await rollout.served(), [2, 2, 2]);
 });
+
+for (const restarts of [[], ['careless'], ['moreFields', 'careless']] as const)
+  test.serial(
+    `a node that skipped a command stays halted under a leader that skipped it too, after ${restarts.length} restarts`,
+    async (t) => {
+      await using rollout = await Rollout.start(t, 'old');
+      const { cluster, a, b, c, watch } = rollout;
+      await rollout.write('add');
+      for (const id of [b, c]) await rollout.deploy(id, 'careless');
+      await cluster.sleep(quietMs);
+      await rollout.untilHalted(b, async () => {
+        await rollout.write('double');
+        await cluster.crash(c);
+      });
+      for (const release of restarts) {
+        await rollout.deploy(b, release);
+        await cluster.sleep(quietMs);
+      }
+      await cluster.crash(a);
+      await rollout.deploy(c, 'careless');
+      t.deepEqual((await rollout.served()).slice(1), ['halted', 1]);
+      t.deepEqual(watch.all('machineResumed'), []);
+    },
+  );
+
+test.serial('a node with a fixed class resumes under a leader that has never refuted it', async (t) => {
+  await using rollout = await Rollout.start(t, 'old');
+  await skipOnC(rollout);
+  await rollout.cluster.crash(rollout.c);
+  await rollout.transfer(rollout.b);
+  await rollout.deploy(rollout.c, 'old');
+  t.deepEqual(await rollout.served(), [2, 2, 2]);
+});
+
+/** Gives `a` a later snapshot than its followers have, and leaves it the leader. */
+async function staggerSnapshots(rollout: Rollout): Promise<void> {
+  const { cluster, a, b } = rollout;
+  await rollout.transfer(b);
+  await rollout.write('nothing', 90);
+  await cluster.crash(a);
+  await rollout.write('nothing', 20);
+  await rollout.deploy(a, 'old');
+  await cluster.sleep(quietMs);
+  await rollout.transfer(a);
+  await rollout.write('add', 30);
+}
+
+for (const hasFailover of [false, true])
+  test.serial(
+    `a leader whose snapshot is later than its followers', but before the difference, ends their halts${hasFailover ? ' after a failover' : ''}`,
+    async (t) => {
+      await using rollout = await Rollout.start(t, 'old', { seed: 3, snapshotAfter: 100 });
+      const { cluster, a, b, c } = rollout;
+      await staggerSnapshots(rollout);
+      await rollout.write('double');
+      await rollout.untilHalted(b, () => rollout.deploy(b, 'rareField'));
+      await cluster.sleep(quietMs);
+      for (const id of hasFailover ? [c, a] : []) {
+        await rollout.transfer(id);
+        await cluster.sleep(quietMs);
+      }
+      const [ofLeader, ofFollower] = [await cluster.node(a).status(), await cluster.node(b).status()];
+      t.true(ofLeader.snapshotIndex > ofFollower.snapshotIndex);
+      await rollout.untilHalted(c, () => rollout.deploy(c, 'rareField'));
+      await cluster.sleep(quietMs);
+      await rollout.deploy(a, 'rareField');
+      t.deepEqual(await rollout.served(), [60, 60, 60]);
+    },
+  );

@@ -1,9 +1,10 @@
 /** The record of a divergence in a disk store. */
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import fs, { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { dirname, join } from 'node:path';
 import test from 'ava';
 import { openDiskStore } from '../../../src/runtime/storage/disk-store.js';
-import { haltFileOf, readHaltFile } from '../../../src/runtime/storage/halt-file.js';
+import { haltFileOf, readHaltFile, writeHaltFile } from '../../../src/runtime/storage/halt-file.js';
 import { ownerOf, type StoredState } from '../../../src/runtime/storage/store.js';
 import { temporaryFolder } from '../../cluster/support.js';
 
@@ -42,10 +43,37 @@ test('a store replaces and clears its record of a divergence', async (t) => {
   t.is(await reopen(path), undefined);
 });
 
+test.serial('a full disk leaves an empty halt file at first, and never spoils a record', async (t) => {
+  await using folder = await temporaryFolder();
+  const file = join(folder.path, 'halted');
+  const divergence = { leader: 'n2', firstIndex: 3, lastIndex: 4 };
+  const writeToFullDisk = (): void => {
+    const original = fs.writeFileSync;
+    fs.writeFileSync = (): never => {
+      throw Object.assign(new Error('No space left'), { code: 'ENOSPC' });
+    };
+    syncBuiltinESMExports();
+    try {
+      writeHaltFile(file, { ...divergence, firstIndex: 1 });
+    } finally {
+      fs.writeFileSync = original;
+      syncBuiltinESMExports();
+    }
+  };
+  writeToFullDisk();
+  t.is(readHaltFile(file), 'unreadable');
+  writeHaltFile(file, divergence);
+  t.throws(writeToFullDisk, { code: 'ENOSPC' });
+  t.deepEqual(readHaltFile(file), divergence);
+  t.deepEqual(readdirSync(dirname(file)), ['halted']);
+});
+
 for (const [what, damage] of Object.entries<(file: string) => void>({
   empty: (file) => writeFileSync(file, ''),
   'cut off': (file) => writeFileSync(file, '{"leader":"n2","fir'),
   'other JSON': (file) => writeFileSync(file, 'null'),
+  'malformed in its refutations': (file) =>
+    writeFileSync(file, '{"leader":"n2","firstIndex":3,"lastIndex":4,"refutations":[]}'),
   'a folder': (file) => mkdirSync(file),
 }))
   test(`a halt file that is ${what} still halts the node`, async (t) => {

@@ -6,7 +6,6 @@ import { messageOf } from '../../../base/errors.js';
 import { waits } from '../../../base/text/waits.js';
 import type { Cancel, EventLoop } from '../../../base/time/event-loop.js';
 import { asLogIndex, type LogIndex } from '../../../raft/brands.js';
-import type { Difference } from '../../machine/outcomes.js';
 import type { Divergence, Store } from '../../storage/store.js';
 import type { ActorEvent } from '../node-events.js';
 import type { Applier } from './applier.js';
@@ -59,16 +58,10 @@ export class DivergenceHalt {
     this.#deps.report(this.#haltApplier(divergence, this.#record(divergence)));
   }
 
-  /** Adds a range in which a replay has differed to the record, so that a later leader must cover it too. */
-  widen({ firstIndex, lastIndex }: Difference): void {
-    const recorded = this.#divergence;
-    if (recorded === null) return;
-    this.#divergence = {
-      leader: recorded.leader,
-      firstIndex: Math.min(recorded.firstIndex, firstIndex),
-      lastIndex: Math.max(recorded.lastIndex, lastIndex),
-    };
-    this.#record(this.#divergence);
+  /** Replaces the record of a halted node. */
+  update(divergence: Divergence): void {
+    this.#divergence = divergence;
+    this.#record(divergence);
   }
 
   /** Resumes the node after `index`. It stays halted if the record cannot be deleted, because a restart would halt it. */

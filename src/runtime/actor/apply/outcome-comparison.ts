@@ -20,7 +20,7 @@ interface ComparisonDeps {
   /** This node's own checksums. The applier records them, and outgoing messages carry them. */
   readonly outcomes: Outcomes;
   readonly applier: Pick<Applier, 'appliedIndex' | 'commitIndex' | 'replayBase' | 'replay'>;
-  readonly halt: Pick<DivergenceHalt, 'isHalted' | 'divergence' | 'halt' | 'widen' | 'end'>;
+  readonly halt: Pick<DivergenceHalt, 'isHalted' | 'divergence' | 'halt' | 'update' | 'end'>;
   /** The followers that respond. Empty unless this node is the leader. */
   followers(): readonly NodeId[];
   isStopping(): boolean;
@@ -73,9 +73,7 @@ export class OutcomeComparison {
     if (difference === null) return;
     this.#report(difference);
     if (!isLeaderChecksum) return;
-    this.#repair.haltedBy(message);
-    const { peer: leader, firstIndex, lastIndex } = difference;
-    halt.halt({ leader, firstIndex, lastIndex });
+    this.#repair.halt(message, difference);
   }
 
   /**

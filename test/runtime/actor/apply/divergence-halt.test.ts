@@ -72,7 +72,7 @@ function compare(isFromLeader: () => boolean) {
     isHalted: false,
     divergence: null,
     halt: (found: Divergence) => void halts.push(found),
-    widen: () => {},
+    update: () => {},
     end: () => {},
   };
   const comparison = new OutcomeComparison({
@@ -113,5 +113,6 @@ test('only a checksum from the accepted leader halts a node', (t) => {
   t.is(halts.length, 0);
   isAccepted = true;
   comparison.observe({ ...heartbeat, outcomes });
-  t.deepEqual(halts, [{ leader: 'n1', firstIndex: 1, lastIndex: 1 }]);
+  t.is(halts.length, 1);
+  t.like(halts[0], { leader: 'n1', firstIndex: 1, lastIndex: 1 });
 });
