@@ -51,14 +51,18 @@ function describeRepair({ divergence, file, isInSnapshot, writeError }: Diverged
   const whose = divergence === null ? 'its leader' : `its leader at the time, ${divergence.leader},`;
   const where = divergence === null ? '' : ` at or after index ${divergence.firstIndex}`;
   const sentences = [`a repair: its results differed from those of ${whose}${where}`];
-  if (file === null) sentences.push('Fix the class, and replace the node');
-  else sentences.push(`Fix the class. Then replace the disk, or delete ${file} and restart`);
+  const mayEnd = divergence !== null && !isInSnapshot;
+  if (mayEnd)
+    sentences.push(
+      'If you are rolling out a new class, finish that first: the halt may then end within seconds',
+    );
+  const fix = mayEnd ? 'Otherwise fix the class if it is wrong' : 'Fix the class if it is wrong';
+  if (file === null) sentences.push(`${fix}, and replace the node`);
+  else sentences.push(`${fix}. Then replace the disk, or delete ${file} and restart`);
   if (file !== null && isInSnapshot)
     sentences.push('Its snapshot includes those commands, so delete the file only if the leader was wrong');
   if (file !== null && writeError !== null)
     sentences.push(`Do not restart it before that file exists: the first write failed (${writeError})`);
   sentences.push('If all followers halt, suspect the leader');
-  if (divergence !== null && !isInSnapshot)
-    sentences.push('During a rollout, finish it first: a new leader may end the halt');
   return sentences.join('. ');
 }

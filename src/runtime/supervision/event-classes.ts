@@ -91,7 +91,8 @@ export const eventClasses: {
       (firstIndex === lastIndex
         ? `the command at index ${firstIndex}`
         : `a command between index ${firstIndex} and ${lastIndex}`) +
-      ' had different results. Make `apply` deterministic, keep all state in the instance, ' +
+      ' had different results. Unless they run different versions of the class, make `apply` deterministic, ' +
+      'keep all state in the instance, ' +
       'and check that `snapshot` and `restore` lose nothing. ' +
       (isAudited
         ? 'See "Limits of the audit"'

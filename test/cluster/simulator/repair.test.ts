@@ -76,7 +76,7 @@ test.serial(
 test.serial('a node stays halted if its own snapshot includes the difference', async (t) => {
   await using rollout = await Rollout.start(t, 'old', { snapshotAfter: 1 });
   await skipOnC(rollout);
-  t.regex(rollout.watch.all('machineHalted')[0]?.waitsFor ?? '', /suspect the leader$/u);
+  t.regex(rollout.watch.all('machineHalted')[0]?.waitsFor ?? '', /\d\. Fix the class/u);
   await rollout.write('nothing', 3);
   t.is(await rollout.replaysAfter(() => rollout.transfer(rollout.b)), 0);
   t.deepEqual(await rollout.served(), [2, 2, 'halted']);
