@@ -59,7 +59,7 @@ function regressionsOver(
     times(6, (round) => resultWith(draw(isSecond, round))),
   );
   return counts.map((count) =>
-    compareCases(a.slice(0, count), b.slice(0, count), 0)
+    compareCases(a.slice(0, count), b.slice(0, count), null)
       .cells.flatMap(({ figures }) => figures)
       .flatMap(({ figure, regressed }) => (regressed ? [figure] : [])),
   );

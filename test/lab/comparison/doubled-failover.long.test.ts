@@ -33,7 +33,7 @@ for (const options of [
       },
     ];
     const failures = Array.from({ length: trials }, (_, at) =>
-      compareCases(sideOf(2 * at), sideOf(2 * at + 1), 0),
+      compareCases(sideOf(2 * at), sideOf(2 * at + 1), null),
     ).filter(
       ({ cells, problems }) =>
         cells.some(({ figures }) => figures.some(({ regressed }) => regressed)) ||

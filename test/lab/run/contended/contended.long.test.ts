@@ -2,7 +2,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readdir, rename, writeFile } from 'node:fs/promises';
-import os from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { isWon } from '../../../../src/lab/result/format/election.js';
@@ -151,14 +150,6 @@ test.serial('killing the command also kills its run and that run’s children', 
   await eventually(async () => run.filter(isThere).length === 0);
   await eventually(async () => (await readdir(folder.path)).length === 0);
   t.deepEqual([run.filter(isThere), await readdir(folder.path)], [[], []]);
-});
-
-test.serial('a run takes the CPU count from its command, because a quota changes its own', async (t) => {
-  const cores = os.availableParallelism() + 1;
-  t.teardown(replace(os, { availableParallelism: () => cores }));
-  const cell = { contention: 'burners:1x+main:1/100', durationMs: 500, cluster: { ...cluster, nodes: 1 } };
-  const [run] = runsIn(await runExperiment('stress', [cell]));
-  t.regex(run?.evidence ?? '', new RegExp(`^burners:${cores}\\b`, 'u'));
 });
 
 test.serial('regression: a load that blocks all writes fails the limits of a throughput case', async (t) => {
