@@ -196,6 +196,7 @@ for (const restarts of [[], ['careless'], ['moreFields', 'careless']] as const)
       await cluster.crash(a);
       await rollout.deploy(c, 'careless');
       t.deepEqual((await rollout.served()).slice(1), ['halted', 1]);
+      t.is(await rollout.replaysAfter(() => rollout.write('nothing')), 0);
       t.deepEqual(watch.all('machineResumed'), []);
     },
   );
