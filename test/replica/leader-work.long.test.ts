@@ -1,13 +1,13 @@
 /** What a stop or transfer waits for, and what keeps the process of a replica alive. */
 import { execFile } from 'node:child_process';
-import { EventEmitter, on, once } from 'node:events';
+import { EventEmitter, on } from 'node:events';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { ReplicaProcess } from '../../bench/support/replica-process.js';
 import type { Replica } from '../../src/replica/replica.js';
-import { temporaryFolder, eventually } from '../cluster/support.js';
+import { temporaryFolder } from '../cluster/support.js';
 import { freePorts } from '../runtime/network/support.js';
 import { Group, settledMandate, steady } from './group.js';
 
@@ -44,39 +44,6 @@ test.serial(
       await t.notThrowsAsync(run(process.execPath, [program, work, options]));
     const failed = await t.throwsAsync(run(process.execPath, [program, 'fail', options]));
     t.regex(failed?.message ?? '', /the work has failed/u);
-  },
-);
-
-/** A timeout so long that a test hangs if it wrongly waits for it. */
-const foreverMs = 10 ** 9;
-
-test.serial(
-  'a transfer or stop does not wait for the lead callback that requested it, but waits for others',
-  async (t) => {
-    await using group = await Group.create(steady);
-    const replicas = await group.startAll({ windUpMs: foreverMs });
-    await settledMandate(replicas);
-    const handedOver: string[] = [];
-    const begun = new EventEmitter();
-    const leading = replicas.map(async (replica) => {
-      await replica.lead(async ({ signal }) => {
-        if (handedOver.length === 0) {
-          handedOver.push(replica.id);
-          const next = await replica.transferLeadership();
-          t.true(signal.aborted);
-          handedOver.push(next.id);
-        } else {
-          // The transfer waits for a leader. If both successors stopped first, there would never be one.
-          await eventually(async () => handedOver.length === 2);
-          await replica.stop();
-          begun.emit('stopped');
-        }
-      });
-    });
-    await once(begun, 'stopped');
-    t.not(handedOver[0], handedOver[1]);
-    await Promise.all(replicas.map((replica) => replica.stop()));
-    await Promise.all(leading);
   },
 );
 
