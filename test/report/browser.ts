@@ -50,3 +50,10 @@ export async function openPage(
     },
   };
 }
+
+/** A headless browser hides no tab by itself. */
+export function setHidden(page: Page, isHidden: boolean): Promise<unknown> {
+  return page.evaluate(`
+    Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true });
+    document.dispatchEvent(new Event('visibilitychange'));`);
+}

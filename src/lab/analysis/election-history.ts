@@ -9,7 +9,7 @@
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import type { Leader } from '../../runtime/supervision/leader-view.js';
-import { isWon, type WonElection } from '../result/format/election.js';
+import { isWon, toMicrosecond, type WonElection } from '../result/format/election.js';
 import type { CellResult } from '../result/format/result.js';
 import { analyse } from './analyse.js';
 import { explain } from './explain.js';
@@ -24,6 +24,8 @@ export interface RecordedElection extends WonElection {
   readonly term: Term;
   /** The event of the fault from which the latency is measured, or null if no fault caused the election. */
   readonly faultEvent: ClusterEvent | null;
+  /** For how long faults of nodes and cut links left no quorum before the winner's election, in ms. */
+  readonly noQuorumMs: number;
   /** One sentence with the outcome and the part of the election that took longest. */
   readonly explanation: string;
 }
@@ -186,7 +188,8 @@ export class ElectionHistory {
       outageMs: null,
       lateMs: {},
     };
-    const election = { ...analysis.election(measured), timeline: timelineOf(loss, events) };
+    const noQuorumMs = toMicrosecond(this.#faults.withoutQuorumMs(voters, loss.atMs, elected.atMs));
+    const election = { ...analysis.election(measured), timeline: timelineOf(loss, events), noQuorumMs };
     if (!isWon(election)) return [];
     const { costs } = analysis;
     const details = {

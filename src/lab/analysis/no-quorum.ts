@@ -3,11 +3,13 @@ import type { NodeId } from '../../raft/brands.js';
 import type { Election, Timeline, TimelineRound } from '../result/format/election.js';
 
 /**
- * Returns the time in which no quorum was reachable, in ms. That is each series of rounds whose requests reached too
- * few voters, until the next round that reached enough. It is infinite if no such round followed.
+ * Returns the time in which no quorum was reachable, in ms. A recording knows it from its faults. Otherwise it is each
+ * series of rounds whose requests reached too few voters, until the next round that reached enough. It is infinite if
+ * no such round followed.
  */
-export function withoutQuorumMs(election: Election): number {
-  const { timeline, phases, electedMs } = election;
+export function withoutQuorumMs(election: Election & { readonly noQuorumMs?: number }): number {
+  const { timeline, phases, electedMs, noQuorumMs = 0 } = election;
+  if (electedMs !== null && noQuorumMs > 0) return noQuorumMs;
   if (timeline === null) return 0;
   const rounds = timeline.rounds.filter(({ openedMs }) => openedMs < (electedMs ?? Infinity));
   const quorum = quorumOf(election, timeline);

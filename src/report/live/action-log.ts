@@ -3,11 +3,11 @@ import { ElectorateError, messageOf } from '../../base/errors.js';
 import type { ClusterOptions } from '../../base/options/cluster-options.js';
 import { listed } from '../../base/text/format.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import type { Committed } from '../../runtime/client/call-results.js';
 import { describeOutcome, type ActionState, type ShownAction } from './browser/action-state.js';
 import type { Call } from './browser/actions.js';
 import { callCluster, isForEveryNode } from './calls.js';
 import type { EventFeed } from './feed.js';
+import { runWrite } from './page-write.js';
 import { describeCall, lineOf, writeScript, type ScriptedAction } from './script.js';
 import { SliderFaults } from './slider-faults.js';
 
@@ -86,11 +86,11 @@ export class ActionLog {
     const [method, , ...args] = action.call;
     if (this.#listed.filter((other) => isPending(other) && other.call[0] === method).length > maxPending)
       return { outcome: 'refused', detail: `${maxPending} calls of ${method} are pending already` };
+    if (method === 'propose')
+      return { outcome: 'committed', detail: await runWrite(this.#cluster, action.call) };
     if (action.nodes === null) {
-      const result = await callCluster(this.#cluster, action.call);
-      if (method !== 'propose') return { outcome: 'done', detail: '' };
-      const { index, term } = result as Committed;
-      return { outcome: 'committed', detail: `index ${index}, term ${term}` };
+      await callCluster(this.#cluster, action.call);
+      return { outcome: 'done', detail: '' };
     }
     const down: string[] = [];
     const callNode = async (id: string): Promise<void> => {

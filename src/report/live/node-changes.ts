@@ -4,6 +4,7 @@ import type { NodeEvent } from '../../runtime/actor/node-events.js';
 import type { NodeStatus } from '../../runtime/actor/node-status.js';
 import type { ClusterEvent } from '../../runtime/supervision/events.js';
 import { ActiveFaults, linkEventTypes } from '../../runtime/client/active-faults.js';
+import { layersOf, type ResolvedLinkPolicy } from '../../runtime/supervision/routing/link.js';
 import { isOfNode } from '../../lab/watch/recorder.js';
 import type { NodeId } from '../../raft/brands.js';
 import { isVoter } from '../../raft/configuration.js';
@@ -75,8 +76,11 @@ export function followNodes(
       if (!isOfNode(event)) for (const id of members.nodeIds) void pollNode(id);
       if (linkEventTypes.some((type) => type === event.type)) {
         faults.see(event, members.nodeIds);
-        // A slow or lossy link still delivers messages, so it is not drawn as broken.
-        emit({ atMs: since(event.atMs), broken: faults.cutLinks() });
+        emit({
+          atMs: since(event.atMs),
+          broken: faults.linksWhere(({ cut }) => cut),
+          impaired: { delayed: faults.linksWhere(isDelayed), lossy: faults.linksWhere(isLossy) },
+        });
       }
       if (event.node !== null) trackerOf(event.node).seeEvent(event);
     },
@@ -92,6 +96,15 @@ export function followNodes(
   };
 }
 
+/** The slider of the delay leaves a delay of 0 ms behind. */
+function isDelayed(policy: ResolvedLinkPolicy): boolean {
+  return layersOf(policy).some(({ delay }) => delay !== null && (delay.type !== 'fixed' || delay.ms > 0));
+}
+
+function isLossy(policy: ResolvedLinkPolicy): boolean {
+  return layersOf(policy).some(({ loss, entriesLost }) => loss > 0 || entriesLost);
+}
+
 /** Merges the events and the statuses of one node, which arrive on different ports, and emits what is new. */
 class NodeTracker {
   readonly #since: (atMs: number) => number;
@@ -100,7 +113,7 @@ class NodeTracker {
   #lastCause: number | null = null;
   #lastHeardMs = 0;
   #decidedTerm = 0;
-  /** The commit index of the latest event. A status can be older. */
+  /** The highest commit index that the node has reported. A status can be older, and a restart forgets it. */
   #committed = 0;
   /** The latest term that the node has led. */
   #ledTerm = -1;
@@ -161,7 +174,9 @@ class NodeTracker {
     // Only events end the tail, because a status from after a snapshot can overtake the snapshot's event.
     if (hasOwnTail && status.commitIndex >= this.#committed)
       this.#ownTail = { firstIndex: status.commitIndex + 1, lastIndex: status.lastLogIndex };
-    const { role, term, leader, ...log } = viewOf(status);
+    this.#committed = Math.max(this.#committed, status.commitIndex);
+    const committed = Math.min(this.#committed, status.lastLogIndex);
+    const { role, term, leader, ...log } = { ...viewOf(status), committed };
     const isOld = requestedMs < this.#roleChangedMs + roleEventPriorityMs;
     const view: Partial<NodeView> = isOld ? log : { role, term, leader, ...log };
     if (!isOld) this.#rolePolledMs = atMs;
@@ -183,7 +198,7 @@ class NodeTracker {
   /** Reports a former leader's uncommitted entries that a snapshot replaces. No event names them. */
   #followOwnTail(event: ClusterEvent): void {
     if (event.type === 'elected') this.#ledTerm = event.term;
-    if (event.type === 'committed') this.#committed = event.index;
+    if (event.type === 'committed') this.#committed = Math.max(this.#committed, event.index);
     const tail = this.#ownTail;
     if (tail === null) return;
     if (event.type === 'committed' && event.index >= tail.lastIndex) this.#ownTail = null;
@@ -252,13 +267,12 @@ function changeOf(event: ClusterEvent, since: (atMs: number) => number): Partial
   }
 }
 
-function viewOf(status: NodeStatus): Omit<NodeView, 'state'> {
+function viewOf(status: NodeStatus): Omit<NodeView, 'state' | 'committed'> {
   return {
     role: status.role,
     term: status.term,
     leader: status.leaderId,
     last: status.lastLogIndex,
-    committed: status.commitIndex,
     snapshot: status.snapshotIndex,
     timeoutMs: status.electionTimeoutMs,
     isVoter: isVoter(status.configuration, status.id),

@@ -15,6 +15,8 @@ const legend = [
   ['granted', message, 'vote granted'],
   ['refused', message, 'vote rejected'],
   ['broken', link, 'broken link'],
+  ['delayed', link, 'delayed link'],
+  ['lossy', link, 'lossy link'],
   ['lease', '<path d="M14 1a5 5 0 1 1-5 5" />', 'minimum timeout remaining'],
   ['timer', '<circle cx="14" cy="6" r="5" />', 'election timer still running'],
   ['disk', '<rect x="3" y="2" width="22" height="8" /><path class="done" d="M3 2h12v8H3z" />', 'disk write'],
@@ -50,11 +52,11 @@ export async function livePage(methods: readonly string[] = [], speed = 1): Prom
   return markup`${pageHead('Live cluster', pageStyle + sceneStyle + liveStyle, "; connect-src 'self'")}
     <main id="live" class="live" data-methods="${methods.join(' ')}" data-speed="${String(speed)}">
       <p class="question">Raft leader election<span id="origin"></span></p>
-      <h1 id="answer" role="status">${methods.length === 0 ? 'A benchmark is running: it fails one leader after another.' : 'Crash the leader to see which node takes over, and how fast.'}</h1>
+      <h1 id="answer" role="status"><span id="sentence"></span><span id="lasted" aria-hidden="true"></span></h1>
       <p class="row">
         <button id="next" class="first">Crash the leader</button>
-        <button id="slowly" class="first" data-key="w" hidden>Replay in slow motion <kbd>w</kbd></button>
-        <button id="steps" hidden>Explain step by step</button>
+        <button id="slowly" class="first" data-key="w" disabled>Replay in slow motion <kbd>w</kbd></button>
+        <button id="steps" disabled>Explain step by step</button>
       </p>
       <p id="problem" class="problem" role="alert"></p>
       <div class="stage">
@@ -135,6 +137,8 @@ export const sceneStyle: string = `
 .link { stroke: var(--grid); stroke-width: 2; }
 .flow { stroke: var(--s0); stroke-width: 4; stroke-linecap: round; stroke-dasharray: 0 16; }
 .broken { stroke: var(--alert); stroke-width: 2; stroke-dasharray: 2 7; }
+.delayed { stroke: var(--s5); stroke-width: 10; stroke-opacity: .25; }
+.lossy { stroke: var(--s4); stroke-width: 10; stroke-opacity: .6; stroke-dasharray: 2 10; }
 .heartbeat, .entries, .answer { stroke: var(--s0); stroke-width: 1.6; fill: var(--s0); } .answer { stroke-dasharray: 3 3; }
 .request { fill: var(--muted); stroke-width: 2; } .granted { fill: var(--good); stroke-width: 3; } .refused { fill: var(--alert); stroke-width: 2.4; }
 .lease { fill: none; stroke: var(--s2); stroke-width: 4; }
@@ -143,8 +147,18 @@ export const sceneStyle: string = `
 .gesture { fill: none; stroke: var(--alert); stroke-width: 3; stroke-dasharray: 6 5; }
 `;
 
+/** Every box whose content changes by itself has a fixed size, so that no control moves under the pointer. */
 const liveStyle = `
-.live h1 { min-height: 2.4em; max-width: none; font-size: clamp(1.05rem, .9rem + .6vw, 1.4rem); text-wrap: pretty; }
+html { overflow-y: scroll; }
+.live :is(.question, h1, #chosen, #now) { height: calc(var(--lines) * 1lh); max-width: none; overflow-y: auto; overflow-wrap: anywhere; }
+.live .question { --lines: 2; font-size: .9rem; } .live h1 { --lines: 6; } #chosen, #now { --lines: 3; }
+@media (min-width: 560px) { .live h1 { --lines: 4; } #chosen, #now { --lines: 2; } }
+@media (min-width: 720px) { .live h1 { --lines: 3; } }
+@media (min-width: 1200px) { .live h1 { --lines: 2; } .live .question { --lines: 1; } }
+#next { width: 17.5em; overflow: hidden; text-overflow: ellipsis; } #play, #copy { width: 5.5em; }
+#present[hidden] { display: block !important; visibility: hidden; }
+.live h1 { font-size: clamp(1rem, .85rem + .6vw, 1.4rem); text-wrap: pretty; font-variant-numeric: tabular-nums; } .alarming { color: var(--alert); }
+#chosen { font-size: 1.05rem; line-height: 1.3; align-content: end; }
 .row { display: flex; flex-wrap: wrap; gap: 8px; align-items: center; max-width: none; }
 .live > .row { margin: 12px 0; }
 .first { background: var(--s0); color: var(--paper); border-color: var(--s0); font-weight: 600; }
@@ -152,13 +166,13 @@ button[data-key]::first-letter { text-transform: uppercase; }
 kbd { font: .8em ui-monospace, monospace; opacity: .7; border: 1px solid currentColor; border-radius: 3px; padding: 0 4px; margin-left: 2px; }
 select { font: inherit; color: inherit; background: var(--panel); border: 1px solid var(--muted); border-radius: 6px; min-height: 34px; }
 .doing { display: grid; gap: 10px; }
-.problem { color: var(--alert); font-weight: 600; } .problem:not(:empty) { margin-bottom: 12px; }
+.problem:not(:empty) { position: fixed; z-index: 1; inset: auto 0 0; max-width: none; max-height: 7lh; overflow-y: auto; padding: 10px 20px; background: var(--alert); color: var(--paper); font-weight: 600; }
 .stage { display: grid; gap: 24px 40px; grid-template-columns: minmax(0, 1fr); }
 .stage section { display: flex; flex-direction: column; align-items: stretch; gap: 12px; margin: 0; }
 @media (min-width: 900px) { .stage { grid-template-columns: minmax(0, 3fr) minmax(0, 2fr); } }
 .flow { stroke-dashoffset: var(--flown); }
 #scene { width: 100%; height: clamp(330px, 52vh, 560px); background: var(--panel); border-radius: 12px; touch-action: pan-y; user-select: none; }
-#now { font-variant-numeric: tabular-nums; white-space: pre-wrap; min-height: 3em; }
+#now { font-variant-numeric: tabular-nums; white-space: pre-wrap; }
 .time { position: relative; }
 /* As far as the thumb of the slider goes. */
 #bands { width: calc(100% - 16px); margin: 0 8px; height: 66px; display: block; font-size: 12px; fill: var(--ink); }
@@ -168,18 +182,18 @@ select { font: inherit; color: inherit; background: var(--panel); border: 1px so
 .sliders label { display: grid; grid-template-columns: 8em 1fr 3.4em; gap: 8px; align-items: center; font-size: .92rem; }
 .sliders input { width: 100%; min-width: 0; accent-color: var(--s0); }
 #moment { width: 100%; margin: 0; height: 28px; accent-color: var(--s0); }
-.stage pre { min-height: 3.4em; max-height: 12em; overflow: auto; }
-.scripted { display: grid; gap: 8px; } .scripted:has(#script:empty) { display: none; } #script { user-select: text; white-space: pre-wrap; }
-.acted { display: grid; gap: 8px; } .acted:has(#actions:empty) { display: none; }
-#actions { list-style: none; margin: 0; padding: 0; max-height: 7.5em; overflow-y: auto; font-size: .92rem; overflow-wrap: anywhere; }
+.stage pre { height: 12em; overflow: auto; }
+.scripted, .acted { display: grid; gap: 8px; } #script { user-select: text; white-space: pre-wrap; }
+#actions:empty::before { content: 'None yet'; color: var(--muted); }
+#actions { list-style: none; margin: 0; padding: 0; height: 4lh; overflow-y: auto; font-size: .92rem; overflow-wrap: anywhere; }
 #actions code { white-space: normal; }
 #actions .outcome { font-weight: 600; color: var(--muted); } #actions [data-outcome=pending] .outcome { color: var(--ink); }
 #actions [data-outcome=committed] .outcome { color: var(--good); }
 #actions :is([data-outcome=refused], [data-outcome=unknown]) .outcome { color: var(--alert); }
-#told { position: relative; list-style: none; margin: 0; padding: 0; max-height: 340px; overflow-y: auto; font-size: .92rem; }
+#told { position: relative; list-style: none; margin: 0; padding: 0; height: 340px; overflow-y: auto; font-size: .92rem; }
 #told li { padding: 3px 0; border-bottom: 1px solid var(--grid); overflow-wrap: anywhere; }
 #told [aria-current] { background: var(--detect); }
 #told button { min-height: 24px; padding: 0 6px; font-variant-numeric: tabular-nums; margin-right: 4px; }
 .cannot-act .gesture { display: none; } .cannot-act .doing .quiet { opacity: .5; }
-.watching .doing, .watching #next { display: none; }
+.watching :is(.doing, .acted, #next, .scripted:has(#script:empty)) { display: none; }
 `;

@@ -21,12 +21,8 @@ export async function savePage(
   const story: TimelineEvent[] = [
     { atMs: firstMs, ...heading },
     // The state that the evicted events had built up.
-    ...Object.entries(first.nodes).map(([node, change]) => ({
-      atMs: firstMs,
-      node,
-      change,
-      broken: first.broken,
-    })),
+    { atMs: firstMs, broken: first.broken, ...(first.impaired && { impaired: first.impaired }) },
+    ...Object.entries(first.nodes).map(([node, change]) => ({ atMs: firstMs, node, change })),
     ...events,
     ...lines.map((line) => lineEvent(line, since)).filter(({ atMs }) => atMs >= firstMs),
   ].toSorted((a, b) => a.atMs - b.atMs);

@@ -35,7 +35,8 @@ export function startWriteLoad(cluster: Cluster, feed: EventFeed): () => void {
   };
   let cancelTick = clock.after(intervalMs, tick);
   const reports = setInterval(() => {
-    if (answeredMs.length > 0) feed.emit({ answeredMs });
+    // An empty report shows that an outage still lasts.
+    feed.emit({ answeredMs });
     answeredMs = [];
   }, reportIntervalMs);
   return () => {

@@ -94,9 +94,9 @@ export class ActiveFaults {
     return [...links, ...nodes];
   }
 
-  /** Returns the directions that are cut, each as `from>to`. */
-  cutLinks(): string[] {
-    return [...this.#links].flatMap(([name, { policy }]) => (policy.cut ? name : []));
+  /** Returns the faulty directions whose policy matches, each as `from>to`. */
+  linksWhere(matches: (policy: ResolvedLinkPolicy) => boolean): string[] {
+    return [...this.#links].flatMap(([name, { policy }]) => (matches(policy) ? name : []));
   }
 
   #linkChanges(event: SupervisorEvent | NodeEvent, nodeIds: readonly NodeId[]): Link[] {

@@ -82,9 +82,11 @@ test.serial('a node that holds back and is then elected delays the election by t
   const recording = record(cluster);
   await keepLongestLog(10)(cluster, id);
   await cluster.waitForLeader({ afterTerm: term });
-  const [election] = (await recording.elections())
-    .slice(-1)
-    .map((each) => ({ ...each, unfitDelays: each.unfitDelays?.flatMap((delay) => [delay, delay]) ?? [] }));
+  const [election] = (await recording.elections()).slice(-1).map((each) => ({
+    ...each,
+    noQuorumMs: 0,
+    unfitDelays: each.unfitDelays?.flatMap((delay) => [delay, delay]) ?? [],
+  }));
   t.regex(
     election === undefined ? '' : explain(election, { costs: noCosts }).sentence,
     /for 1000 ms/u,

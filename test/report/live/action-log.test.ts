@@ -45,6 +45,26 @@ test('a write that a cut-off leader took, and that is not retried, has an unknow
   t.regex(run.log.state().error, /^Action 1, propose.*, outcome unknown: /u);
 });
 
+for (const [fault, fate] of [
+  ['isolate', 'discarded on'],
+  ['crash', 'left unanswered by'],
+] as const)
+  test(`regression: a write that was ${fate} its leader says that it was sent again`, async (t) => {
+    await using run = await start();
+    const { cluster, log, act } = run;
+    const { id } = await cluster.waitForLeader();
+    await act(['propose', 0]);
+    if (fault === 'isolate') await cluster.isolate(id);
+    else await cluster.setLink('*', id, { delay: 40 });
+    log.start(['propose', 1]);
+    // The followers have the entry by now, unless the leader is isolated.
+    await cluster.sleep(20);
+    await act([fault, id]);
+    const [first, second] = log.state().actions.map(({ detail }) => detail);
+    t.regex(first ?? '', /^index \d+, term \d+$/u);
+    t.regex(second ?? '', new RegExp(`, after it was ${fate} ${id} and sent again$`, 'u'));
+  });
+
 test('an error stays until the next action, and the script does not repeat the refused call', async (t) => {
   await using run = await start({ ...simulated, nodes: 1 });
   await run.act(['removeNode', 'n1']);

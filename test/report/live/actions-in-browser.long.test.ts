@@ -12,7 +12,7 @@ import { startFeed, type EventFeed } from '../../../src/report/live/feed.js';
 import { livePage } from '../../../src/report/live/page.js';
 import { servePage } from '../../../src/report/live/server.js';
 import { testRequiring } from '../../support/requirements.js';
-import { openPage } from '../browser.js';
+import { openPage, setHidden } from '../browser.js';
 import { faultOf, faultsOfScript } from './action-support.js';
 
 const inBrowser = testRequiring('chromium');
@@ -86,13 +86,6 @@ function shownState(page: Page): Promise<string[]> {
     ...['script', 'problem', 'actions'].map((id) => document.getElementById(id).textContent),
     [...document.querySelectorAll('[data-slide]')].map(({ value }) => value).join(),
   ]`);
-}
-
-/** A headless browser hides no tab by itself. */
-function setHidden(page: Page, isHidden: boolean): Promise<unknown> {
-  return page.evaluate(`
-    Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true });
-    document.dispatchEvent(new Event('visibilitychange'));`);
 }
 
 async function reload(page: Page): Promise<void> {

@@ -7,6 +7,7 @@ import { methodsOf } from '../../../src/report/live/calls.js';
 
 const live: PageState = {
   isLive: true,
+  isStopped: false,
   cluster: {
     nodes: {
       n1: { ...initialNodeView, role: 'leader' },
@@ -38,6 +39,7 @@ const situations: readonly (readonly [string, Partial<PageState>, string | null,
   ['two other nodes are marked', { markedIds: new Set(['n2', 'n3']) }, 'n1', 'acdeghilmpx'],
   ['the marked node was removed', { markedIds: new Set(['n5']) }, 'n1', 'acdehilmpx'],
   ['it shows the past', { isLive: false, markedIds: new Set(['n2']) }, 'n1', ''],
+  ['its server has stopped', { isStopped: true }, 'n1', ''],
   ['it is read-only', { allowedMethods: new Set() }, 'n1', ''],
 ];
 

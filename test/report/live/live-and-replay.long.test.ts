@@ -101,7 +101,7 @@ inBrowser.serial('regression: nothing acts on the cluster while the page shows t
       await page.locator('#next').dblclick();
       await page.locator('#next', { hasText: 'Crash' }).waitFor();
       t.deepEqual(await takeCalls(), [], way);
-      t.is(await page.locator('.doing :disabled').count(), 0, way);
+      t.is(await page.locator('.doing :is([data-key=c], [data-key=e], input):disabled').count(), 0, way);
     }
   }),
 );
@@ -205,7 +205,7 @@ inBrowser.serial('regression: the leader is selected after the selected node is 
       await page.waitForSelector(`[data-node=${id}]`, { state: 'detached' });
       const leader = await idOf(page, '.node.leader.selected');
       t.regex((await page.textContent('#chosen')) ?? '', new RegExp(`^${leader}, leader`, 'u'));
-      t.is(await page.locator('[data-key=g], [data-key=k]').count(), 0, 'the mark is gone too');
+      t.is(await page.locator(':is([data-key=g], [data-key=k]):enabled').count(), 0, 'the mark is gone too');
     }
   }),
 );

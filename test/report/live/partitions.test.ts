@@ -63,7 +63,7 @@ for (const design of ['standard', 'etcd', 'vanilla'] as const)
       await loseQuorum(cluster, fault);
       const [election] = await recording.elections();
       if (election === undefined) return t.fail('no election');
-      t.regex(election.explanation, /; no quorum was reachable for (?:9|10)\d{3} ms of that\.$/u);
+      t.regex(election.explanation, /; no quorum was reachable for 100\d\d ms of that\.$/u);
       const costs = { message: [], candidateWrite: [], voterWrite: [], logWrite: [], notice: [] };
       const rounds = election.timeline?.rounds.filter(({ openedMs }) => openedMs < 9000) ?? [];
       const unwon = {
@@ -79,6 +79,41 @@ for (const design of ['standard', 'etcd', 'vanilla'] as const)
         'No leader was elected; no quorum was reachable.',
       );
     });
+
+/** Each row takes the quorum away with its last fault. */
+const quorumLosses: Record<
+  string,
+  (cluster: Cluster, ids: readonly [string, string, string]) => Promise<unknown>
+> = {
+  'the leader crashes last': async (cluster, ids) => {
+    for (const id of ids.toReversed()) await cluster.crash(id);
+  },
+  'two followers crash before they miss the leader': async (cluster, [leader, ...others]) => {
+    await cluster.hang(leader);
+    await pass(cluster, 500);
+    for (const id of others) await cluster.crash(id);
+  },
+  'the leader is left with one follower': async (cluster, [leader]) => {
+    for (const id of cluster.nodeIds.filter((other) => other !== leader).slice(0, 3)) await cluster.crash(id);
+  },
+  'three nodes are isolated': async (cluster, ids) => {
+    for (const id of ids) await cluster.isolate(id);
+  },
+};
+
+for (const [situation, lose] of Object.entries(quorumLosses))
+  test(`regression: the time without a quorum counts from its loss when ${situation}`, async (t) => {
+    await using cluster = await Cluster.start({ ...simulated, electionTimeoutMs: 1000 });
+    const { id } = await cluster.settle();
+    await using recording = record(cluster);
+    const [first, second] = cluster.nodeIds.filter((other) => other !== id) as string[] as [string, string];
+    await lose(cluster, [id, first, second]);
+    await pass(cluster, 8000);
+    await (situation.includes('isolated') ? cluster.heal() : cluster.restart(first));
+    await cluster.waitForLeader();
+    const [election] = await recording.elections();
+    t.regex(election?.explanation ?? '', /; no quorum was reachable for 80\d\d ms of that\.$/u);
+  });
 
 test('a follower that campaigns alone does not make a quorum unreachable', async (t) => {
   await using cluster = await Cluster.start(simulated);

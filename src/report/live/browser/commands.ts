@@ -2,13 +2,15 @@
  * Derives the selection and the available commands from the state of the page. Buttons and shortcuts both come from
  * here, so they cannot disagree.
  */
-import { actions, type ActionTarget, type Call } from './actions.js';
+import { actions, type Action, type ActionTarget, type Call } from './actions.js';
 import type { ClusterView } from './timeline.js';
 
 /** What the page shows, and what the user has chosen on it. */
 export interface PageState {
   /** False while the page is paused or replays the past. */
   readonly isLive: boolean;
+  /** True once the page has lost its server. */
+  readonly isStopped: boolean;
   /** The cluster at the playback position. */
   readonly cluster: ClusterView;
   /** The node that the user selected last. It need not be a member at the playback position. */
@@ -26,9 +28,11 @@ export interface Command {
   readonly name: string;
   /** The button's tooltip. */
   readonly about: string;
+  /** Null if the command does not apply now. Its button stays, so that the others keep their places. */
   readonly effect:
     | { readonly type: 'call'; readonly call: Call }
-    | { readonly type: 'mark'; readonly id: string };
+    | { readonly type: 'mark'; readonly id: string }
+    | null;
 }
 
 /** The main button. */
@@ -55,21 +59,22 @@ export function controlsOf(state: PageState): Controls {
   const markedMembers = [...state.markedIds].filter(isMember);
   return {
     selected,
-    canAct: state.isLive && state.allowedMethods.size > 0,
+    canAct: state.isLive && !state.isStopped && state.allowedMethods.size > 0,
     main: mainCommand(state),
-    toNode: selected === null ? [] : nodeCommands(state, selected, markedMembers),
+    toNode: nodeCommands(state, selected, markedMembers),
     toCluster: clusterCommands(state, markedMembers),
   };
 }
 
-/** Returns the command of a shortcut, unless its button is absent or disabled. */
+/** Returns the command of a shortcut, unless its button is disabled. */
 export function commandOfKey({ canAct, toNode, toCluster }: Controls, key: string): Command | undefined {
   if (!canAct) return undefined;
-  return [...toNode, ...toCluster].find((command) => command.key === key);
+  return [...toNode, ...toCluster].find((command) => command.key === key && command.effect !== null);
 }
 
 /** The main button crashes the leader or, without one, restarts a crashed node. */
-function mainCommand({ isLive, cluster: { leader, nodes } }: PageState): MainCommand {
+function mainCommand({ isLive, isStopped, cluster: { leader, nodes } }: PageState): MainCommand {
+  if (isStopped) return { type: 'none', label: 'The cluster has stopped' };
   if (!isLive) return { type: 'goLive', label: 'Return to live to inject faults' };
   if (leader !== null) return { type: 'call', label: `Crash ${leader}, the leader`, call: ['crash', leader] };
   const down = Object.keys(nodes).find((id) => nodes[id]?.state === 'down');
@@ -77,46 +82,48 @@ function mainCommand({ isLive, cluster: { leader, nodes } }: PageState): MainCom
   return { type: 'call', label: `Restart ${down}`, call: ['restart', down] };
 }
 
-function nodeCommands(state: PageState, id: string, markedMembers: readonly string[]): Command[] {
-  const commands = actionCommands(state, state.cluster.nodes[id]?.state, id);
-  commands.push({
-    key: 'm',
-    name: 'mark',
-    about: 'mark the node, then cut its link to another node or partition it',
-    effect: { type: 'mark', id },
-  });
+function nodeCommands(state: PageState, id: string | null, markedMembers: readonly string[]): Command[] {
   const others = markedMembers.filter((other) => other !== id);
-  if (others.length === 1) {
-    commands.push({
+  const ofNodes = actions.filter(({ to }) => !to.includes('cluster'));
+  return [
+    ...actionCommands(state, ofNodes, id === null ? undefined : state.cluster.nodes[id]?.state, id ?? ''),
+    {
+      key: 'm',
+      name: 'mark',
+      about: 'mark the node, then cut its link to another node or partition it',
+      effect: id === null ? null : { type: 'mark', id },
+    },
+    {
       key: 'k',
-      name: `cut ${id}–${others[0]}`,
-      about: 'cut the link between these two nodes',
-      effect: { type: 'call', call: ['cut', id, others[0]] },
-    });
-  }
-  return commands;
+      name: 'cut link',
+      about: 'cut the link between this node and the marked one',
+      effect: id !== null && others.length === 1 ? { type: 'call', call: ['cut', id, others[0]] } : null,
+    },
+  ];
 }
 
 function clusterCommands(state: PageState, markedMembers: readonly string[]): Command[] {
-  const commands = actionCommands(state, 'cluster', '');
-  if (markedMembers.length > 0) {
-    commands.push({
+  const ofCluster = actions.filter(({ to }) => to.includes('cluster'));
+  return [
+    ...actionCommands(state, ofCluster, 'cluster', ''),
+    {
       key: 'g',
       name: 'partition marked',
       about: 'cut all links between marked and unmarked nodes',
-      effect: { type: 'call', call: ['partition', [markedMembers]] },
-    });
-  }
-  return commands;
+      effect: markedMembers.length > 0 ? { type: 'call', call: ['partition', [markedMembers]] } : null,
+    },
+  ];
 }
 
-function actionCommands(state: PageState, target: ActionTarget | undefined, id: string): Command[] {
-  const commands: Command[] = [];
-  for (const { key, name, about, to, call: callFor } of actions) {
-    if (target === undefined || !to.includes(target)) continue;
+function actionCommands(
+  state: PageState,
+  offered: readonly Action[],
+  target: ActionTarget | undefined,
+  id: string,
+): Command[] {
+  return offered.map(({ key, name, about, to, call: callFor }) => {
     const call = callFor(id, state.unusedId);
-    if (state.allowedMethods.has(call[0]))
-      commands.push({ key, name, about, effect: { type: 'call', call } });
-  }
-  return commands;
+    const applies = target !== undefined && to.includes(target) && state.allowedMethods.has(call[0]);
+    return { key, name, about, effect: applies ? { type: 'call', call } : null };
+  });
 }

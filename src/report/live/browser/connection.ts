@@ -2,13 +2,12 @@
 import type { ActionState } from './action-state.js';
 import { showActions, showScript } from './action-view.js';
 import type { Call } from './actions.js';
-import { find } from './page-state.js';
+import { clock, find, server, timeline } from './page-state.js';
 import { showSliders } from './sliders.js';
 
 const stoppedText = 'The cluster has stopped. You can still step through or replay its history.';
 
 let serverState: ActionState | null = null;
-let isDisconnected = false;
 /** Why the latest call of this page did not become an action. */
 let sendError = '';
 let scheduledFrame = 0;
@@ -38,7 +37,9 @@ export function followServer(onEvents: (json: string) => void): void {
     });
     for (const type of ['open', 'error'])
       source.addEventListener(type, () => {
-        isDisconnected = type === 'error';
+        server.isGone = type === 'error';
+        // The timeline now ends with its last event. The first batch of a new stream starts the clock again.
+        if (server.isGone) clock.sync(timeline.lastMs, performance.now(), 0);
         scheduleShow();
       });
   };
@@ -73,7 +74,7 @@ function scheduleShow(): void {
 }
 
 function showServerState(): void {
-  const problem = isDisconnected ? stoppedText : sendError || (serverState?.error ?? '');
+  const problem = server.isGone ? stoppedText : sendError || (serverState?.error ?? '');
   // A screen reader would announce the same text again.
   if (find('problem').textContent !== problem) find('problem').textContent = problem;
   if (serverState === null) return;

@@ -1,11 +1,11 @@
 /** The buttons, keys and gestures with which the user selects nodes and calls the cluster. */
-import { setMarkup } from '../../browser/elements.js';
+import { demand, setMarkup } from '../../browser/elements.js';
 import { escapeMarkup } from '../../browser/escape.js';
 import { unusedName, type Call } from './actions.js';
 import { commandOfKey, controlsOf, type Command, type Controls } from './commands.js';
 import { sendCall } from './connection.js';
 import { attachGestures } from './gestures.js';
-import { allowedMethods, clock, find, timeline } from './page-state.js';
+import { allowedMethods, clock, find, server, timeline } from './page-state.js';
 import { goToPresent, playbackCommand } from './playback.js';
 import type { NodePosition } from './layout.js';
 import { describeNode } from './scene.js';
@@ -21,6 +21,7 @@ export const used: Set<string> = new Set();
 export function currentControls(): Controls {
   return controlsOf({
     isLive: clock.mode === 'live',
+    isStopped: server.isGone,
     cluster: timeline.viewAt(clock.atMs),
     pickedId,
     markedIds: marked,
@@ -61,20 +62,23 @@ export async function call(...request: Call): Promise<void> {
   await sendCall(request);
 }
 
-/** Shows the selected node and the buttons that apply to it, and disables all that may not act now. */
+/** Shows the selected node and the buttons, and disables all that may not act now. */
 export function showControls({ selected, canAct, main, toNode, toCluster }: Controls): void {
   const view = timeline.viewAt(clock.atMs).nodes[selected ?? ''];
   const chosen =
-    selected === null || view === undefined ? 'No leader' : describeNode(selected, view, clock.atMs);
+    selected === null || view === undefined
+      ? 'No node is selected'
+      : describeNode(selected, view, clock.atMs);
   setMarkup(find('chosen'), escapeMarkup(chosen));
   setMarkup(find('to-node'), toNode.map(buttonMarkup).join(''));
   setMarkup(find('to-cluster'), toCluster.map(buttonMarkup).join(''));
-  for (const control of document.querySelectorAll('#to-node button, #to-cluster button, [data-slide]'))
-    control.toggleAttribute('disabled', !canAct);
+  for (const { key, effect } of [...toNode, ...toCluster])
+    demand(document, `[data-key=${key}]`).toggleAttribute('disabled', !canAct || effect === null);
+  for (const slider of document.querySelectorAll('[data-slide]')) slider.toggleAttribute('disabled', !canAct);
   document.body.classList.toggle('cannot-act', !canAct);
   setMarkup(find('next'), escapeMarkup(main.label));
   find('next').toggleAttribute('disabled', main.type === 'none');
-  find('slowly').hidden = playbackCommand('w') === undefined;
+  find('slowly').toggleAttribute('disabled', playbackCommand('w') === undefined);
   find('present').hidden = playbackCommand('n') === undefined;
 }
 
@@ -99,7 +103,7 @@ function press(key: string): boolean {
     return true;
   }
   const effect = commandOfKey(currentControls(), key)?.effect;
-  if (effect === undefined) return false;
+  if (effect == null) return false;
   if (effect.type === 'call') void call(...effect.call);
   else if (!marked.delete(effect.id)) marked.add(effect.id);
   return true;

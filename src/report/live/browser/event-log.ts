@@ -1,9 +1,11 @@
 /** Adds arriving events to the timeline, the event log and the list of elections. */
 import { attachDialog } from '../../browser/dialog.js';
 import { used } from './controls.js';
+import { headline } from './headline-view.js';
 import { headlineOf } from './headline.js';
 import { clock, find, isRecording, timeline } from './page-state.js';
-import { headline, replaySlowly, showElection } from './playback.js';
+import { replaySlowly } from './playback.js';
+import { isAimingAtLog } from './scrolling.js';
 import type { TimelineEvent } from './timeline.js';
 
 const elections: NonNullable<TimelineEvent['election']>[] = [];
@@ -13,7 +15,12 @@ const maxLines = isRecording ? Number.POSITIVE_INFINITY : 200;
 export function attachEventLog(): void {
   const openElection = attachDialog(elections);
   find('steps').addEventListener('click', () => {
-    if (headline.watched?.election !== undefined) openElection(elections.indexOf(headline.watched.election));
+    const { election } = headline.watched ?? {};
+    if (election === undefined) return;
+    // Each new stream fills the list again, and may no longer have an old election.
+    const at = elections.findIndex(({ readyMs }) => readyMs === election.readyMs);
+    if (at === -1) elections.unshift(election);
+    openElection(Math.max(0, at));
   });
 }
 
@@ -35,26 +42,26 @@ function addEvent(event: TimelineEvent): void {
   timeline.add(event);
   if (event.node !== undefined) used.add(event.node);
   if (event.text !== undefined) insertLogLine(event);
-  if (isRecording && event.failure !== undefined)
-    find('answer').textContent = headline.failure ??= headlineOf(event.failure);
+  if (isRecording && event.failure !== undefined) headline.failure ??= headlineOf(event.failure);
   if (event.election === undefined) return;
   elections.push(event.election);
   if (elections.length > maxLines) elections.shift();
   headline.newest = event;
   // Do not change the headline while the user is viewing the past.
-  if (clock.mode === 'live') showElection(event);
+  if (clock.mode === 'live') headline.watched = event;
 }
 
 function insertLogLine(event: TimelineEvent): void {
   const { atMs, text = '', election } = event;
   const line = document.createElement('li');
   line.dataset['ms'] = String(atMs);
+  line.hidden = isAimingAtLog();
   const time = document.createElement('button');
   time.textContent = `${(atMs / 1000).toFixed(3)} s`;
   time.value = String(election?.lostMs ?? atMs);
   time.addEventListener('click', () => {
     if (election === undefined) return clock.pause(atMs);
-    showElection(event);
+    headline.watched = event;
     replaySlowly();
   });
   line.append(time, ` ${text}`);

@@ -4,8 +4,16 @@ import { followServer } from './connection.js';
 import { attachControls, call, currentControls, marked, showControls } from './controls.js';
 import { drawScene } from './draw-scene.js';
 import { addEvents, attachEventLog } from './event-log.js';
+import { showHeadline } from './headline-view.js';
 import { allowedMethods, clock, clusterSpeed, find, isRecording, recorded, timeline } from './page-state.js';
-import { advancePlayback, attachPlayback, replaySlowly, showStatusLine, showTime } from './playback.js';
+import {
+  advancePlayback,
+  attachPlayback,
+  replaySlowly,
+  shownSpeed,
+  showStatusLine,
+  showTime,
+} from './playback.js';
 import type { NodePosition } from './layout.js';
 import { attachScrolling, showLogPosition } from './scrolling.js';
 import { attachSliders } from './sliders.js';
@@ -29,13 +37,13 @@ requestAnimationFrame(frame);
 document.documentElement.dataset['ready'] = 'yes';
 
 function loadRecording(): void {
-  find('answer').textContent = 'This recording has no completed election.';
   for (const line of recorded.split(/\s*\n\s*/u)) addEvents(line);
   showRecordedScript(timeline.events);
   clock.sync(timeline.lastMs, performance.now(), 0);
   replaySlowly();
   if (prefersReducedMotion) clock.pause();
   showOrigin();
+  showHeadline();
 }
 
 function addLiveEvents(json: string): void {
@@ -52,14 +60,23 @@ function frame(nowMs: number): void {
   const { selected } = controls;
   // The buttons are never behind, because a click acts on the current state.
   showControls(controls);
+  showHeadline();
   // If the user prefers reduced motion, draw only two frames per second.
   if (prefersReducedMotion && clock.mode !== 'paused' && nowMs - drawnMs < 500) return;
-  const state = [clock.atMs, clock.mode, selected, ...marked, scene.clientWidth, timeline.events.length];
+  const speed = shownSpeed();
+  const state = [
+    clock.atMs,
+    clock.mode,
+    speed,
+    selected,
+    ...marked,
+    scene.clientWidth,
+    timeline.events.length,
+  ];
   if (state.join() === drawn) return;
-  drawn = state.join();
-  const speed = clock.mode === 'live' ? clusterSpeed : clock.mode === 'paused' ? 0 : clock.speed;
   places = drawScene(scene, timeline, { atMs: clock.atMs, speed, selected, marked });
   if (clock.mode === 'live' && nowMs - drawnMs < 200) return;
+  drawn = state.join();
   drawnMs = nowMs;
   showTime(nowMs);
   showStatusLine();

@@ -13,6 +13,8 @@ const settings = find('live').dataset;
 export const allowedMethods: Set<string> = new Set(isRecording ? [] : settings['methods']?.match(/\S+/gu));
 /** The cluster's speed relative to real time. */
 export const clusterSpeed: number = Number(settings['speed'] ?? 1);
+/** `isGone` is true while the page cannot reach its server, as after Ctrl-C. */
+export const server: { isGone: boolean } = { isGone: false };
 
 /** Returns the element with this id. */
 export function find<E extends Element = HTMLElement>(id: string): E {

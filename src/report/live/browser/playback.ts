@@ -1,12 +1,11 @@
-/** Moves through the timeline, and shows the position in the headline, the time bar and the status line. */
+/** Moves through the timeline, and shows the position in the time bar and the status line. */
 import { setMarkup } from '../../browser/elements.js';
 import { planReplay, type Segment } from './clock.js';
-import { headlineOf } from './headline.js';
-import { allowedMethods, clock, clusterSpeed, find, isRecording, timeline } from './page-state.js';
+import { headline } from './headline-view.js';
+import { allowedMethods, clock, clusterSpeed, find, isRecording, server, timeline } from './page-state.js';
 import { heartbeatsPerSecond } from './scene.js';
 import { scrollToNewest } from './scrolling.js';
 import { drawTimeBar } from './time-bar.js';
-import type { TimelineEvent } from './timeline.js';
 
 /** The time span of the time bar in live mode, in ms. */
 const barMs = 30_000;
@@ -26,9 +25,6 @@ let bar = { fromMs: 0, untilMs: barMs };
 let drawnBar = '';
 let plan: readonly Segment[] = [];
 
-/** The latest election, the one that the headline describes, and a recording's first failure, which overrides it. */
-export const headline: { newest?: TimelineEvent; watched?: TimelineEvent | undefined; failure?: string } = {};
-
 /** Connects the position slider and the speed menu. */
 export function attachPlayback(): void {
   range.addEventListener('input', () => clock.pause(Number(range.value)));
@@ -42,19 +38,12 @@ export function attachPlayback(): void {
   speeds.value = rate;
 }
 
-/** Puts an election into the headline. */
-export function showElection(event: TimelineEvent | undefined): void {
-  headline.watched = event;
-  if (event?.text !== undefined) find('answer').textContent = headline.failure ?? headlineOf(event.text);
-  find('steps').hidden = event === undefined;
-}
-
 /** Returns what a playback button and its shortcut do, or undefined if the page does not offer that now. */
 export function playbackCommand(key: string): (() => void) | undefined {
   if (key === ' ') return clock.mode === 'paused' ? play : () => clock.pause();
   if (key === 'ArrowLeft') return () => step(-1);
   if (key === 'ArrowRight') return () => step(1);
-  if (key === 'n' && clock.mode !== 'live' && !isRecording) return goToPresent;
+  if (key === 'n' && clock.mode !== 'live' && !isRecording && !server.isGone) return goToPresent;
   const hasElection = (headline.watched?.election?.lostMs ?? -Infinity) >= timeline.firstMs;
   if (key === 'w' && (isRecording || hasElection)) return replaySlowly;
   return undefined;
@@ -71,7 +60,7 @@ export function advancePlayback(nowMs: number, passedMs: number): void {
 export function goToPresent(): void {
   clock.goLive(performance.now());
   speeds.value = String(clusterSpeed);
-  showElection(headline.newest);
+  headline.watched = headline.newest;
   scrollToNewest();
 }
 
@@ -121,15 +110,27 @@ export function showTime(nowMs: number): void {
   [range.min, range.max] = [String(bar.fromMs), String(bar.untilMs)];
   range.value = String(clock.atMs);
   range.setAttribute('aria-valuetext', `${(clock.atMs / 1000).toFixed(3)} seconds`);
-  const shown = [bar.fromMs, bar.untilMs, bands.clientWidth, timeline.events.length].join();
+  const shown = [
+    bar.fromMs,
+    Math.min(endMs, bar.untilMs),
+    bar.untilMs,
+    bands.clientWidth,
+    timeline.events.length,
+  ].join();
   if (shown === drawnBar) return;
   drawnBar = shown;
-  setMarkup(bands, drawTimeBar(timeline, bar.fromMs, bar.untilMs, bands.clientWidth));
+  setMarkup(bands, drawTimeBar(timeline, bar.fromMs, bar.untilMs, bands.clientWidth, endMs));
+}
+
+/** Returns the speed of the playback relative to real time, which is 0 while it stands still. */
+export function shownSpeed(): number {
+  if (clock.mode === 'live') return server.isGone ? 0 : clusterSpeed;
+  return clock.mode === 'paused' ? 0 : clock.speed;
 }
 
 /** Shows the current rates or, in slow motion, the latest event. */
 export function showStatusLine(): void {
-  const speed = clock.mode === 'live' ? clusterSpeed : clock.speed;
+  const speed = shownSpeed();
   const { message, node, text } = timeline.events[timeline.indexAfter(clock.atMs) - 1] ?? {};
   const isStep = message !== undefined && text === undefined && clock.mode === 'paused';
   const label = isStep
@@ -143,8 +144,8 @@ export function showStatusLine(): void {
   ];
   const pace = speed < 1 ? `1/${Number((1 / speed).toPrecision(2))}` : `${speed.toFixed(1)}×`;
   find('now').textContent =
-    clock.mode !== 'paused' && speed >= 1 && (clock.mode === 'live' || speeds.value !== 'automatic')
+    speed >= 1 && (clock.mode === 'live' || speeds.value !== 'automatic')
       ? rates.filter(Boolean).join(', ')
-      : `${(clock.atMs / 1000).toFixed(4)} s${clock.mode === 'paused' ? '' : `, at ${pace} speed`}  ${label}`;
+      : `${(clock.atMs / 1000).toFixed(4)} s${speed === 0 ? '' : `, at ${pace} speed`}  ${label}`;
   find('play').textContent = clock.mode === 'paused' ? 'Play' : 'Pause';
 }

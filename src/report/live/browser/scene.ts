@@ -150,12 +150,16 @@ function betweenNodes(
     };
     const [x1, y1] = along(0);
     const [x2, y2] = along(share);
-    const head = ['link', 'flow', 'broken'].includes(kind) ? '' : `<circle cx="${x2}" cy="${y2}" r="4"/>`;
+    const head = ['link', 'flow', 'broken', 'delayed', 'lossy'].includes(kind)
+      ? ''
+      : `<circle cx="${x2}" cy="${y2}" r="4"/>`;
     return `<g class="${escapeMarkup(kind)}" opacity="${opacity.toFixed(2)}"><line x1="${x1}" y1="${y1}" x2="${x2}" y2="${y2}"/>${head}</g>`;
   };
-  const broken = cluster.broken
-    .map((link) => link.split('>'))
-    .filter(([from = '', to = '']) => from < to || !cluster.broken.includes(`${to}>${from}`));
+  /** Draws one line for both directions of a link. */
+  const linkLines = (kind: string, links: readonly string[] = []): string[] => {
+    const pairs = new Set(links.map((link) => link.split('>').toSorted().join('>')));
+    return [...pairs].map((pair) => line(kind, ...(pair.split('>') as [string, string])));
+  };
   const follows = Object.entries(cluster.nodes).filter(
     ([id, { state, leader }]) =>
       state === 'up' &&
@@ -176,8 +180,10 @@ function betweenNodes(
   // A message or a write is recorded when it ends, so those that are under way belong to later events.
   const near = timeline.between(atMs - trail, atMs + timeline.longestFlightMs);
   return [
+    ...linkLines('delayed', cluster.impaired?.delayed),
+    ...linkLines('lossy', cluster.impaired?.lossy),
     ...follows.map(([id, { leader }]) => line('link', leader ?? '', id)),
-    ...broken.map(([from = '', to = '']) => line('broken', from, to)),
+    ...linkLines('broken', cluster.broken),
     ...follows.flatMap(([id, { leader }]) => {
       const heard = timeline.heartbeatTimes(id, atMs - (isFast ? 100 : trail), atMs);
       if (isFast) return heard.length === 0 ? [] : [line('flow', leader ?? '', id)];

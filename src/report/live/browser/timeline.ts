@@ -1,7 +1,8 @@
 /**
- * A cluster's history as a list of events, with the cluster state after each one. This module has no imports,
- * because it runs both in Node.js and in the browser.
+ * A cluster's history as a list of events, with the cluster state after each one. This module runs both in Node.js and
+ * in the browser.
  */
+import { isOutage } from './outage.js';
 
 /** One event and its state change. Recordings store these as JSON, so the field names must not change. */
 export interface TimelineEvent {
@@ -30,6 +31,8 @@ export interface TimelineEvent {
   readonly answeredMs?: readonly number[];
   /** All links that are cut from this event on, e.g. `n1>n2`. */
   readonly broken?: readonly string[];
+  /** All links with a delay and all with a loss from this event on, named like `broken`. */
+  readonly impaired?: Readonly<Record<'delayed' | 'lossy', readonly string[]>>;
   /** The line of JavaScript that reproduces the user's action. */
   readonly script?: string;
   /** The module that repeats all actions. It is recorded when the page's server stops. */
@@ -53,8 +56,13 @@ export interface TimelineEvent {
 export interface ClusterView {
   readonly nodes: Readonly<Record<string, NodeView>>;
   readonly broken: readonly string[];
+  readonly impaired?: NonNullable<TimelineEvent['impaired']>;
   readonly leader: string | null;
   readonly origin?: string;
+  /** Since when no leader has reached a quorum. It is part of the state, because an outage can outlast its events. */
+  readonly outageSinceMs?: number | undefined;
+  /** The time of the latest acknowledged write that has been reported. */
+  readonly answeredMs?: number;
 }
 
 /** The displayed state of one node. */
@@ -225,14 +233,25 @@ function countUpTo<T>(items: readonly T[], atMs: number, timeOf: (item: T) => nu
 }
 
 /** Returns the state after an event. It shares unchanged parts with the previous state, to save memory. */
-function applyEvent(view: ClusterView, event: TimelineEvent): ClusterView {
-  const before = event.origin === undefined ? view : { ...view, origin: event.origin };
-  const { node, change, broken = before.broken } = event;
-  if (node === undefined || change === undefined)
-    return broken === before.broken ? before : { ...before, broken };
+function applyEvent(before: ClusterView, event: TimelineEvent): ClusterView {
+  const { atMs, origin, broken, impaired, change } = event;
+  const answeredMs = event.answeredMs?.at(-1);
+  let view = applyChange(before, event);
+  if (origin !== undefined) view = { ...view, origin };
+  if (broken !== undefined) view = { ...view, broken };
+  if (impaired !== undefined) view = { ...view, impaired };
+  if (answeredMs !== undefined) view = { ...view, answeredMs };
+  const mayChangeQuorum = change === null || (broken ?? change?.state ?? change?.isVoter) !== undefined;
+  if (!mayChangeQuorum && view.leader === before.leader) return view;
+  const hasOutage = Object.keys(view.nodes).length > 0 && isOutage(view);
+  return { ...view, outageSinceMs: hasOutage ? (view.outageSinceMs ?? atMs) : undefined };
+}
+
+function applyChange(before: ClusterView, { node, change }: TimelineEvent): ClusterView {
+  if (node === undefined || change === undefined) return before;
   if (change === null) {
     const { [node]: _, ...others } = before.nodes;
-    return { ...before, nodes: others, broken, leader: leaderAmong(others) };
+    return { ...before, nodes: others, leader: leaderAmong(others) };
   }
   // Check for an own property, because a node may be named `constructor`.
   const known = (Object.hasOwn(before.nodes, node) ? before.nodes[node] : null) ?? initialNodeView;
@@ -240,7 +259,7 @@ function applyEvent(view: ClusterView, event: TimelineEvent): ClusterView {
   // The log reaches at least the commit index, even if the node has not reported its log length yet.
   const nodes = { ...before.nodes, [node]: { ...now, last: Math.max(now.last, now.committed) } };
   const isUnchanged = now.role === known.role && now.state === known.state && now.term === known.term;
-  return { ...before, nodes, broken, leader: isUnchanged ? before.leader : leaderAmong(nodes) };
+  return { ...before, nodes, leader: isUnchanged ? before.leader : leaderAmong(nodes) };
 }
 
 /** Returns the running leader with the highest term, or null if there is none. */
