@@ -94,7 +94,7 @@ for (const width of [1280, 390])
       await see(page, '#chosen', 'unfit');
       await page.evaluate(`fetch('call', { method: 'POST', body: '["crash", "${long}"]' })`);
       await see(page, '#problem', 'refused');
-      await page.keyboard.press(' ');
+      await page.locator('#play').press('Enter');
       await see(page, '#play', 'Play');
       await page.keyboard.press('n');
       await stopServer();
@@ -180,8 +180,11 @@ inBrowser.serial('regression: a write to a leader in a minority was discarded an
 
 inBrowser.serial('regression: links with a delay or a loss are marked', (t) =>
   withPage(t, {}, async ({ page, cluster }) => {
-    const marks = async (kind: string, count: number): Promise<unknown> =>
-      await page.waitForFunction(`scene.querySelectorAll('.${kind}').length === ${count}`);
+    const marks = async (kind: string, count: number): Promise<void> => {
+      const links = page.locator(`#scene .${kind}`);
+      if (count > 0) await links.nth(count - 1).waitFor({ state: 'attached' });
+      await links.nth(count).waitFor({ state: 'detached' });
+    };
     await cluster.setLink('n2', 'n1', { loss: 0.05 });
     await marks('lossy', 1);
     await page.press('[data-slide=delay]', 'ArrowRight');
