@@ -5,7 +5,9 @@
  */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { ElectorateError } from '../errors.js';
 import { checkCanStartProcesses } from '../installation.js';
+import { readConfigFile } from './config-file.js';
 import { hostedMachine } from './hosted-machine.js';
 import {
   acceptedByWorkers,
@@ -19,7 +21,7 @@ import {
 
 /** How the application was started. */
 export interface Application {
-  /** The flags of its command line and of `NODE_OPTIONS` that a worker thread can take. */
+  /** The flags of its command line, `NODE_OPTIONS` and configuration file that a worker thread can take. */
   readonly flags: readonly string[];
   readonly nodeOptions: string | null;
   /** Whether a tool that no flag names compiles its TypeScript: Vitest, Jest or ts-node. */
@@ -49,11 +51,27 @@ const pathVariables = [
   'OPENSSL_CONF',
 ];
 
+/** The file is read at once, because the application may change its folder or environment. */
+const configured = readConfigFile(joinValues(process.execArgv));
+
+/**
+ * Checks that the application's flags are known. Otherwise a thread could escape its permissions.
+ *
+ * @throws {ElectorateError} `startFailed`
+ */
+export function checkFlags(): void {
+  if (configured.problem !== undefined) throw new ElectorateError('startFailed', configured.problem);
+}
+
 /** Describes the application, whether it is called there or in a thread or process of ours. */
 export function application(): Application {
   const { [variable]: inherited, NODE_OPTIONS: nodeOptions = null } = process.env;
   if (inherited !== undefined) return JSON.parse(inherited) as Application;
-  const flags = [...parseNodeOptions(nodeOptions ?? ''), ...joinValues(process.execArgv)];
+  const flags = [
+    ...parseNodeOptions(nodeOptions ?? ''),
+    ...configured.flags,
+    ...joinValues(process.execArgv),
+  ];
   return {
     flags: acceptedByWorkers(flags.filter((flag) => !isForMainThread(flag))).map(withAbsolutePath),
     nodeOptions,
@@ -111,10 +129,11 @@ export function runThread(main: () => Promise<void>): void {
 /**
  * Returns the environment for a process that runs only our code. Start it without `execArgv`.
  *
- * @throws {ElectorateError} `startFailed` in a single executable application
+ * @throws {ElectorateError} `startFailed` in a single executable application, or if the flags are unknown
  */
 export function ownProcessEnvironment(): NodeJS.ProcessEnv {
   checkCanStartProcesses();
+  checkFlags();
   const app = application();
   const settings = parseNodeOptions(app.nodeOptions ?? '').filter(
     (flag) => !isPreload(flag) && !isForMainThread(flag),

@@ -39,10 +39,10 @@ export function isPnp(flag: string): boolean {
 
 /**
  * Whether the flag says what the main thread runs, or opens a debugger's port. In another thread or process it
- * would replace the entry point, wait for a debugger, or bring back the preloads of an environment file.
+ * would replace the entry point, wait for a debugger, or bring back the preloads of an environment or configuration file.
  */
 export function isForMainThread(flag: string): boolean {
-  return /^(?:-[a-z]+(?:=|$)|--(?:eval|print|interactive|input-type|entry-url|test|watch|inspect|debug-port|env-file)\b)/u.test(
+  return /^(?:-[a-z]+(?:=|$)|--(?:eval|print|interactive|input-type|entry-url|test|watch|inspect|debug-port|env-file|(?:experimental-)?(?:default-)?config-file)\b)/u.test(
     flag,
   );
 }

@@ -8,18 +8,20 @@ import { sharedNowMs } from '../../base/time/clock.js';
 import { ElectorateError } from '../../base/errors.js';
 import { checkInstallation } from '../../base/installation.js';
 import { packageFiles } from '../../base/package-files.js';
+import { checkFlags } from '../../base/process/launch.js';
 
 /** One quick round trip reveals a difference. The first ones also contain the start of the thread. */
 const roundTrips = 20;
 
 /**
- * Checks the installation, and on Bun and Deno that `process.hrtime` has the same origin in another thread. On Node.js it
+ * Checks the installation and the flags, and on Bun and Deno that `process.hrtime` has the same origin in another thread. On Node.js it
  * reads the operating system's monotonic clock, so no start has to wait for a check.
  *
  * @throws {ElectorateError} `startFailed`
  */
 export async function checkRuntime(): Promise<void> {
   checkInstallation();
+  checkFlags();
   const { bun, deno } = process.versions;
   if ((bun === undefined && deno === undefined) || (await threadsShareClock())) return;
   throw new ElectorateError(
