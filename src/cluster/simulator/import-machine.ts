@@ -1,10 +1,29 @@
-/** Loads the state machine of a simulated cluster, before virtual time starts. */
+/** Loads the state machine of a simulated cluster. */
 import { realTimeout } from '../../base/time/real-timers.js';
 import { currentUrlOf } from '../../runtime/machine/edited-module.js';
 import { importClass, type MachineClass } from '../../runtime/machine/load-class.js';
+import type { Engine } from '../engine.js';
 
 /** The imports on the caller's thread that have not settled. Concurrent clusters share one, and so one listener. */
 const pendingImports = new Map<string, Promise<MachineClass>>();
+
+/**
+ * Returns a function that resolves with the class as its files now define it, as a new thread would load it.
+ *
+ * @param freeze Stops virtual time while the module loads, which takes real time.
+ */
+export function machineLoader(
+  module: string,
+  limitMs: number,
+  freeze: Engine['freeze'],
+): () => Promise<MachineClass> {
+  let last: { readonly url: string; readonly loaded: Promise<MachineClass> } | undefined;
+  return async () => {
+    const url = currentUrlOf(module);
+    if (url !== last?.url) last = { url, loaded: freeze(() => importMachine(url, limitMs)) };
+    return await last.loaded;
+  };
+}
 
 /**
  * Imports the module on the caller's thread. If the module itself awaits the cluster at its top level, each waits for
@@ -12,7 +31,7 @@ const pendingImports = new Map<string, Promise<MachineClass>>();
  *
  * @throws if the module fails to load in time, or its default export is not a class
  */
-export function importMachine(module: string, limitMs: number): Promise<MachineClass> {
+function importMachine(module: string, limitMs: number): Promise<MachineClass> {
   const pending =
     pendingImports.get(module) ??
     new Promise<MachineClass>((resolve, reject) => {
@@ -27,7 +46,7 @@ export function importMachine(module: string, limitMs: number): Promise<MachineC
         pendingImports.delete(module);
       };
       process.on('beforeExit', giveUp);
-      importClass(currentUrlOf(module)).finally(release).then(resolve, reject);
+      importClass(module).finally(release).then(resolve, reject);
     });
   pendingImports.set(module, pending);
   return pending;

@@ -22,7 +22,7 @@ import type { Engine } from '../engine.js';
 import type { SupervisorInit } from '../supervisor-api.js';
 import { runSupervisor } from '../supervisor/supervisor.js';
 import { Audit } from './audit/audit.js';
-import { importMachine } from './import-machine.js';
+import { machineLoader } from './import-machine.js';
 import { pace } from './pace.js';
 import { Scheduler } from './scheduler.js';
 import { momentMs, SpinGuard } from './spin-guard.js';
@@ -42,12 +42,11 @@ type StatusReaders = Map<NodeId, () => NodeStatus | null>;
 export async function createSimulation(options: ResolvedClusterOptions): Promise<Engine> {
   const { seed, stateMachine, stateMachineTimeoutMs } = options;
   const scheduler = new Scheduler(seed, Math.min(maxPauseMs, stateMachineTimeoutMs));
-  // Loading takes real time, so it must be over before virtual time starts.
-  const loaded =
-    stateMachine === null ? null : importMachine(stateMachine, startTimeoutMs(stateMachineTimeoutMs));
-  const Class = await loaded?.catch(() => {});
-  const audit =
-    options.audit && Class ? new Audit(Class, options, (work) => scheduler.freeze(work)) : undefined;
+  const freeze: Engine['freeze'] = (work) => scheduler.freeze(work);
+  const load =
+    stateMachine === null ? null : machineLoader(stateMachine, startTimeoutMs(stateMachineTimeoutMs), freeze);
+  const Class = await load?.().catch(() => {});
+  const audit = options.audit && Class ? new Audit(Class, options, freeze) : undefined;
 
   const statuses: StatusReaders = new Map();
   const node = (init: NodeInit, thread: VirtualThread): Promise<void> =>
@@ -73,8 +72,10 @@ export async function createSimulation(options: ResolvedClusterOptions): Promise
     node,
     cachedNode: node,
     async stateMachine({ port }: MachineInit, thread) {
-      const Machine = (await loaded) as MachineClass;
-      serveMachine(port, inVirtualTime(createInstance(Machine), thread, scheduler, onLate), audit?.see);
+      const Machine = (await load?.()) as MachineClass;
+      const instance = createInstance(Machine);
+      if (audit) audit.Machine = Machine;
+      serveMachine(port, inVirtualTime(instance, thread, scheduler, onLate), audit?.see);
       await new Promise((resolve) => port.once('close', resolve));
     },
   };
@@ -104,7 +105,7 @@ export async function createSimulation(options: ResolvedClusterOptions): Promise
       });
     },
     retryPause: () => engine.during(Promise.resolve()),
-    freeze: (work) => scheduler.freeze(work),
+    freeze,
     statusOf: (id) => statuses.get(id)?.() ?? null,
   };
   return engine;

@@ -27,7 +27,8 @@ export class Audit {
   /** The first finding, which ends the audit. */
   failure: ElectorateError | null = null;
   onFailed: (error: ElectorateError) => void = () => {};
-  readonly #Machine: MachineClass;
+  /** The class that a node has loaded last. */
+  Machine: MachineClass;
   readonly #seed: number;
   readonly #timeoutMs: number;
   readonly #freeze: Freeze;
@@ -46,7 +47,7 @@ export class Audit {
     freeze: Freeze,
   ) {
     this.#freeze = freeze;
-    this.#Machine = Machine;
+    this.Machine = Machine;
     this.#seed = seed;
     this.#timeoutMs = stateMachineTimeoutMs;
   }
@@ -90,7 +91,7 @@ export class Audit {
     this.#step = step;
     try {
       this.#stopTracking ??= trackTimers();
-      this.#trial ??= await Trial.create(this.#Machine, this.#timeoutMs);
+      this.#trial = await (this.#trial?.of(this.Machine) ?? Trial.create(this.Machine, this.#timeoutMs));
       const finding = await this.#trial[method](json, step);
       if (finding !== null) await this.#conclude(finding);
     } catch (error) {

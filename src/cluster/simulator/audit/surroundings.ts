@@ -7,7 +7,8 @@ import { promiseHooks } from 'node:v8';
 import { streamOf } from '../../../base/random-streams.js';
 import { realTimeout } from '../../../base/time/real-timers.js';
 import { drawBetween, type RandomState } from '../../../raft/random.js';
-import { replace, type Replacement } from './replace.js';
+import { allClocks, exportedClocks } from './clocks.js';
+import { replace, replaceNamedExports } from './replace.js';
 
 /** What a call reads from outside its instance. Equal surroundings give equal readings. */
 export interface Surroundings {
@@ -24,6 +25,14 @@ type Readers = Readonly<Record<'now' | 'draw', () => number>>;
 
 /** The clock and the random numbers of the call that is running, if any. */
 let running: Readers | null = null;
+const runningClock = (): (() => number) | undefined => running?.now;
+
+let importedClocks: Promise<void> | undefined;
+
+/** Lets {@link within} also reach a clock that is imported by name, as in `import { hrtime } from 'node:process'`. */
+export function reachImportedClocks(): Promise<void> {
+  return (importedClocks ??= replaceNamedExports(() => exportedClocks(runningClock)));
+}
 
 /**
  * Runs `call`, and adds what it reads to `sources`. A promise that it returns rejects after `timeoutMs` of real time.
@@ -51,18 +60,9 @@ export function within<T>(
 
   let undo: (() => void)[] = [];
   const enter = (): void => {
-    const FakeDate = new Proxy(Date, {
-      apply: (Real) => new Real(Real.now()).toString(),
-      construct: (Real, values, target) =>
-        Reflect.construct(Real, values.length > 0 ? values : [Real.now()], target),
-    });
-    const replacements: Replacement[] = [
-      method(Date, 'now', 'now'),
-      method(performance, 'now', 'now'),
-      method(Math, 'random', 'draw'),
-      [Date.prototype, 'constructor', FakeDate],
-      [globalThis, 'Date', FakeDate],
-    ];
+    const realRandom = Math.random;
+    const replacements = allClocks(runningClock);
+    replacements.push([Math, 'random', () => running?.draw() ?? realRandom()]);
     running = { now, draw };
     undo = [...replacements.map(replace), () => (running = null)];
   };
@@ -83,12 +83,6 @@ export function within<T>(
     if (!(result instanceof Promise)) unhook();
   }
   return result instanceof Promise ? inTime(result, timeoutMs).finally(unhook) : result;
-}
-
-/** A class may keep a replacement, as in `now = Date.now`. It then serves later calls, and is the original outside them. */
-function method(holder: object, name: string, reader: keyof Readers): Replacement {
-  const real = Reflect.get(holder, name) as () => number;
-  return [holder, name, () => running?.[reader]() ?? real.call(holder)];
 }
 
 function inTime<T>(pending: Promise<T>, timeoutMs: number): Promise<T> {

@@ -5,7 +5,7 @@ import type { MachineClass } from '../../../runtime/machine/load-class.js';
 import { differenceOf, type Difference } from './difference.js';
 import { promiseAt, type Finding, type Step } from './finding.js';
 import { outcomeDifference, Probe, stateDifference, type ProbeSetup, type Saved } from './probe.js';
-import type { Surroundings } from './surroundings.js';
+import { reachImportedClocks, type Surroundings } from './surroundings.js';
 import { surplusOf, type Survivor } from './survivors.js';
 
 interface Probes {
@@ -64,18 +64,28 @@ export class Trial {
     this.#probes = probes;
   }
 
-  /** @param timeoutMs The real time that one call of the class may take. */
-  static async create(Machine: MachineClass, timeoutMs: number): Promise<Trial> {
+  /**
+   * @param timeoutMs The real time that one call of the class may take.
+   * @param saved The snapshot from which all instances start.
+   */
+  static async create(Machine: MachineClass, timeoutMs: number, saved?: Saved): Promise<Trial> {
+    await reachImportedClocks();
     const { present, past, future } = surroundingsAt(0);
     const setup = { Machine, timeoutMs, fixed: present, latest: '' };
     return new Trial(setup, {
-      original: await Probe.create(setup, present),
-      past: await Probe.create(setup, past),
-      future: await Probe.create(setup, future),
-      restored: await Probe.create(setup, present),
-      hurried: await Probe.create(setup, present),
-      idle: await Probe.create(setup, present),
+      original: await Probe.create(setup, present, saved),
+      past: await Probe.create(setup, past, saved),
+      future: await Probe.create(setup, future, saved),
+      restored: await Probe.create(setup, present, saved),
+      hurried: await Probe.create(setup, present, saved),
+      idle: await Probe.create(setup, present, saved),
     });
+  }
+
+  /** Returns the trial of a class. Another class than this trial's takes over the state by a snapshot, as in an upgrade. */
+  async of(Machine: MachineClass): Promise<Trial> {
+    if (Machine === this.#setup.Machine) return this;
+    return await Trial.create(Machine, this.#setup.timeoutMs, this.#probes.original.saved);
   }
 
   /** Whether the latest command halts the nodes' state machines. */
@@ -277,7 +287,7 @@ export class Trial {
     const sources = [...this.#probes.original.sources].join(' and ');
     const note = sources
       ? `The class reads ${sources}, which the audit varies.`
-      : 'Look for `crypto`, `process.hrtime`, I/O or a module-level variable.';
+      : 'Look for `crypto`, I/O or a module-level variable.';
     return { kind: 'nondeterministic', ...found, note };
   }
 
