@@ -75,28 +75,27 @@ export class FaultHistory {
 
   /** Returns for how long in the range, in ms, the faults let no voter reach a majority of the voters. */
   withoutQuorumMs(voters: readonly NodeId[], fromMs: number, untilMs: number): number {
-    const stops = (id: NodeId): Part[] => [`down ${id}`, `hung ${id}`];
-    const messages = (from: NodeId, to: NodeId): Part[] =>
-      vitalKinds.map((kind) => `${kind} ${from}>${to}` as const);
-    const hasQuorum = (atMs: number): boolean => {
-      const isStopped = (part: Part): boolean =>
-        this.during([part], atMs).some(({ effect }) => effect === 'certain');
-      const isCut = (from: NodeId, to: NodeId): boolean => messages(from, to).every(isStopped);
-      const running = voters.filter((id) => !stops(id).some(isStopped));
-      return running.some(
-        (a) => 2 * running.filter((b) => !isCut(a, b) && !isCut(b, a)).length > voters.length,
-      );
-    };
     const changesMs = this.during([...this.#periods.keys()], fromMs, untilMs)
       .flatMap((period) => [period.fromMs, period.untilMs])
       .filter((ms) => fromMs < ms && ms < untilMs);
     let totalMs = 0;
     let sinceMs = fromMs;
     for (const ms of [...new Set(changesMs), untilMs].toSorted((a, b) => a - b)) {
-      if (!hasQuorum((sinceMs + ms) / 2)) totalMs += ms - sinceMs;
+      if (!this.#hasQuorum(voters, (sinceMs + ms) / 2)) totalMs += ms - sinceMs;
       sinceMs = ms;
     }
     return totalMs;
+  }
+
+  #hasQuorum(voters: readonly NodeId[], atMs: number): boolean {
+    const isStopped = (part: Part): boolean =>
+      this.during([part], atMs).some(({ effect }) => effect === 'certain');
+    const isCut = (from: NodeId, to: NodeId): boolean =>
+      vitalKinds.every((kind) => isStopped(`${kind} ${from}>${to}`));
+    const running = voters.filter((id) => !isStopped(`down ${id}`) && !isStopped(`hung ${id}`));
+    return running.some(
+      (a) => 2 * running.filter((b) => !isCut(a, b) && !isCut(b, a)).length > voters.length,
+    );
   }
 
   /** The losses and delays of all layers of a policy add up, and may cause a timeout only together. */
