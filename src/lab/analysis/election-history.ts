@@ -25,7 +25,7 @@ export interface RecordedElection extends WonElection {
   /** The event of the fault from which the latency is measured, or null if no fault caused the election. */
   readonly faultEvent: ClusterEvent | null;
   /** For how long faults of nodes and cut links left no quorum before the winner's election, in ms. */
-  readonly noQuorumMs: number;
+  readonly noQuorumMs?: number;
   /** One sentence with the outcome and the part of the election that took longest. */
   readonly explanation: string;
 }
