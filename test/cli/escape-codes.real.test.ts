@@ -54,7 +54,7 @@ for (const commands of [
     await using folder = await temporaryFolder();
     const path = join(folder.path, evil);
     mkdirSync(path);
-    writeFileSync(join(path, 'pauses.csv'), 'start,duration\n1,200\n5,40\n9,300\n');
+    writeFileSync(join(path, 'pauses.csv'), 'start_s,duration_ms\n1,200\n5,40\n9,300\n');
     for (const command of commands) {
       const args = command.split(' ').map((word) => word.replace('EVIL', path));
       const { stdout, stderr } = await inProcess(args, { env: { FORCE_COLOR: '0' } });

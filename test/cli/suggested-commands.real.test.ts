@@ -13,7 +13,7 @@ let file: string;
 test.before(async () => {
   folder = await temporaryFolder();
   file = join(folder.path, 'my pauses.csv');
-  writeFileSync(file, 'start,duration\n1,200\n5,40\n9,300\n');
+  writeFileSync(file, 'start_s,duration_ms\n1,200\n5,40\n9,300\n');
 });
 test.after.always(() => folder[Symbol.asyncDispose]());
 

@@ -6,7 +6,7 @@ import { reportOf } from '../../src/report/report.js';
 import { pauseFile } from '../lab/pause-file/pause-files.js';
 
 test('regression: the replay of a whole file is no run of 0 s', async (t) => {
-  const contentions = [`stop:${pauseFile(t, '1,300\n3,300\n')}@current-leader`];
+  const contentions = [`stop:${pauseFile(t, '1s,300ms\n3s,300ms\n')}@current-leader`];
   const result = await stress({ engine: 'simulation', contentions, cluster: { nodes: 3, seed: 1 } });
   const text = (await renderSheet(reportOf(result))).replaceAll(/(?:<[^>]*>|\s)+/gu, ' ');
   t.regex(text, /No injected fault; [\d.]+ s\b[^;]* without a fault/u);

@@ -17,7 +17,7 @@ function randomRows(random: RandomState): string {
   const rows = Array.from({ length: 12 }, () => {
     const lengthMs = scaleMs * drawBetween(random, 0.05, 1);
     const isBurst = drawBetween(random, 0, 1) < 0.5;
-    const row = `${startMs.toFixed(2)}ms,${lengthMs.toFixed(2)}`;
+    const row = `${startMs.toFixed(2)}ms,${lengthMs.toFixed(2)}ms`;
     startMs += lengthMs + (isBurst ? drawBetween(random, 1, 10) : drawBetween(random, 10, 2000));
     return row;
   });

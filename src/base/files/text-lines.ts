@@ -9,8 +9,8 @@ export interface SizedFile {
 }
 
 const pieceBytes = 2 ** 15;
-/** A JVM's line with every decorator has about 400 characters. */
-const maxLineLength = 1000;
+/** A file without line breaks must not exhaust the heap. */
+export const maxLineLength = 20_000;
 
 /**
  * Yields the lines. Of a long line it yields only the end.
@@ -24,14 +24,6 @@ export function* linesOf(file: SizedFile): Generator<string> {
     for (const line of lines) yield line.slice(-maxLineLength);
   }
   yield unfinished;
-}
-
-/**
- * Returns the whole text, with `\n` at the ends of its lines.
- * @throws An error of the file system.
- */
-export function textOf(file: SizedFile): string {
-  return [...piecesOf(file)].join('');
 }
 
 function* piecesOf(file: SizedFile): Generator<string> {

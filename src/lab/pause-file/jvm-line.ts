@@ -13,6 +13,9 @@ export interface Stop {
   readonly decorators: string;
 }
 
+/** The lines of different threads step back by about a millisecond, and never by this much. */
+export const maxJitterMs = 50;
+
 /**
  * The messages that a JVM writes when a stop ends. Each must follow the decorators directly and give a length, because
  * tables of statistics, the causes of collections and the application's own output have the same words.
@@ -27,12 +30,15 @@ const stopPatterns: readonly (readonly [kind: Stop['kind'], message: RegExp, uni
   ['safepoint', /(?:Total time for which application )?threads were stopped: (\d+[.,]\d+) seconds/u, 1000],
 ];
 
+const wholeStop = new RegExp(stopPatterns.map(([, message]) => message.source).join('|'), 'u');
+
 /** What remains of those messages if a line is cut or overwritten. The start of a pause has another tag and no sizes. */
 const remains = [
   /Safepoint "|(?:Reaching|At) safepoint: |Total time for which app|threads were stopped/u,
   /\[gc(?:,phases)? *\] GC\(\d+\) (?:[YyOo]: )?Pause|GC\(\d+\) Pause .*\d[KMG]->/u,
+  /(?:GC\(\d+\)|\[gc[a-z, ]*\])\s(?:[YyOo]: )?Pause [A-Z].* [\d.,]+ms/u,
   /^(?!.*Concurrent (?!Start)).*\d[KMG]\(\d+[KMG]\) [\d.,]+ms\s*$/u,
-  /(?:^|\] )(?:GC\(\d+\) )?(?:[YyOo]: )?(?:Allocation|Relocation) Stall \(/u,
+  /(?:Allocation|Relocation) Stall \(/u,
 ];
 
 const datePattern = /(\d{4}-\d\d-\d\dT[\d:]{8}[.,]\d{3}(?:[-+]\d{4}|Z))[\]:]/u;
@@ -55,9 +61,12 @@ export function parseStop(line: string): Stop | null {
   return null;
 }
 
-/** Whether a text that gives no stop has a part of the message of one. */
-export function isDamagedStop(text: string): boolean {
-  return remains.some((pattern) => pattern.test(text));
+/** Whether a line has a part of the message of a stop, besides the stop that it gives. */
+export function isDamaged(line: string, stop: Stop | null): boolean {
+  // Threads of JDK 8 write at once, which garbles a few times in a sound log. Later JVMs write each line whole.
+  if (stop?.end === null && !line.includes('threads were stopped')) return true;
+  const rest = stop === null ? line : line.replace(wholeStop, '');
+  return remains.some((pattern) => pattern.test(rest));
 }
 
 /** Returns the text before a collection of JDK 8 or older that begins in this line, or null. */

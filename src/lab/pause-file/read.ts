@@ -2,18 +2,19 @@
 import { statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { messageOf } from '../../base/errors.js';
-import { linesOf, textOf, type SizedFile } from '../../base/files/text-lines.js';
+import { linesOf, type SizedFile } from '../../base/files/text-lines.js';
 import { refuseOption } from '../../base/options/option-table.js';
+import { namesTwoTimes } from './column-name.js';
 import { scanGcLog } from './gc-log.js';
 import type { ReadPauseFile } from '../load/pause-file.js';
 import type { Load } from '../load/load.js';
+import { findLayout } from './layout.js';
 import type { ListedPauses } from './listed-pauses.js';
 import { summarize } from './summary.js';
 import { readTable } from './table.js';
-import { refuse, UnreadablePauses } from './unreadable.js';
+import { UnreadablePauses } from './unreadable.js';
 
-const maxTableMegabytes = 64;
-const maxLogBytes = 2 ** 30;
+const maxFileBytes = 2 ** 30;
 
 /** Reads each file once, so that all cases of an experiment get the same pauses even if a recorder is still writing. */
 export class PauseFileReader {
@@ -50,15 +51,12 @@ function findFile(name: string, load: string): SizedFile {
     const stats = statSync(path);
     // A pipe or a device might never end.
     if (!stats.isFile()) throw new Error('it is not a regular file');
-    if (stats.size > maxLogBytes) throw new Error('the file is larger than 1 GB; keep only a part of it');
+    if (stats.size > maxFileBytes) throw new Error('the file is larger than 1 GB; keep only a part of it');
     return { path, size: stats.size };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw new UnreadablePauses(messageOf(error));
-    return refuseOption(
-      'contention',
-      load,
-      `to name a file of pauses (there is no file ${name}), or a duration and a longer period, like 100/500`,
-    );
+    const rule = `to name a file of pauses (there is no file ${name}), or a duration and a longer period, like 100/500`;
+    return refuseOption('contention', load, rule);
   }
 }
 
@@ -67,20 +65,19 @@ function findFile(name: string, load: string): SizedFile {
  * that can be read as both is therefore a table, unless the log has more lines than the table has rows.
  */
 function readListed(file: SizedFile): ListedPauses {
-  const log = scanGcLog(linesOf(file));
-  if (log === null) return readTableFile(file);
+  const lines = { [Symbol.iterator]: () => linesOf(file) };
+  const log = scanGcLog(lines);
+  if (log === null) return readTable(findLayout(lines));
+  let isTable = false;
   try {
-    const table = readTableFile(file);
-    if (table.startsMs.length >= log.lineCount) return table;
+    const layout = findLayout(lines);
+    // The lines that a faulty table quotes may be only some of its pauses.
+    isTable = layout.firstLine <= log.firstLine && namesTwoTimes(layout.names);
+    const table = readTable(layout);
+    if (table.pauses.count >= log.lineCount) return table;
   } catch (error) {
-    if (!(error instanceof UnreadablePauses)) throw error;
+    if (isTable || !(error instanceof UnreadablePauses)) throw error;
   }
   if (log.stops instanceof UnreadablePauses) throw log.stops;
   return log.stops;
-}
-
-function readTableFile(file: SizedFile): ListedPauses {
-  if (file.size > maxTableMegabytes * 2 ** 20)
-    refuse(`the file is larger than ${maxTableMegabytes} MB, and is not the log of a JVM`);
-  return readTable(textOf(file));
 }

@@ -1,58 +1,61 @@
 /** Splits the rows of a table into fields. */
+import { maxLineLength } from '../../base/files/text-lines.js';
 import { parse } from '../../base/libraries/papaparse.cjs';
-import { parseName } from './column-name.js';
 import { refuse, UnreadablePauses } from './unreadable.js';
-import { unitMsOf } from './values.js';
 
-/** A table, split into its header and the rest. */
+/** The lines of a table, and how to read them. */
 export interface Layout {
   readonly delimiter: string;
   /** A table without a header has an empty name for each column. */
   readonly names: readonly string[];
   /** The positions of the two columns that a table without a header fills, or null if it has a header. */
   readonly positions: readonly number[] | null;
-  /** The text of the rows, in which each comment is an empty line. */
-  readonly body: string;
-  /** The number of the first line of `body` in the file. */
+  readonly firstRow: readonly string[];
+  /** All lines of the file. Each pass reads them anew, so that padding and other columns need no memory. */
+  readonly lines: Iterable<string>;
+  /** The number of the first line below the header. */
   readonly firstLine: number;
-  /** A title or a comment that mentions a unit of time. */
-  readonly unitNote: string | undefined;
 }
 
+type Row = { readonly fields: string[]; readonly hasOpenQuote: boolean };
+
+const maxRows = 1_000_000;
 /** An empty row, or a rule below the header. */
 export const emptyRow: RegExp = /^[\s,;|:=+"-]*$/u;
+/** The error of a spreadsheet, such as `#VALUE!` or `####`, is no comment. */
+export const commentLine: RegExp = /^\s*(?:\/\/|```|#(?![A-Z/0]+[!?]|N\/A|#*[,;\t]\d))/u;
 
 /**
- * Calls `visit` with the fields of each row and the comment at its end, and adds the line number to an error.
+ * Calls `visit` with the fields of each row, and adds the line number to an error.
  * @throws {UnreadablePauses}
  */
-export function forEachRow(layout: Layout, visit: (fields: string[], comment: string) => void): void {
-  const { body, delimiter, names } = layout;
-  const unitsMs = names.map((name) => parseName(name).unitMs ?? NaN);
-  let offset = 0;
+export function forEachRow(layout: Layout, visit: (fields: string[]) => void): void {
+  const { lines, firstLine, delimiter, names } = layout;
+  let lineNumber = 0;
+  let rowLine = 0;
+  let rowCount = 0;
+  /** The lines so far of a row whose quoted field goes on. */
+  let unfinished = '';
   try {
-    parse<string[]>(body, {
-      delimiter,
-      newline: '\n',
-      // The fast mode would hold all lines at once.
-      fastMode: false,
-      step: ({ data, errors, meta }) => {
-        if (errors.length > 0) refuse('a quotation mark has no counterpart');
-        const comment = cutComment(data, names.length - 1, delimiter);
-        const fields = data.map(unquoted);
-        // Files that were joined have the header several times.
-        const isHeader = names.every((name, index) => name === fields[index]);
-        // A row that only repeats the units of the names says nothing.
-        const repeatsUnit = (field: string, at: number) => offset === 0 && unitMsOf(field) === unitsMs[at];
-        const isEmpty = fields.every((field, at) => emptyRow.test(field) || repeatsUnit(field, at));
-        if (!isHeader && !isEmpty) visit(checkWidth(fields, layout), comment);
-        offset = meta.cursor;
-      },
-    });
+    for (const line of lines) {
+      lineNumber += 1;
+      if (unfinished === '' && (lineNumber < firstLine || commentLine.test(line))) continue;
+      if (unfinished === '') rowLine = lineNumber;
+      if (line.length >= maxLineLength) refuse('the row has 20,000 characters or more');
+      const { fields, hasOpenQuote } = parseRow(unfinished + line, delimiter, names);
+      unfinished = hasOpenQuote ? `${unfinished}${line}\n` : '';
+      if (unfinished.length >= maxLineLength) break;
+      // Files that were joined have the header several times.
+      const isHeader = names.every((name, index) => name === fields[index]);
+      if (hasOpenQuote || isHeader || fields.every((field) => emptyRow.test(field))) continue;
+      rowCount += 1;
+      if (rowCount > maxRows) refuse('the file has over a million rows; leave out the shortest pauses');
+      visit(checkWidth(fields, layout));
+    }
+    if (unfinished !== '') refuse('a quotation mark has no counterpart');
   } catch (error) {
     if (!(error instanceof UnreadablePauses)) throw error;
-    const line = layout.firstLine + body.slice(0, offset).replaceAll(/[^\n]+/gu, '').length;
-    refuse(`line ${line}: ${error.message}`);
+    refuse(`line ${rowLine}: ${error.message}`);
   }
 }
 
@@ -64,20 +67,27 @@ function checkWidth(fields: string[], { names, delimiter, positions }: Layout): 
   return refuse(`the row has ${fields.length} columns instead of ${positions?.length ?? names.length}`);
 }
 
-/** Removes a comment that begins in or after the last column, and returns it. */
-export function cutComment(fields: string[], lastIndex: number, delimiter: string): string {
-  if (fields.length <= lastIndex + 1 && fields[lastIndex]?.includes('#') !== true) return '';
-  const rest = fields.slice(lastIndex).join(delimiter);
-  const at = rest.search(/[\s,;]#/u);
-  if (at < 0) return '';
-  fields.splice(lastIndex, Infinity, ...rest.slice(0, at).split(delimiter));
-  return rest.slice(at + 1);
+/** Returns the fields of a row under these names, without a comment that begins in or after the last column. */
+export function parseRow(row: string, delimiter: string, names: readonly string[] = []): Row {
+  const text = withoutPadding(row, delimiter, names);
+  // The parser is slow to start, and only quotation marks need it.
+  const parsed = text.includes('"') ? parse<string[]>(`${text}\n`, { delimiter, newline: '\n' }) : null;
+  const fields = parsed?.data[0] ?? text.split(delimiter);
+  const rest = names.length === 0 ? '' : fields.slice(names.length - 1).join(delimiter);
+  const commentAt = rest.search(/[\s,;]#/u);
+  if (commentAt >= 0) fields.splice(names.length - 1, Infinity, ...rest.slice(0, commentAt).split(delimiter));
+  return { fields: fields.map(unquoted), hasOpenQuote: parsed !== null && parsed.errors.length > 0 };
 }
 
-/** Returns the fields of one line. */
-export function split(line: string, delimiter: string): string[] {
-  const [fields = []] = parse<string[]>(line, { delimiter, newline: '\n' }).data;
-  return fields.map(unquoted);
+/** Removes the spaces that the parser would take for a field or a part of one. */
+function withoutPadding(row: string, delimiter: string, names: readonly string[]): string {
+  if (delimiter !== ' ') return row.replaceAll(/(^|[,;|\t])[^\S\t]+"/gu, '$1"');
+  const spaced = row
+    .trim()
+    .replaceAll(/\s+/gu, ' ')
+    .replaceAll(/(-\d\d) (?=\d\d?:\d\d)/gu, '$1T');
+  if (names.some((name) => /units?$/iu.test(name))) return spaced;
+  return spaced.replaceAll(/(\d) (?=(?:[nuµμm]?s(?:ecs?)?|\w*seconds?|millis|min(?:ute)?s?)\b)/gu, '$1');
 }
 
 function unquoted(field: string): string {

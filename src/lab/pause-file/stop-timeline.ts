@@ -1,7 +1,7 @@
 /** Puts the stops of a JVM's log on one time axis, although its uptime begins again after a restart. */
 import type { Stop } from './jvm-line.js';
-import type { FileTime, ListedPauses } from './listed-pauses.js';
-import { UnreadablePauses } from './unreadable.js';
+import { PauseList, type FileTime, type ListedPauses } from './listed-pauses.js';
+import { refuse } from './unreadable.js';
 
 /** A stretch of the log in which one clock runs on. */
 interface Part {
@@ -22,9 +22,7 @@ const maxSafepointDistanceMs = 500;
 
 /** Collects stops in the order of the log. */
 export class StopTimeline {
-  #startsMs: Float64Array = new Float64Array(1024);
-  #lengthsMs: Float64Array = new Float64Array(1024);
-  #count = 0;
+  readonly pauses: PauseList = new PauseList();
   #untimedCount = 0;
   #previousKind: Stop['kind'] | null = null;
   #safepointEndMs = -Infinity;
@@ -37,24 +35,15 @@ export class StopTimeline {
   /** The latest end of a stop on the common axis. */
   #latestMs = 0;
 
-  get count(): number {
-    return this.#count;
-  }
-
   /** Whether most stops have a time. Threads of JDK 8 write at once, which garbles a few lines of a sound log. */
   get hasTimes(): boolean {
-    return this.#untimedCount < this.#count / 2;
+    return this.#untimedCount < this.pauses.count / 2;
   }
 
   /** @throws {UnreadablePauses} */
   add({ kind, lengthMs, end }: Stop, beginsRun: boolean): void {
     if (beginsRun) this.#previousMs = Infinity;
-    if (this.#count === maxStops)
-      throw new UnreadablePauses('the log has over ten million stops; keep only a part of it');
-    if (this.#count === this.#startsMs.length) {
-      this.#startsMs = doubled(this.#startsMs);
-      this.#lengthsMs = doubled(this.#lengthsMs);
-    }
+    if (this.pauses.count === maxStops) refuse('the log has over ten million stops; keep only a part of it');
     if (end === null) this.#untimedCount += 1;
     // A stop without a time may be the longest, so it is kept: around its collection, or after the previous stop.
     const isAround = kind === 'safepoint' && this.#previousKind === 'collection';
@@ -62,10 +51,8 @@ export class StopTimeline {
     const endMs = end === null ? guessedEndMs : this.#place(end, lengthMs);
     if (kind !== 'stall') this.#matchSafepoint(kind, endMs - lengthMs, endMs);
     this.#previousKind = kind;
-    this.#startsMs[this.#count] = endMs - lengthMs;
-    this.#lengthsMs[this.#count] = lengthMs;
+    this.pauses.add(endMs - lengthMs, lengthMs);
     this.#latestMs = Math.max(this.#latestMs, endMs);
-    this.#count += 1;
   }
 
   /** Returns the stops. Call it only if they have times. */
@@ -73,12 +60,11 @@ export class StopTimeline {
     const lacksSafepoints = this.#hasBareCollection || this.#safepointEndMs === -Infinity;
     const parts = this.#parts;
     return {
-      startsMs: this.#startsMs.subarray(0, this.#count),
-      lengthsMs: this.#lengthsMs.subarray(0, this.#count),
+      pauses: this.pauses,
       source: { format: 'jvm', lacksSafepoints, damagedLines },
       fileTimeOf(startMs) {
-        const part = parts.findLast(({ fromMs }) => fromMs < startMs) ?? (parts[0] as Part);
-        const { firstEnd, firstEndMs } = part;
+        const { firstEnd, firstEndMs } =
+          parts.findLast(({ fromMs }) => fromMs < startMs) ?? (parts[0] as Part);
         return { ms: firstEnd.ms + (startMs - firstEndMs), clock: firstEnd.clock };
       },
     };
@@ -107,10 +93,4 @@ export class StopTimeline {
     this.#previousMs = end.ms;
     return part.firstEndMs + (end.ms - part.firstEnd.ms);
   }
-}
-
-function doubled(values: Float64Array): Float64Array {
-  const larger = new Float64Array(2 * values.length);
-  larger.set(values);
-  return larger;
 }

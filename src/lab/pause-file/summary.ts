@@ -2,31 +2,33 @@
 import { createHash } from 'node:crypto';
 import { dayMs, hourMs, weekMs } from '../../base/options/units.js';
 import type { PauseFile } from '../model/cell.js';
-import { merged, type MergedPauses } from './merge.js';
 import type { ReadPauseFile } from '../load/pause-file.js';
 import type { Load } from '../load/load.js';
 import type { ListedPauses } from './listed-pauses.js';
-import { UnreadablePauses } from './unreadable.js';
+import { refuse } from './unreadable.js';
 
 /** A chart has about two pixels for each of this many slices. */
 const sliceCount = 300;
 /** A JVM logs one stop both as a pause and as a safepoint, with times in whole ms. Merging those adds less than this. */
 const noticeableShare = 0.1;
 const noticeableMs = 2;
+/** No heartbeat fits into a shorter rest between the stops of a JVM, whose log also rounds times to a millisecond. */
+const minJvmRestUs = 2000;
 
 /**
  * @param load The load that names the file, for error messages.
  * @throws {UnreadablePauses}
  */
 export function summarize(name: string, listed: ListedPauses, load: Load): ReadPauseFile {
-  const pauses = merged(listed);
-  const { startsUs, endsUs } = pauses;
+  const { pauses, source } = listed;
+  const { startsUs, endsUs } = pauses.merge(source.format === 'jvm' ? minJvmRestUs : 1);
   const count = startsUs.length;
   const spanMs = (endsUs.at(-1) ?? 0) / 1000;
-  const isLog = listed.source.format === 'jvm';
-  if (count === 0) throw new UnreadablePauses('the file lists no pause with a length above 0');
-  if (!(spanMs <= weekMs)) throw spanTooLong(spanMs, isLog);
-  if (count === 1) throw onlyOnePause(load, spanMs, isLog);
+  if (count === 0) refuse('the file lists no pause with a length above 0');
+  const days = Math.ceil(spanMs / dayMs);
+  if (!(spanMs <= weekMs))
+    refuse(`the pauses span ${days} days, which is over a week; keep only a part of the file`);
+  if (count === 1) refuse(onlyOnePause(load, spanMs));
 
   const lengthsMs = sharedArray(count, (at) => ((endsUs[at] as number) - (startsUs[at] as number)) / 1000);
   const pausedMs = lengthsMs.reduce((sum, ms) => sum + ms);
@@ -35,37 +37,29 @@ export function summarize(name: string, listed: ListedPauses, load: Load): ReadP
   const durationMs = Math.ceil(spanMs + meanRestMs);
   const longestMs = lengthsMs.reduce((longest, ms) => Math.max(longest, ms));
   const longestStartUs = startsUs[lengthsMs.indexOf(longestMs)] as number;
-  const longestStartMs = pauses.originMs + longestStartUs / 1000;
+  const longestStartMs = pauses.firstStartMs + longestStartUs / 1000;
   const hash = createHash('sha256').update(startsMs).update(lengthsMs);
   return {
+    ...source,
     name,
     digest: hash.digest('hex').slice(0, 16),
     count,
     durationMs,
     longestMs,
     meanMs: pausedMs / count,
-    ...listed.source,
     ...longestStartOf(listed, longestStartMs),
-    ...longestSingleOf(pauses, longestMs),
+    ...longestSingleOf(pauses.longestUs / 1000, longestMs),
     maximaMs: maximaOf(startsUs, lengthsMs, durationMs),
     startsMs,
     lengthsMs,
   };
 }
 
-function spanTooLong(spanMs: number, isLog: boolean): UnreadablePauses {
-  const days = Math.ceil(spanMs / dayMs);
-  const remedy = isLog ? 'keep only a part of the log' : 'starts are seconds unless the header names a unit';
-  return new UnreadablePauses(`the pauses span ${days} days, which is over a week; ${remedy}`);
-}
-
 /** Suggests a load that repeats the pause, with the kind and the target of the given load. */
-function onlyOnePause({ kind, selector }: Load, lengthMs: number, isLog: boolean): UnreadablePauses {
+function onlyOnePause({ kind, selector }: Load, lengthMs: number): string {
   const period = lengthMs < hourMs ? '1h' : '1d';
   const suggestion = `${kind}:${lengthMs}/~${period}@${selector}`;
-  const cause = `one pause has no rate, and overlapping ${isLog ? 'stops' : 'rows'} count as one`;
-  const remedy = isLog ? 'record for longer' : 'check that bare starts are seconds';
-  return new UnreadablePauses(`${cause}; ${remedy}, or use a load such as ${suggestion}`);
+  return `one pause has no rate, and overlapping ones count as one; record for longer, or use a load such as ${suggestion}`;
 }
 
 function sharedArray(length: number, valueAt: (at: number) => number): Float64Array {
@@ -83,14 +77,9 @@ function longestStartOf(listed: ListedPauses, startMs: number): Pick<PauseFile, 
   return { longestStartMs: Math.round(ms) + 0, clock };
 }
 
-function longestSingleOf(
-  { longestSingleUs }: MergedPauses,
-  longestMs: number,
-): Pick<PauseFile, 'longestSingleMs'> {
-  const longestSingleMs = longestSingleUs / 1000;
-  const addedMs = longestMs - longestSingleMs;
+function longestSingleOf(longestSingleMs: number, longestMs: number): Pick<PauseFile, 'longestSingleMs'> {
   const thresholdMs = Math.max(noticeableMs, noticeableShare * longestSingleMs);
-  return addedMs > thresholdMs ? { longestSingleMs } : {};
+  return longestMs - longestSingleMs > thresholdMs ? { longestSingleMs } : {};
 }
 
 function maximaOf(startsUs: Float64Array, lengthsMs: Float64Array, durationMs: number): number[] {

@@ -15,4 +15,5 @@ export function refuse(cause: string): never {
 }
 
 /** The remedy for every doubt about a column or a unit of a table. */
-export const headerAdvice = 'write a header such as start_s,duration_ms, with the units of your values';
+export const headerAdvice =
+  'write a header with the units of your values, such as start_s,duration_ms or start_s,duration_s';

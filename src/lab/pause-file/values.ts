@@ -1,7 +1,6 @@
 /** Parses the values of a table of pauses: timestamps, and numbers with a unit and either decimal mark. */
 import { timeUnits } from '../../base/options/units.js';
 import type { FileTime } from './listed-pauses.js';
-import { quoted, refuse } from './unreadable.js';
 
 const unitsMs = new Map(Object.entries(timeUnits));
 for (const [names, ms] of Object.entries({
@@ -27,15 +26,6 @@ export function unitSymbolOf(unitMs: number): string | null {
   return symbols.find((symbol) => unitMsOf(symbol) === unitMs) ?? null;
 }
 
-/** Neither a quantity such as `every 5 s` nor a name such as `us-east-1` gives a unit, but `in units of 10 ms` does. */
-const unitMention =
-  /(?<![\p{L}\d'’]|\b\d+ )(?:[nuµμm]?s|[nuµμm]?(?:secs?|seconds|second(?! \p{L})|se[kg]und\p{L}*|second[ei]\p{L}?)|(?:mill?i|mi[ck]ro|nano|centi)(?:s|se[ckg]\p{L}*)|minutes|(?<=[([]|in )mins?(?![,/])|hours)(?!-?\p{L})|(?:units? of |in |1\/)10* ?[nuµμm]?s/iu;
-
-/** Whether a title or a comment has a word that may be the unit of a column. */
-export function mentionsUnit(prose: string): boolean {
-  return unitMention.test(prose.replaceAll(/(?<=[a-z]{2})(?=[A-Z])/gu, ' '));
-}
-
 const isoTimestamp =
   /^(\d{4})[-/]?(\d\d)[-/]?(\d\d)[T ](\d\d?):?(\d\d)(?::?(\d\d)(?:[.,](\d+))?)? ?(Z|UTC|GMT|([+-]\d\d):?(\d\d)?(?: [A-Z]{3,4})?)?$/iu;
 
@@ -53,16 +43,12 @@ export function parseTimestamp(text: string): FileTime | null {
   const offset = hours === undefined ? 'Z' : `${hours}:${minutes}`;
   const ms = Date.parse(`${year}-${month}-${day}T${hour.padStart(2, '0')}:${minute}:${second}${offset}`);
   // `Date.parse` accepts February 30.
-  if (
-    Number.isNaN(ms) ||
-    new Date(Date.UTC(Number(year), Number(month) - 1, Number(day))).getUTCDate() !== Number(day)
-  )
-    return null;
+  if (Number.isNaN(ms) || new Date(`${year}-${month}-${day}`).getUTCDate() !== Number(day)) return null;
   return { ms: ms + 1000 * Number(`0.${fraction}`), clock: zone === undefined ? 'local' : 'utc' };
 }
 
 /** A number with an optional unit of time. */
-interface Amount {
+export interface Amount {
   readonly digits: string;
   readonly value: number;
   readonly unitMs: number | undefined;
@@ -91,27 +77,7 @@ function parseGrouped(text: string): Amount | null {
   return amount && { ...amount, digits, mark: mark ?? otherMarks[separator] };
 }
 
-/** Stores the numbers of a table. In one such as `1,500`, the mark may be a decimal mark or separate thousands. */
-export class Numbers {
-  readonly #decimalMarks = new Set<string>();
-  readonly #ambiguous: { digits: string; mark: string; valuesMs: number[]; index: number }[] = [];
-
-  push(valuesMs: number[], { digits, value, mark }: Amount, unitMs: number): void {
-    const index = valuesMs.push(value * unitMs) - 1;
-    if (mark === undefined) return;
-    if (/^[1-9]\d{0,2}[.,]\d{3}$/u.test(digits)) this.#ambiguous.push({ digits, mark, valuesMs, index });
-    else this.#decimalMarks.add(mark);
-  }
-
-  /** Goes by the decimal mark of the other numbers. If they show none, only `usualMark` is accepted. */
-  resolveMarks(usualMark: string): void {
-    const marks = this.#decimalMarks;
-    for (const { digits, mark, valuesMs, index } of this.#ambiguous) {
-      if (marks.size === 2 || (marks.size === 0 && mark !== usualMark))
-        refuse(
-          `${quoted(digits)} is ambiguous; write ${digits.replace(mark, '')} or ${digits.replace(mark, usualMark)}0`,
-        );
-      if (marks.size === 1 && !marks.has(mark)) valuesMs[index] = 1000 * (valuesMs[index] as number);
-    }
-  }
+/** Whether the mark in a number such as `1,500` may be a decimal mark or separate thousands. */
+export function isAmbiguous({ digits }: Amount): boolean {
+  return /^[1-9]\d{0,2}[.,]\d{3}$/u.test(digits);
 }

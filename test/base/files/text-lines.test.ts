@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { linesOf, textOf } from '../../../src/base/files/text-lines.js';
+import { linesOf } from '../../../src/base/files/text-lines.js';
 import { temporaryFolder } from '../../cluster/support.js';
 
 test('no line is lost or cut between two pieces of a file', async (t) => {
@@ -14,6 +14,5 @@ test('no line is lost or cut between two pieces of a file', async (t) => {
     writeFileSync(path, bytes);
     const file = { path, size: bytes.length };
     t.true([...linesOf(file)].join('\n') === lines.join('\n'), encoding);
-    t.true(textOf(file) === lines.join('\n'), encoding);
   }
 });

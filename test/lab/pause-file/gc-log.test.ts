@@ -16,7 +16,7 @@ function read(t: ExecutionContext, content: string | Buffer): ReadPauseFile {
   return load(pauseFile(t, content, 'gc.log'));
 }
 
-const table = '10,80\n12.5,1500\n20,20\n';
+const table = '10s,80ms\n12.5s,1500ms\n20s,20ms\n';
 /** The pauses of `table`. A JVM stamps each at its end. */
 const stops = [
   { endMs: 10_080, lengthMs: 80 },
@@ -96,6 +96,8 @@ test("a JVM's log is found among the application's output", (t) => {
   t.is(read(t, 'Starting the service\n'.repeat(20_000) + plainLog).digest, digest);
   t.is(read(t, '.'.repeat(100_000) + plainLog).digest, digest);
   t.is(read(t, `${plainLog}time,duration\n1,5\n2,7\n`).digest, digest);
+  t.is(read(t, `${plainLog}time_s,duration_ms\n1,5\n2,7\n`).digest, digest);
+  t.is(read(t, `timestamp,message\n${logOf((ms) => `${date(ms)},${uptime(ms)}`, young)}`).digest, digest);
 });
 
 test('no stop is lost between the pieces in which a log is read', (t) => {
@@ -106,7 +108,7 @@ test('no stop is lost between the pieces in which a log is read', (t) => {
 });
 
 test('a table with Windows line ends keeps its line numbers across pieces', (t) => {
-  const rows = `${'10,80\r\n'.repeat(40_000)}20,-1`;
+  const rows = `${'10s,80ms\r\n'.repeat(40_000)}20s,-1ms`;
   t.throws(() => read(t, rows), { message: /line 40001: /u });
 });
 
@@ -118,8 +120,14 @@ test('a table that quotes a log stays a table', (t) => {
     format: 'table',
     digest,
   });
-  const causes = 'start,duration,cause\n1,80,GC(1) Pause Young 80ms\n2,8o,GC(2) Pause Full 80ms';
+  const causes = 'start_s,duration_ms,cause\n1,80,GC(1) Pause Young 80ms\n2,8o,GC(2) Pause Full 80ms';
   t.throws(() => read(t, causes), { message: /line 3: the length "8o"/u });
+});
+
+test('a faulty table is not read as the log that some of its rows quote', (t) => {
+  const rows = `1,9000,\n${logOf((ms) => `${ms},5,${uptime(ms)}`, young)}`;
+  for (const header of ['start,duration,line', 'ts,lag_ms,line'])
+    t.throws(() => read(t, `${header}\n${rows}`), { message: /line 2: .* has no unit/u });
 });
 
 test('after a restart, the stops follow those of the previous run', (t) => {
@@ -128,11 +136,11 @@ test('after a restart, the stops follow those of the previous run', (t) => {
     { endMs: 14_000, lengthMs: 2000 },
   ]);
   const file = read(t, plainLog + later);
-  t.like(file, { digest: read(t, `${table}21.02,80\n23,2000`).digest, longestStartMs: 12_000 });
+  t.like(file, { digest: read(t, `${table}21.02s,80ms\n23s,2000ms`).digest, longestStartMs: 12_000 });
 });
 
 test('dated parts of a log may be joined in any order', (t) => {
-  const log = logOf((ms) => `[${date(ms)}]${uptime(ms)}`, young, stops.toReversed());
+  const log = logOf((ms) => `[${date(ms)}]${uptime(ms)}`, young, [...stops.slice(1), ...stops.slice(0, 1)]);
   t.like(read(t, log), { digest: read(t, table).digest, longestStartMs: bootMs + 12_500 });
 });
 
@@ -173,7 +181,7 @@ for (const [form, decorators] of decoratorForms)
   });
 
 test('the rows of a table are not joined across a rest', (t) => {
-  t.is(read(t, '1,300\n1.301,300').count, 2);
+  t.is(read(t, '1s,300ms\n1301ms,300ms').count, 2);
 });
 
 /** Returns a log of JDK 8 in which only the collections with these indexes have a line on their stop. */
@@ -218,17 +226,92 @@ test('a log lacks safepoints if any of its runs does, but not if only its last l
   t.false(read(t, whole + uptime(30_000) + young(5)).lacksSafepoints);
 });
 
-test('damaged lines of stops are counted', (t) => {
-  const damaged = [
-    uptime(30_000) + young(900).slice(0, -4),
-    uptime(30_000) + young(900).slice(0, 20),
-    young(900).slice(14),
-    uptime(30_000) + stall(900).slice(0, -4),
-    uptime(30_000) + stopped(900).slice(0, 58),
-    '[30.000s][info][safepoint] Safepoint "Cleanup", Time since last: 9 ns, Reach',
-    '30.000: [Full GC (Ergonomics)  18900',
-  ];
-  for (const line of damaged) t.like(read(t, plainLog + line), { count: 3, damagedLines: 1 }, line);
+const safepoint = 'Safepoint "Cleanup", Time since last: 9 ns, Reaching safepoint: 4 ns, Total: 900000000 ns';
+const laterStop = logOf(uptime, young, [{ endMs: 40_000, lengthMs: 5 }]);
+const olderLog = logOf(olderUptime, stopped);
+
+for (const [what, line] of Object.entries({
+  'a quoted stall': `"${uptime(30_000)}${stall(900)}"`,
+  'a stall in its own field': `"${uptime(30_000)}","${stall(900)}"`,
+  'a quoted pause without tags': '"[30.000s] GC(3) Pause Init Mark 900.000ms"',
+  'a pause before another field': `${uptime(30_000)}${young(900)},host-1`,
+  'a pause in JSON': JSON.stringify({ log: uptime(30_000) + young(900) }),
+  'a garbled length': uptime(30_000) + young(900).replace('900', '9o0'),
+  'a garbled safepoint': uptime(30_000) + safepoint.replace('900', '9o0'),
+  'a garbled time since JDK 9': `[3o.000s][info][gc] ${young(900)}`,
+  'a pause without its beginning': young(900).slice(14),
+  'a garbled collection of JDK 8': '30.000: [Full GC 9K->1K(20K), 0.9o00000 secs]',
+  'two stops of JDK 8': `30.000: ${stopped(5)}31.000: ${stopped(900)}`,
+}))
+  test(`a log with ${what} is refused with the number of that line, even if it is the last`, (t) => {
+    for (const rest of ['', `\n${laterStop}`, `\n${runOf([200, 400])}`])
+      t.throws(() => read(t, plainLog + line + rest), { code: 'invalidOption', message: /line 4: /u });
+  });
+
+test('a log whose lines are all quoted is refused with the number of its first stop', (t) => {
+  const log = `[0.004s][info][gc] Using G1\n${plainLog}`.replaceAll(/^.+$/gmu, '"$&"');
+  t.throws(() => read(t, log), { message: /line 2: .* as the JVM wrote it/u });
+});
+
+for (const [what, line, log] of [
+  ['pause', uptime(30_000) + young(900), plainLog],
+  ['stall', uptime(30_000) + stall(900), plainLog],
+  ['safepoint', uptime(30_000) + safepoint, plainLog],
+  ['dated pause', `[${date(30_000)}][gc] ${young(900)}`, logOf((ms) => `[${date(ms)}][gc] `, young)],
+  ['stop of JDK 8', olderUptime(30_000) + stopped(900).replace(/,.*/u, ''), olderLog],
+  ['collection of JDK 8', '30.000: [Full GC (Ergonomics)  9K->1K(20K), 0.9000000 secs]', olderLog],
+] as const) {
+  test(`a run may end anywhere in the line of a ${what}, also if the next run is joined to it`, (t) => {
+    const unified = '[0.003s][info][gc,init] CardTable entry size: 512\n[0.004s][info][gc] Using G1\n';
+    const older = 'OpenJDK 64-Bit Server VM (25.392-b08) for linux-amd64 JRE (1.8.0_392-b08)\n';
+    const nextRuns =
+      log === olderLog
+        ? [older + log, `\n${log}`]
+        : [unified + plainLog, `\n${logOf(uptime, stall)}`, logOf(uptime, stall)];
+    for (let length = 20; length <= line.length; length += 11)
+      for (const next of ['', '\n', ...nextRuns]) {
+        const text = log + line.slice(0, length) + next;
+        t.is(Math.floor(read(t, text).count / 3), next.length > 1 ? 2 : 1, text);
+      }
+    t.like(read(t, log + line.slice(0, -4)), { count: 3, damagedLines: 1 });
+    t.like(read(t, log + line + nextRuns[0]), { count: 7, damagedLines: 0 });
+  });
+
+  test(`a cut line of a ${what} is refused if its run goes on`, (t) => {
+    const next = line.replace('30.', '40.').replace(':30.', ':40.');
+    for (const joint of log === olderLog ? ['\n'] : ['\n', ''])
+      t.throws(() => read(t, log + line.slice(0, -4) + joint + next), { message: /line 4: /u });
+  });
+}
+
+test('a cut line is not the last of its run if any later line of that run follows', (t) => {
+  const log = `${plainLog}${uptime(30_000)}${young(900).slice(0, -4)}\n[31.000s][info][gc,heap,exit] Heap`;
+  t.throws(() => read(t, log), { message: /line 4: /u });
+});
+
+test('a nested collection of JDK 8, and an application that prints [GC, are no damage', (t) => {
+  const remark = '30.000: [GC (CMS Final Remark) [YG occupancy: 9 K (9 K)]{Heap before GC invocations=1:\n';
+  const nested = '30.001: [GC (CMS Final Remark) 30.001: [ParNew: 9K->1K(9K), 0.0100000 secs]\n';
+  t.like(read(t, olderLog + remark + nested), { count: 4, damagedLines: 0 });
+  t.like(read(t, `[GC monitor] on\n[GC monitor] off\n${plainLog}`), { count: 3, damagedLines: 0 });
+});
+
+for (const [form, decorators] of [...decoratorForms, ['the uptime of JDK 8', olderUptime] as const])
+  test(`with ${form}, a log whose newest line comes first is refused, and read in its own order`, (t) => {
+    const linesEvery = (everyMs: number, count: number): string[] =>
+      upTo(count).map((at) => `${decorators(everyMs * (at + 1))}${stopped(5)}\n`);
+    const long = linesEvery(30_000, 20);
+    const doubled = long.flatMap((line) => [line, line]);
+    const message = /newest line first; reverse/u;
+    for (const lines of [long, doubled, linesEvery(200, 20), linesEvery(9000, 2), [...long, ...long]]) {
+      t.notThrows(() => read(t, lines.join('')));
+      t.throws(() => read(t, lines.toReversed().join('')), { message });
+    }
+    t.throws(() => read(t, [...long, ...linesEvery(9000, 4).toReversed()].join('')), { message });
+  });
+
+test('runs with one stop each are in order, whenever those stops come', (t) => {
+  t.is(read(t, [9000, 7000, 5000, 3000, 1000].map((ms) => runOf([ms])).join('')).count, 5);
 });
 
 /** Returns the lines of one JVM, which collects every 10 s. */
@@ -292,7 +375,7 @@ for (const [what, content, message] of [
   ['a log of OpenJ9', '<?xml version="1.0" ?>\n<verbosegc version="x">', /HotSpot.*OpenJ9.*-Xlog/u],
   ['a log of JRockit', '[INFO ][memory ] [YC#1] 1.5-1.6: YC 9KB->3KB (65KB), 0.1 s', /HotSpot.*-Xlog/u],
   ['a log of JDK 1.4', '[GC 325407K->83000K(776768K), 0.2300771 secs]', /no times.*-Xlog/u],
-  ["Docker's JSON", JSON.stringify({ log: plainLog }), /JSON.*HotSpot.*docker logs.*-Xlog/u],
+  ["Docker's JSON", JSON.stringify({ log: plainLog }), /line 1: .*JSON.*docker logs/u],
   [
     'the trace of V8',
     '[8326:0x31c99c50]       21 ms: Scavenge 3.9 (4.0) -> 3.0 (5.0) MB, 0.44 / 0.00 ms',
@@ -309,7 +392,7 @@ for (const [what, content, message] of [
     uptime(9000) + young(80),
     /record for longer, or use .* stop:80\/~1h@current-leader/u,
   ],
-  ['a log of over a week', logOf(uptime, young, overAWeek), /span 9 days.* keep only a part of the log/u],
+  ['a log of over a week', logOf(uptime, young, overAWeek), /span 9 days.* keep only a part of the file/u],
 ] as const)
   test(`${what} is refused with what to do instead`, (t) => {
     t.throws(() => read(t, content), { code: 'invalidOption', message });

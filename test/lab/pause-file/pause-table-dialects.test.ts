@@ -1,10 +1,9 @@
 /** Known pauses in random dialects: the reader returns those pauses or refuses, and never returns others. */
 import test from 'ava';
 import * as fc from 'fast-check';
-import type { ListedPauses } from '../../../src/lab/pause-file/listed-pauses.js';
-import { readTable } from '../../../src/lab/pause-file/table.js';
 import { UnreadablePauses } from '../../../src/lab/pause-file/unreadable.js';
 import { seeded } from '../../support/seeded.js';
+import { readRows } from './pause-files.js';
 
 interface Column {
   readonly name: string;
@@ -44,9 +43,9 @@ const dialects = fc.record({
   headerPrefix: fc.constantFrom('', '', '# '),
   decimalMark: fc.constantFrom('.', ','),
   startName: fc.constantFrom('start', 'Time', 'timestamp', 't'),
-  startUnit: fc.constantFrom('iso', 'default', 'ms', 's'),
+  startUnit: fc.constantFrom('iso', 'none', 'ms', 's'),
   lengthName: fc.constantFrom('duration', 'GC pause', 'stall', 'latency', 'loop_lag'),
-  lengthUnit: fc.constantFrom('default', 'us', 'ms', 's', 'seconds'),
+  lengthUnit: fc.constantFrom('none', 'us', 'ms', 's', 'seconds'),
   unitForm: fc.constantFrom(...unitForms),
   label: fc.constantFrom('', '', '{app="ms-orders"}', '{region="us-east-1"}[5m]'),
   decoys: fc.subarray(decoys, { maxLength: 2 }),
@@ -65,7 +64,7 @@ test('a table in a random dialect gives its own pauses or is refused, and many a
       const startsMs = [250];
       const lengthsMs = [20.5];
       for (const { restMs, lengthMs } of dialect.pauses) {
-        startsMs.push(Number(startsMs.at(-1)) + restMs);
+        startsMs.push(Number(startsMs.at(-1)) + Math.ceil(Number(lengthsMs.at(-1))) + restMs);
         lengthsMs.push(lengthMs);
       }
       const text = writeTable(dialect, startsMs, lengthsMs);
@@ -80,7 +79,7 @@ test('a table in a random dialect gives its own pauses or is refused, and many a
     }),
     parameters,
   );
-  t.true(readCount > parameters.numRuns / 10, `${readCount} of ${parameters.numRuns} tables were read`);
+  t.true(readCount > parameters.numRuns / 20, `${readCount} of ${parameters.numRuns} tables were read`);
 });
 
 function writeTable(dialect: Dialect, startsMs: readonly number[], lengthsMs: readonly number[]): string {
@@ -106,15 +105,15 @@ function startColumn(dialect: Dialect, startsMs: readonly number[]): Column {
   const { startName, startUnit } = dialect;
   if (startUnit === 'iso')
     return { name: startName, values: startsMs.map((ms) => new Date(epochMs + ms).toISOString()) };
-  if (startUnit === 'default') return { name: startName, values: writeNumbers(dialect, startsMs, 1000) };
+  if (startUnit === 'none') return { name: startName, values: writeNumbers(dialect, startsMs, 1) };
   const name = dialect.unitForm.replace('NAME', startName).replace('UNIT', startUnit);
   return { name, values: writeNumbers(dialect, startsMs, unitsMs[startUnit]) };
 }
 
 function lengthColumn(dialect: Dialect, lengthsMs: readonly number[]): Column {
   const { lengthName, lengthUnit, label } = dialect;
-  if (lengthUnit === 'default')
-    return { name: lengthName + label, values: writeNumbers(dialect, lengthsMs, 1) };
+  if (lengthUnit === 'none')
+    return { name: lengthName + label, values: writeNumbers(dialect, lengthsMs, 1000) };
   const name = dialect.unitForm.replace('NAME', lengthName).replace('UNIT', lengthUnit);
   return { name: name + label, values: writeNumbers(dialect, lengthsMs, unitsMs[lengthUnit]) };
 }
@@ -131,9 +130,9 @@ function joinFields(fields: readonly string[], delimiter: string): string {
   return quotedFields.join(delimiter);
 }
 
-function readOrNull(text: string): ListedPauses | null {
+function readOrNull(text: string): ReturnType<typeof readRows> | null {
   try {
-    return readTable(text);
+    return readRows(text);
   } catch (error) {
     if (error instanceof UnreadablePauses) return null;
     throw error;

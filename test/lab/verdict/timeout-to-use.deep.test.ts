@@ -92,7 +92,7 @@ for (const design of designNames)
   ] as const)
     test(`for ${source} disk stalls and ${clients} clients, ${design} gets a stable timeout close to the shortest`, async (t) => {
       for (const stallMs of [350, 600, 2000]) {
-        const rows = Array.from({ length: 10 }, (_, at) => `${at * (5 * stallMs + 37)}ms,${stallMs}`);
+        const rows = Array.from({ length: 10 }, (_, at) => `${at * (5 * stallMs + 37)}ms,${stallMs}ms`);
         const amount = source === 'file' ? pauseFile(t, rows.join('\n')) : `${stallMs}/~${5 * stallMs}`;
         const contentions = [`disk:${amount}@current-leader`];
         const mix = {

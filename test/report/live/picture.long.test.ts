@@ -144,7 +144,7 @@ for (const [width, height, labelled] of [
   );
 
 inBrowser.serial('a report on a file of pauses shows the whole confirming command', async (t) => {
-  const contentions = [`hog:${pauseFile(t, '100,90\n101,130\n102,10')}@current-leader`];
+  const contentions = [`hog:${pauseFile(t, 'start_s,duration_ms\n100,90\n101,130\n102,10')}@current-leader`];
   const result = await stress([{ engine: 'simulation', contentions, clients: 0, cluster: { nodes: 3 } }]);
   const blocks = [...pauseDescriptions(result.cells), ...confirmation(result, [])];
   await using shown = await showPage(await renderPage({ title: '', blocks, cells: result.cells }), 1366);

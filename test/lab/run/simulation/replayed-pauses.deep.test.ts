@@ -22,7 +22,7 @@ for (const [pauses, target, lengthOf, periodOf] of [
 ] as const)
   test(`a file that lists the pauses of hog:${pauses}${target} gives its rate within sampling error`, async (t) => {
     let durationMs = 0;
-    const rows = Array.from({ length: count }, () => `${(durationMs += periodOf())}ms,${lengthOf()}`);
+    const rows = Array.from({ length: count }, () => `${(durationMs += periodOf())}ms,${lengthOf()}ms`);
     const contentions = [pauses, pauseFile(t, rows.join('\n'))].map((each) => `hog:${each}${target}`);
     const { cells } = await stress({ engine, contentions, clients: 0, durationMs, cluster });
     const [, fixed = 0, replayed = 0] = cells.map(({ summary }) => summary.falseElections);
@@ -70,7 +70,7 @@ test('a day of disk stalls from a file runs with a slow client', async (t) => {
 });
 
 test('a file of over a million rows or 64 MB is refused', (t) => {
-  const path = pauseFile(t, '1,1\n'.repeat(1_000_001));
+  const path = pauseFile(t, '1s,1ms\n'.repeat(1_000_001));
   const resolve = () => resolveCell({ engine, contention: `hog:${path}@all` });
   t.throws(resolve, { code: 'invalidOption', message: /over a million rows/u });
   truncateSync(path, 65 * 2 ** 20);

@@ -78,7 +78,10 @@ for (const [target, nodes] of [
   });
 
 test('the pauses of a burst in a file keep their rests', (t) => {
-  const [pauses = []] = replay(`stop:${pauseFile(t, '0,20\n5,100\n5.102,100\n5.21,100')}@n1`, 1).values();
+  const [pauses = []] = replay(
+    `stop:${pauseFile(t, 'start_s,duration_ms\n0,20\n5,100\n5.102,100\n5.21,100')}@n1`,
+    1,
+  ).values();
   t.deepEqual(
     pauses.slice(1).map(({ atMs }) => Math.round(atMs - Number(pauses[1]?.atMs))),
     [0, 102, 210],
@@ -94,7 +97,7 @@ test('the one long pause of a file decides the timeout, and the result needs the
   t.is(text, textOf(result));
   t.regex(text, /^Held: .* Use a timeout of 750 ms/u);
   t.notRegex(text, /shortest stable/u, 'an opening names one timeout');
-  t.regex(text, /6 pauses in 5\.93 s from .+pauses\.csv \(lengths in ms\); the longest lasted 400 ms/u);
+  t.regex(text, /6 pauses in 5\.93 s from .+pauses\.csv \("duration_ms" in ms\); the longest lasted 400 ms/u);
   t.regex(text, /--contention hog:400\/\d+@current-leader /u);
   t.deepEqual(
     result.cells.map(({ summary }) => summary.falseElections),

@@ -1,20 +1,26 @@
-/** Tells the interleaved lines of several JVMs from the runs and rotated files of one. */
-import { uptimeMsOf, type Stop } from './jvm-line.js';
+/** Tells reversed lines, and the interleaved lines of several JVMs, from the runs and rotated files of one. */
+import { maxJitterMs, uptimeMsOf, type Stop } from './jvm-line.js';
 
 /** A pause that occurs once for each id. Other pauses can carry the id of an earlier collection. */
 const firstPause = /GC\((\d+)\) (?:y: )?Pause (?:Young|Init Mark|Mark Start)/u;
 /** The prefix of Docker Compose or kubectl, or the id of a process or thread. One thread logs all safepoints. */
 const writerPattern = /^\S+(?= +\| )|(?<=\[)(?:pod\/[^\]]+|\d+)(?= *\])/u;
 
-/** Counts how often a log switches to another JVM that was already running. */
-export class JvmSwitches {
+/** Counts how often a log steps back in time, and how often it switches to another JVM that was already running. */
+export class LineOrder {
   readonly #uptimes = new Counter(1000, 5000);
   readonly #ids = new Counter(0, 2);
   readonly #writers = new Set<string>();
   #writer = '';
   #writerReturns = 0;
+  #previousMs = NaN;
+  /** The steps forward in time, less the steps back. */
+  #balance = 0;
+  #stepsBackInRow = 0;
+  #maxStepsBackInRow = 0;
 
-  add({ kind, decorators }: Stop, line: string, beginsRun: boolean): void {
+  add({ kind, decorators, end }: Stop, line: string, beginsRun: boolean): void {
+    if (end !== null) this.#addTime(end.ms, beginsRun);
     const uptimeMs = uptimeMsOf(decorators);
     // The first stop of a run can come at any uptime.
     if (uptimeMs !== null) this.#uptimes.add(uptimeMs, beginsRun || line.includes('GC(0)'));
@@ -27,10 +33,23 @@ export class JvmSwitches {
     this.#writer = writer;
   }
 
-  /** Rotated files that were joined out of order also look like switches, but those are few and far apart. */
-  isInterleaved(stopCount: number): boolean {
+  /** Rotated files that were joined out of order also switch and step back, but rarely, and then go forward. */
+  faultOf(stopCount: number): string | undefined {
     const switches = Math.max(this.#uptimes.stepsBack, this.#ids.stepsBack, this.#writerReturns);
-    return switches >= Math.max(4, stopCount / 500);
+    // Interleaved lines step back in a row at most once for each JVM.
+    if (switches >= Math.max(4, stopCount / 500) && this.#maxStepsBackInRow < 8)
+      return 'the lines of several JVMs are interleaved; replay the log of one JVM, with its files in order';
+    if (this.#balance >= 0 && this.#maxStepsBackInRow < 3) return undefined;
+    return 'this JVM log has the newest line first; reverse the order of its lines, as with tac';
+  }
+
+  #addTime(ms: number, beginsRun: boolean): void {
+    const stepMs = beginsRun ? NaN : ms - this.#previousMs;
+    if (Math.abs(stepMs) < maxJitterMs) return;
+    this.#previousMs = ms;
+    this.#balance += Math.sign(stepMs) || 0;
+    this.#stepsBackInRow = stepMs < 0 ? this.#stepsBackInRow + 1 : 0;
+    this.#maxStepsBackInRow = Math.max(this.#maxStepsBackInRow, this.#stepsBackInRow);
   }
 }
 
