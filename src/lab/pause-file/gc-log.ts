@@ -132,6 +132,6 @@ function* messagesOf(lines: Iterable<string>): Generator<Message> {
   for (const line of lines) {
     lineNumber += 1;
     if (!logWords.test(line) || /^\s*(?:#(?!\d+: \[)|\/\/)/u.test(line)) continue;
-    for (const message of line.split(joint)) yield [lineNumber, message];
+    for (const message of line.replaceAll('\u00A0', ' ').split(joint)) yield [lineNumber, message];
   }
 }

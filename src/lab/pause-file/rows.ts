@@ -20,6 +20,7 @@ export interface Layout {
 type Row = { readonly fields: string[]; readonly hasOpenQuote: boolean };
 
 const maxRows = 1_000_000;
+const totalLabel = /^(?:(?:grand |sub)?totals?|sum):?$/iu;
 /** An empty row, or a rule below the header. */
 export const emptyRow: RegExp = /^[\s,;|:=+"-]*$/u;
 /** The error of a spreadsheet, such as `#VALUE!` or `####`, is no comment. */
@@ -48,6 +49,7 @@ export function forEachRow(layout: Layout, visit: (fields: string[]) => void): v
       // Files that were joined have the header several times.
       const isHeader = names.every((name, index) => name === fields[index]);
       if (hasOpenQuote || isHeader || fields.every((field) => emptyRow.test(field))) continue;
+      if (totalLabel.test(fields[0] ?? '')) refuse('a row of totals is no pause; delete it');
       rowCount += 1;
       if (rowCount > maxRows) refuse('the file has over a million rows; leave out the shortest pauses');
       visit(checkWidth(fields, layout));

@@ -60,6 +60,7 @@ for (const [form, log, clock] of [
   ['uptimemillis', logOf((ms) => `[${ms}ms][4711][gc     ] `, young), 'elapsed'],
   ['timenanos and uptimenanos', logOf((ms) => `[${ms * 1e6 + 9e12}ns][${ms * 1e6}ns] `, stall), 'elapsed'],
   ['several times', logOf((ms) => `[${date(ms)}][${seconds(ms)}s][${ms}ms][host] `, young), 'utc'],
+  ['no-break spaces', plainLog.replaceAll(' ', '\u00A0'), 'elapsed'],
   ['decimal commas', plainLog.replaceAll('.', ','), 'elapsed'],
   ['the prefix of a container', logOf((ms) => `web-1  | ${uptime(ms)}`, young), 'elapsed'],
   ["JDK 8's uptime", logOf((ms) => `${seconds(ms)}: `, stopped).replaceAll('.', ','), 'elapsed'],
@@ -296,18 +297,25 @@ test('a nested collection of JDK 8, and an application that prints [GC, are no d
   t.like(read(t, `[GC monitor] on\n[GC monitor] off\n${plainLog}`), { count: 3, damagedLines: 0 });
 });
 
+const linesEvery = (decorators: typeof uptime, everyMs: number, count: number): string[] =>
+  upTo(count).map((at) => `${decorators(everyMs * (at + 1))}${stopped(5)}\n`);
+
 for (const [form, decorators] of [...decoratorForms, ['the uptime of JDK 8', olderUptime] as const])
   test(`with ${form}, a log whose newest line comes first is refused, and read in its own order`, (t) => {
-    const linesEvery = (everyMs: number, count: number): string[] =>
-      upTo(count).map((at) => `${decorators(everyMs * (at + 1))}${stopped(5)}\n`);
-    const long = linesEvery(30_000, 20);
+    const long = linesEvery(decorators, 30_000, 20);
     const doubled = long.flatMap((line) => [line, line]);
     const message = /newest line first; reverse/u;
-    for (const lines of [long, doubled, linesEvery(200, 20), linesEvery(9000, 2), [...long, ...long]]) {
+    for (const lines of [
+      long,
+      doubled,
+      linesEvery(decorators, 200, 20),
+      linesEvery(decorators, 9000, 2),
+      [...long, ...long],
+    ]) {
       t.notThrows(() => read(t, lines.join('')));
       t.throws(() => read(t, lines.toReversed().join('')), { message });
     }
-    t.throws(() => read(t, [...long, ...linesEvery(9000, 4).toReversed()].join('')), { message });
+    t.throws(() => read(t, [...long, ...linesEvery(decorators, 9000, 4).toReversed()].join('')), { message });
   });
 
 test('runs with one stop each are in order, whenever those stops come', (t) => {

@@ -96,6 +96,7 @@ for (const [header, cause] of [
 
 for (const [text, message] of [
   ['10,2', /line 1: the start "10" has no unit; .* start_s,duration_ms/u],
+  ['id,start_s,duration_ms\n1,10,2\nTotal,10,2', /line 3: a row of totals/u],
   ['10s,2', /line 1: the length "2" has no unit; .* start_s,duration_ms/u],
   ['start,duration_ms\n10,2', /line 2: the start "10" has no unit/u],
   ['start,duration,unit\n10,2,s', /line 2: the start "10" has no unit/u],
