@@ -6,6 +6,7 @@ import { sharedNowMs } from './time/clock.js';
 import { ElectorateError, isError } from './errors.js';
 import { retryPause } from './time/retry-pause.js';
 import { framesOf } from './stack-text.js';
+import { teardowns } from './teardown.js';
 
 /** One call of a public function. */
 export interface Call {
@@ -53,23 +54,35 @@ export function rateLimitedSites(callee: AnyFunction): () => object | null {
  */
 export function traced<T>(result: T, call: Call): T {
   if (typeof result !== 'object' || result === null) return result;
-  if (result instanceof Promise && result.constructor === Promise)
-    return result.catch(function rethrow(error: unknown) {
-      const isOverload = error instanceof ElectorateError && error.code === 'mailboxFull';
-      // Under overload most calls are refused, and a stack for each would slow down the others. So would a `throw`.
-      if (call.site === null && isOverload) return result;
-      const located = withCaller(error, { ...call, site: call.site ?? siteOf(rethrow) });
-      // A refusal for overload has waited already.
-      const pause = isOverload ? undefined : retryPause(call.owner);
-      if (pause === undefined) throw located;
-      return pause.then(() => Promise.reject(located));
-    }) as T;
+  if (result instanceof Promise && result.constructor === Promise) return tracedPromise(result, call) as T;
   if (Symbol.asyncIterator in result) {
     const iterator = result as object as AsyncIterator<unknown>;
     const next = iterator.next.bind(iterator);
     iterator.next = () => traced(next(), call);
   }
   return result;
+}
+
+function tracedPromise(result: Promise<unknown>, call: Call): Promise<unknown> {
+  const teardown = call.owner && teardowns.get(call.owner);
+  const isBeforeStop = teardown?.hasBegun === false;
+  const promise = result.catch(function rethrow(error: unknown) {
+    const isOverload = error instanceof ElectorateError && error.code === 'mailboxFull';
+    // Under overload most calls are refused, and a stack for each would slow down the others. So would a `throw`.
+    if (call.site === null && isOverload) return result;
+    const located = withCaller(error, { ...call, site: call.site ?? siteOf(rethrow) });
+    const stopped = teardown?.holdBack(located);
+    if (stopped && isBeforeStop) {
+      // Ending pending calls is the purpose of `stop`. A later call is a mistake, and stays an unhandled rejection.
+      promise.catch(() => {});
+      return stopped.then(() => Promise.reject(located));
+    }
+    // A refusal for overload has waited already.
+    const pause = isOverload ? undefined : retryPause(call.owner);
+    if (pause === undefined && !stopped) throw located;
+    return Promise.all([pause, stopped]).then(() => Promise.reject(located));
+  });
+  return promise;
 }
 
 /** Like {@link traced}, for a function such as `stop`, whose calls all return the same promise. */

@@ -3,7 +3,10 @@
  * the injected faults.
  */
 import type { AbsolutePaths } from '../base/options/paths.js';
-import { ElectorateError } from '../base/errors.js';
+import { ElectorateError, messageOf } from '../base/errors.js';
+import { Teardown, teardowns } from '../base/teardown.js';
+import { setRetryPause } from '../base/time/retry-pause.js';
+import { warn } from '../base/warn.js';
 import type { Cancel } from '../base/time/event-loop.js';
 import { PendingCalls } from '../base/pending-calls.js';
 import type { ResolvedClusterOptions } from '../base/options/cluster-options.js';
@@ -23,6 +26,7 @@ import { newGroup } from '../runtime/data-dir/identity.js';
 import { measuresWarmNodes } from '../runtime/supervision/warm-up/measured.js';
 import type { Engine } from './engine.js';
 import { Membership } from './membership.js';
+import { findStuckCall } from './stuck-machines.js';
 import type { FromClusterSupervisor, ClusterNode, ClusterStatus, SupervisorInit } from './supervisor-api.js';
 import type { Supervisor } from './supervisor/supervisor.js';
 import { Verdict } from './verdict.js';
@@ -65,7 +69,9 @@ export class ClusterClient {
   readonly #waits = new PendingCalls();
   readonly #speed: number | undefined;
   #endPacing: Cancel | undefined;
+  readonly #teardown = new Teardown();
   #stopped: Promise<void> | null = null;
+  #checked: Promise<void> | null = null;
 
   constructor(
     options: ResolvedClusterOptions,
@@ -118,6 +124,14 @@ export class ClusterClient {
     );
     if (engine.audit) engine.audit.onFailed = (error) => this.#end(error);
     if (founded) this.members.recover(removed.map(asNodeId));
+  }
+
+  /** Paces and ends the calls of the public object like the client's own: those of node handles and of `waitFor`. */
+  adopt(cluster: object): void {
+    for (const owner of [cluster, this]) {
+      setRetryPause(owner, this.engine.retryPause);
+      teardowns.set(owner, this.#teardown);
+    }
   }
 
   /** Starts the nodes. */
@@ -209,23 +223,52 @@ export class ClusterClient {
     return { leader: this.nodes.current, nodes: nodes.map(withRole).map(withFitness), ...rest };
   }
 
-  stop(): Promise<void> {
+  /** Stops a script's cluster, and then rejects with the first failure that the script has not expected. */
+  stopAndCheck(): Promise<void> {
+    this.#checked ??= this.#teardown.run(this.stop(true)).then(() => this.verdict.check());
+    return this.#checked;
+  }
+
+  /**
+   * Warns of the error of a disposal, and throws it. If the block has thrown too, the language wraps both errors in a
+   * `SuppressedError`, of which AVA and Vitest show neither.
+   */
+  failDisposal(error: unknown): never {
+    const messages = [`The cluster has failed: ${messageOf(error)}`];
+    const { lastError = error } = this.#teardown;
+    if (messageOf(lastError) !== messageOf(error))
+      messages.push(`The last call that failed before the cluster stopped: ${messageOf(lastError)}`);
+    for (const message of messages) warn(message);
+    throw error;
+  }
+
+  stop(checksMachines = false): Promise<void> {
     if (this.#stopped === null) this.#endPacing?.();
-    this.#stopped ??= this.engine.during(this.#thread.keepAlive.during(this.#stop()));
+    this.#stopped ??= this.engine.during(this.#thread.keepAlive.during(this.#stop(checksMachines)));
     return this.#stopped;
   }
 
-  async #stop(): Promise<void> {
-    const leader =
-      this.options.stateMachine === null || this.#waits.ended !== null ? null : this.nodes.current;
+  async #stop(checksMachines: boolean): Promise<void> {
+    const hasMachines = this.options.stateMachine !== null && this.#waits.ended === null;
+    const leader = hasMachines ? this.nodes.current : null;
     const remote = leader && this.nodes.remote(leader.id);
     this.#end(new ElectorateError('clusterStopped', 'The cluster was stopped'));
     const delaysMs = finalComparisonHops * this.conditions.slowestLinkMs(this.members.nodeIds);
     if (remote !== null) await remote.compareOutcomes(finalComparisonMs + delaysMs);
+    if (hasMachines && checksMachines && !this.verdict.expectsStuck) await this.#checkMachines();
     await this.#thread.stop();
     this.nodes.close();
     if (this.#dataDir !== null) await removeTemporary(this.#dataDir);
     await this.engine.audit?.finish();
+  }
+
+  async #checkMachines(): Promise<void> {
+    const checks = [...this.nodes.remotes].map(async ([id, remote]) => {
+      if (!this.members.nodeIds.includes(id) || !this.conditions.isRunning(id)) return;
+      const waitsFor = await findStuckCall(remote, this.engine.platform);
+      if (waitsFor !== null) this.verdict.onStuck(id, waitsFor);
+    });
+    await Promise.all(checks);
   }
 
   #end(error: ElectorateError): void {

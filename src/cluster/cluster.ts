@@ -1,6 +1,5 @@
 /** The public `Cluster` class. Its fault methods are in `fault-methods.ts`. */
 import { recognizeCopies } from '../base/errors.js';
-import { setRetryPause } from '../base/time/retry-pause.js';
 import type { Applied } from '../runtime/client/call-results.js';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../runtime/machine/state-machine.js';
 import { checkMethods, isSignal, isTimeoutMs } from '../base/options/arguments.js';
@@ -111,7 +110,6 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
   /** Scripts call `node(id)` in loops, and checked methods take microseconds to create. */
   readonly #handles = new Map<NodeId, unknown>();
   readonly #reportsFailures: boolean;
-  #stopped: Promise<void> | undefined;
 
   private constructor(client: ClusterClient, reportsFailures = true) {
     super(client);
@@ -119,8 +117,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
     this.#client = client;
     this.options = client.options;
     Object.defineProperty(this, clientKey, { value: client });
-    // The client owns the calls of node handles and of `waitFor`.
-    for (const owner of [this, client]) setRetryPause(owner, client.engine.retryPause);
+    client.adopt(this);
     hasStarted = true;
   }
 
@@ -542,20 +539,19 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * port is left. It can be called in any state, and every call has the same outcome.
    *
    * Pending proposals that were already sent to a node reject with `outcomeUnknown`. All other pending calls
-   * reject with `clusterStopped`.
+   * reject with `clusterStopped`. None of them counts as an unhandled rejection. A running call of a state machine
+   * is awaited until it returns or is stuck.
    *
    * @throws {ElectorateError} After the cleanup: `unexpectedFailure` if a node has failed by itself, a state machine has
-   * diverged or halted, or a snapshot has failed, unless {@link Cluster.waitFor} has found such an event; `auditFailed`.
+   * diverged, halted or is stuck, or a snapshot has failed, unless {@link Cluster.waitFor} has found such an event; `auditFailed`.
    * If an event listener has thrown first, the call rejects with that error.
    */
   stop(): Promise<void> {
-    if (!this.#reportsFailures) return this.#client.stop();
-    this.#stopped ??= this.#client.stop().then(() => this.#client.verdict.check());
-    return this.#stopped;
+    return this.#reportsFailures ? this.#client.stopAndCheck() : this.#client.stop();
   }
 
-  /** Calls {@link Cluster.stop}, so that a cluster can be declared with `await using`. */
+  /** Calls {@link Cluster.stop}, for `await using`. A failure also becomes a process warning. */
   [Symbol.asyncDispose](): Promise<void> {
-    return this.stop();
+    return this.stop().catch((error: unknown) => this.#client.failDisposal(error));
   }
 }

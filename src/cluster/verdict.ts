@@ -5,7 +5,7 @@ import type { TroubleListener } from '../runtime/client/warnings.js';
 import { failureKindOf, type AnyEvent, type TroubleRule } from '../runtime/supervision/event-classes.js';
 
 interface Failure {
-  /** The event, or null for the error of a listener, which no wait excuses. */
+  /** The event, or null for a failure that no later wait excuses, such as the error of a listener. */
   readonly event: AnyEvent | null;
   readonly error: unknown;
 }
@@ -32,13 +32,18 @@ export class Verdict implements TroubleListener {
     const { type, node } = event;
     const key = `${type} ${kind} ${node}`;
     if (this.#failures.has(key)) return;
-    const advice =
-      `If the script expects this, call \`cluster.waitFor('${type}')\` before the failure, and await it. ` +
-      'That excuses all failures of this type, and the halts and exits that follow from them.';
-    const error = new ElectorateError('unexpectedFailure', `${describe()}\n${advice}${this.#origin}`, {
-      details: { type, node },
-    });
-    this.#failures.set(key, { event, error });
+    this.#failures.set(key, { event, error: this.#errorOf(type, node, describe()) });
+  }
+
+  /** Whether the script has awaited a stuck state machine, which excuses all that are stuck at the end. */
+  get expectsStuck(): boolean {
+    return this.#expectedTypes.has('machineStuck');
+  }
+
+  /** Takes a node whose state machine is stuck at the end. An earlier call that has returned is no failure. */
+  onStuck(node: NodeId, waitsFor: string): void {
+    const error = this.#errorOf('machineStuck', node, `Node ${node} waits for ${waitsFor}`);
+    this.#failures.set(`stuck ${node}`, { event: null, error });
   }
 
   onListenerError(error: unknown): void {
@@ -51,9 +56,8 @@ export class Verdict implements TroubleListener {
    */
   expect(event: AnyEvent): void {
     const kind = this.#kinds.get(event);
-    if (kind === undefined) return;
-    this.#expectedTypes.add(event.type);
-    this.#expectedKinds.add(kind);
+    if (kind !== undefined || event.type === 'machineStuck') this.#expectedTypes.add(event.type);
+    if (kind !== undefined) this.#expectedKinds.add(kind);
   }
 
   /** Runs a call that starts nodes. If it rejects, the script has the error, so their failures meanwhile do not count. */
@@ -72,6 +76,14 @@ export class Verdict implements TroubleListener {
   check(): void {
     for (const { event, error } of this.#failures.values())
       if (event === null || !this.#isExpected(event)) throw error;
+  }
+
+  #errorOf(type: AnyEvent['type'], node: NodeId | null, what: string): ElectorateError {
+    const advice =
+      `If the script expects this, call \`cluster.waitFor('${type}')\` before the failure, and await it. ` +
+      'That excuses all failures of this type, and the halts and exits that follow from them.';
+    const details = { type, node };
+    return new ElectorateError('unexpectedFailure', `${what}\n${advice}${this.#origin}`, { details });
   }
 
   #isExpected(event: AnyEvent): boolean {

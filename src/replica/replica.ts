@@ -2,6 +2,7 @@
  * The public `Replica` class: one of several processes of a service, which elect one leader among themselves.
  */
 import { onAbort } from '../base/pending-calls.js';
+import { Teardown, teardowns } from '../base/teardown.js';
 import { retryPause } from '../base/time/retry-pause.js';
 import { checkMethods } from '../base/options/arguments.js';
 import { checkValue } from '../base/options/option-table.js';
@@ -47,6 +48,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   readonly options: ResolvedReplicaOptions;
 
   readonly #client: ReplicaClient;
+  readonly #teardown = new Teardown();
 
   static {
     // esbuild renames a class that refers to itself.
@@ -78,6 +80,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
     this.options = client.options;
     this.#client = client;
     client.nodes.toLeader.describe = (what) => describe(client, what);
+    teardowns.set(this, this.#teardown);
     client.onSignal = () => this.stop();
   }
 
@@ -340,7 +343,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * writes and reads.
    */
   stop(): Promise<void> {
-    return this.#client.stop().then(() => retryPause(this));
+    return this.#teardown.run(this.#client.stop().then(() => retryPause(this)));
   }
 
   /** Calls {@link Replica.stop}, for `await using`. */

@@ -117,9 +117,9 @@ export class Project {
     });
   }
 
-  /** Makes the packages and commands of a tool available. */
-  async add(tool: Tool): Promise<void> {
-    await linkMissing(join(await toolsFolder(tool), 'node_modules'), join(this.path, 'node_modules'));
+  /** Makes the packages and commands of tools available. Tools of one call can import each other. */
+  async add(...tools: readonly Tool[]): Promise<void> {
+    await linkMissing(join(await toolsFolder(...tools), 'node_modules'), join(this.path, 'node_modules'));
   }
 
   /** Adds the types of Node.js, which every TypeScript project has. */

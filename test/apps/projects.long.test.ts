@@ -79,6 +79,15 @@ test(`Vitest runs a TypeScript state machine`, async (t) => {
   t.regex(await project.run(documentedCommand('npx vitest')), /Tests +2 passed \(2\)/u);
 });
 
+test(`regression: the recipe for Vitest runs under jsdom`, async (t) => {
+  t.timeout(300_000);
+  const project = await (
+    await installation()
+  ).project(null, documentedFiles('counter.ts', 'counter.test.ts'));
+  await project.add('vitest', 'jsdom');
+  t.regex(await project.run('vitest run --environment jsdom'), /Tests +1 passed \(1\)/u);
+});
+
 test(`tsx runs the first script of docs/state-machines.md`, async (t) => {
   t.timeout(300_000);
   const files = { ...documentedFiles('counter.ts', 'count.ts'), 'package.json': '{ "type": "module" }' };

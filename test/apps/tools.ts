@@ -19,6 +19,7 @@ const packages = {
   deno: 'deno@2.9.10',
   'fake-timers': '@sinonjs/fake-timers@16.0.1',
   jest: 'jest@30.5.2',
+  jsdom: 'jsdom@31.3.0',
   libsql: 'libsql@0.5.29',
   ncc: '@vercel/ncc@0.45.0',
   nodemon: 'nodemon@3.1.15',

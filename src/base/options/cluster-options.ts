@@ -255,6 +255,12 @@ function moduleFrom(module: unknown): string | null {
     URL.canParse(url),
     "to be the URL or absolute path of a module, e.g. new URL('./counter.js', import.meta.url) or require.resolve('./counter.js')",
   );
+  if (/^https?:/u.test(url))
+    refuseOption(
+      'stateMachine',
+      url,
+      "to be a local module. Under jsdom, Vitest rewrites `new URL(…, import.meta.url)`, so pass join(import.meta.dirname, 'counter.js')",
+    );
   return url;
 }
 

@@ -84,6 +84,11 @@ export class Nodes {
     return this.view.current();
   }
 
+  /** The current or most recent incarnation of each node, also after the end. */
+  get remotes(): ReadonlyMap<NodeId, RemoteNode> {
+    return this.#remotes;
+  }
+
   /** Whether the event `exited` of a node is still to come, because its state machine is finishing a call. */
   get awaitsExit(): boolean {
     return this.#exiting.size > 0 && this.#pending.ended === null;

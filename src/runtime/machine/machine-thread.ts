@@ -89,6 +89,10 @@ export class MachineThread implements Machine {
     return this.#currentCall.count;
   }
 
+  get isBusy(): boolean {
+    return this.#ended === null && this.#sent.length + this.#unsent.length > 0;
+  }
+
   apply(entries: readonly Entry[], awaited: AwaitedRange = [0, Infinity]): Promise<readonly CommandResult[]> {
     const hasCommand = entries.some(({ payload }) => payload.type === 'command');
     return this.#call({ type: 'apply', entries: flattenEntries(entries), awaited }, hasCommand);
@@ -214,7 +218,7 @@ export class MachineThread implements Machine {
       if (isHalt(Array.isArray(result) ? result.at(-1) : result)) this.#instance = 'halted';
       request?.resolve(result);
     }
-    this.#watch?.replied(this.#sent.length + this.#unsent.length > 0);
+    this.#watch?.replied(this.isBusy);
     this.#send();
   }
 

@@ -159,6 +159,8 @@ export interface Machine {
   reset?(): Promise<unknown>;
   /** A number that changes with each call of the user's class. Absent if no user code runs. */
   readonly progress?: number;
+  /** Whether a request waits for the user's class. Absent if no user code runs. */
+  readonly isBusy?: boolean;
   /** Starts to watch for calls that run longer than `timeoutMs`. Absent if no user code runs. */
   watch?(timeoutMs: number, listener: StuckListener): void;
   /** Takes the replies that wait in the port of the machine's thread, without waiting for the event loop. */

@@ -1,7 +1,8 @@
 /** A cluster and `electorate/lab` refuse every argument that they cannot use. */
 import { runInNewContext } from 'node:vm';
 import test from 'ava';
-import { Cluster, type ClusterEvent } from '../../../src/index.js';
+import type { FaultMethods } from '../../../src/cluster/fault-methods.js';
+import { Cluster, type ClusterEvent, type ElectorateError } from '../../../src/index.js';
 import * as lab from '../../../src/lab.js';
 import { resolveReplicaOptions } from '../../../src/replica/options.js';
 import { fakeRealLimits } from '../../cluster/fake-limits.js';
@@ -10,6 +11,7 @@ import { Data, expectRefusals } from './wrong-calls.js';
 
 const limits = { timeoutMs: 1000, signal: new AbortController().signal };
 const invalidOption = { code: 'invalidOption' };
+const isRefusal = (error: ElectorateError): boolean => ['invalidOption', 'unknownNode'].includes(error.code);
 
 test.serial('every method of a cluster refuses a mistyped call, and changes nothing', async (t) => {
   fakeRealLimits(t);
@@ -140,6 +142,37 @@ test.serial('a refusal suggests the likely form', async (t) => {
     const error = await t.throwsAsync<Error>(Reflect.apply(cluster[method], cluster, values), invalidOption);
     t.true(error.message.includes(expected), error.message);
   }
+});
+
+test.serial('regression: no fault method takes `undefined` for a fault or a node', async (t) => {
+  await using cluster = await Cluster.start({ engine: 'simulation', nodes: 3, seed: 1 });
+  const hog = { type: 'hog', forMs: 1, everyMs: 10 };
+  const calls: Record<keyof FaultMethods, readonly unknown[]> = {
+    crash: ['n1'],
+    shutDown: ['n1'],
+    restart: ['n1'],
+    hang: ['n1'],
+    resume: ['n1'],
+    isolate: ['n1'],
+    partition: [[['n1']]],
+    cut: ['n1', 'n2'],
+    setLink: ['n1', 'n2', { loss: 1 }],
+    stallDisk: ['n1'],
+    slowDisk: ['n1', 5],
+    burden: ['n1', hog],
+    heal: ['n1'],
+  };
+  await cluster.partition([['n1'], ['n2'], ['n3']]);
+  for (const [method, values] of Object.entries(calls))
+    for (const position of values.keys()) {
+      const call = Reflect.apply(Reflect.get(cluster, method), cluster, values.with(position, undefined));
+      t.true(await (call as Promise<unknown>).then(() => false, isRefusal), `${method} ${position}`);
+    }
+  for (const groups of [[undefined], [['n1', undefined]]])
+    t.true(await cluster.partition(groups as never).then(() => false, isRefusal));
+  await t.throwsAsync(cluster.settle({ timeoutMs: 2000 }), { code: 'timedOut' });
+  await cluster.heal();
+  await cluster.settle();
 });
 
 test.serial('a promise or a map does not pass for the default options', async (t) => {

@@ -302,6 +302,11 @@ const refused: readonly [why: string, option: string, options: Anything][] = [
   ['a switch that is a word', 'keep', { keep: 'yes' }],
 ];
 
+test('regression: the URL that a module has under jsdom is refused with a remedy', (t) => {
+  for (const stateMachine of [new URL('http://localhost:3000/counter.ts'), 'https://localhost/counter.ts'])
+    t.regex(refusal(t, { stateMachine }).message, /join\(import\.meta\.dirname, /u);
+});
+
 for (const [why, option, options] of refused) {
   test(`refused: ${why}`, (t) => {
     const error = refusal(t, options);

@@ -13,6 +13,7 @@ import { testLeadership } from './leadership.js';
 import { testLifecycle } from './lifecycle.js';
 import { testProposals } from './proposals.js';
 import { testStateMachine } from './state-machine.js';
+import { testTeardown } from './teardown.js';
 import { testVerdict } from './verdict.js';
 import { testWaits } from './waits.js';
 
@@ -25,6 +26,7 @@ export function testContract(engine: NonNullable<ClusterOptions['engine']>): voi
   testLeadership(options, calm);
   testErrors(options);
   testVerdict(options);
+  testTeardown(options);
   testWaits(options);
   testEvents(options);
   testProposals(options);
