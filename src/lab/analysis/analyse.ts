@@ -83,7 +83,7 @@ export class ElectionAnalysis {
   readonly loss: LeaderLoss;
   #survivors: readonly Survivor[];
   readonly #leaders: Elected[] = [];
-  readonly #votes: { readonly term: Term; candidates: number; decided: boolean }[] = [];
+  readonly #votes = new Map<Term, { candidates: number; decided: boolean }>();
   readonly #refusals: Partial<Record<keyof Election['refusals'], number>> = {};
   readonly #refusedRequests = new Set<string>();
   readonly #writes: (Observed<'written'> & Pick<Stamp, 'node' | 'atMs'>)[] = [];
@@ -247,7 +247,7 @@ export class ElectionAnalysis {
       splitVotes: winner?.splitVotes ?? this.#splitVotes(),
       termSteps:
         winner === null
-          ? this.#votes.reduce((most, vote) => Math.max(most, vote.term - term), 0)
+          ? this.#votes.keys().reduce((most, voted) => Math.max(most, voted - term), 0)
           : winner.term - term,
       refusals: winner?.refusals ?? this.#refusals,
       messages,
@@ -267,7 +267,7 @@ export class ElectionAnalysis {
    */
   #latenessOf(measured: Election['lateMs']): Election['lateMs'] {
     const timer = this.#winner?.campaign?.lateMs;
-    const slowestMs = Math.max(0, ...this.#writes.map(({ durationMs, heldMs = 0 }) => durationMs - heldMs));
+    const slowestMs = this.#writes.reduce((ms, { durationMs, heldMs = 0 }) => Math.max(ms, durationMs - heldMs), 0);
     const lateMs: { [L in Lateness]?: number } = {
       ...(timer === undefined || timer === null ? {} : { timer: toMicrosecond(timer) }),
       ...measured,
@@ -322,15 +322,13 @@ export class ElectionAnalysis {
     if (this.#suspectedMs === null) return;
     if (!goesOn) this.#rounds += 1;
     if (phase === 'preVote') return;
-    const vote = this.#votes.find((known) => known.term === term);
-    if (vote === undefined) this.#votes.push({ term, candidates: 1, decided: false });
-    else vote.candidates += 1;
+    this.#votes.getOrInsert(term, { candidates: 0, decided: false }).candidates += 1;
   }
 
   #noteLeader(node: Survivor, { term }: Observed<'elected'>, atMs: number): void {
     if (term <= this.loss.term) return;
     node.heard.push({ term, atMs });
-    const vote = this.#votes.find((known) => known.term === term);
+    const vote = this.#votes.get(term);
     if (vote !== undefined) vote.decided = true;
     this.#leaders.push({
       node: node.id,
@@ -368,7 +366,7 @@ export class ElectionAnalysis {
   }
 
   #splitVotes(): number {
-    return this.#votes.filter(({ candidates, decided }) => candidates > 1 && !decided).length;
+    return [...this.#votes.values()].filter(({ candidates, decided }) => candidates > 1 && !decided).length;
   }
 
   #marks(): readonly Mark[] {

@@ -23,7 +23,7 @@ import { unfitClauses } from '../../base/text/unfitness.js';
  */
 const minReportedMs = 1;
 /** The resolution of recorded times. */
-const resolutionMs = 0.001;
+export const resolutionMs = 0.001;
 
 /** The delays until the winner was elected, by what they held up. */
 export interface ElectionDelays {

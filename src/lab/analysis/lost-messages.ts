@@ -1,9 +1,11 @@
 /** Infers lost messages from a timeline, which records only the messages that arrived. No side effects. */
 import { counted, inMs, named } from '../../base/text/format.js';
+import { countUpTo } from '../../base/time/count-up-to.js';
 import type { Timeline, TimelineRound, WonElection } from '../result/format/election.js';
 import type { Cell } from '../model/cell.js';
 import type { Costs } from '../result/format/result.js';
 import { medianOrZero } from '../result/statistics/statistics.js';
+import { resolutionMs } from './election-delays.js';
 import { victoryOf, type Clause } from './lost-campaigns.js';
 import { electsAtFirstTimeout } from '../result/cases/tolerance.js';
 
@@ -29,7 +31,9 @@ export function lostMessages(
   const failed = timeline.rounds.filter(
     ({ openedMs }) => openedMs >= 0 && openedMs < (campaign?.openedMs ?? 0),
   );
-  const repeatedIn = (round: TimelineRound): Clause[] => repeatedRequest(round, timeline, isLossy);
+  const voteWrites = Map.groupBy(timeline.writes.filter(({ hardState }) => hardState), ({ node }) => node);
+  const repeatedIn = (round: TimelineRound): Clause[] =>
+    repeatedRequest(round, voteWrites.get(round.node) ?? [], isLossy);
   return {
     detect: isLossy
       ? [...lateTransfer(election, timeline, costs), ...repeatedTransfer(election, timeline)]
@@ -110,10 +114,13 @@ function unansweredRound(rounds: readonly TimelineRound[], untilMs: number, cost
   return waits.toSorted((a, b) => b.lostMs - a.lostMs).slice(0, 1);
 }
 
-/** Reports the last request whose reply the round counted, if that request was a copy. */
+/**
+ * Reports the last request whose reply the round counted, if that request was a copy.
+ * @param voteWrites The candidate's writes of a term and vote, in time order.
+ */
 function repeatedRequest(
   { node, phase, openedMs, requests }: TimelineRound,
-  { writes }: Timeline,
+  voteWrites: Timeline['writes'],
   isLossy: boolean,
 ): Clause[] {
   const sent = requests
@@ -122,10 +129,9 @@ function repeatedRequest(
   const first = sent[0];
   const last = sent.findLast(({ answerHandledMs }) => answerHandledMs !== null);
   if (first === undefined || last === undefined || last.sentMs - openedMs < sendMs) return [];
-  // A candidate may persist its vote before it sends the first requests.
-  const writtenMs = writes
-    .filter((write) => write.node === node && write.hardState && write.atMs < first.sentMs)
-    .reduce((latestMs, { atMs, tookMs }) => Math.max(latestMs, atMs + tookMs), openedMs);
+  // A candidate may persist its vote before it sends the first requests. A write that begins with them delays none.
+  const write = voteWrites[countUpTo(voteWrites, first.sentMs - resolutionMs / 2, ({ atMs }) => atMs) - 1];
+  const writtenMs = write === undefined ? openedMs : Math.max(openedMs, write.atMs + write.tookMs);
   const lostMs = last.sentMs - (isLossy ? Math.min(writtenMs, first.sentMs) : first.sentMs);
   if (lostMs < sendMs) return [];
   const what = phase === 'preVote' ? 'pre-vote' : 'vote';

@@ -1,4 +1,5 @@
 /** Finds the time in which an election waited for nodes that were paused. No side effects. */
+import { countUpTo } from '../../base/time/count-up-to.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Timeline, TimelineRound } from '../result/format/election.js';
 import type { Costs } from '../result/format/result.js';
@@ -18,26 +19,29 @@ interface Stage {
 
 /** The pauses of one election. */
 export class PausedNodes {
-  readonly #pauses: NonNullable<Timeline['pauses']>;
+  /** The pauses of each node, in time order. */
+  readonly #pauses: ReadonlyMap<NodeId, NonNullable<Timeline['pauses']>>;
   readonly #rounds: Timeline['rounds'];
   /** The time that a message takes to a running node. Pauses can delay most messages, so this is the lower quartile. */
   readonly #transitMs: number;
+  /** The times between which nothing changes, in order. Without pauses, there are none. */
+  readonly #changesMs: readonly number[];
 
   constructor(timeline: Timeline | null, { message }: Costs) {
-    this.#pauses = timeline?.pauses ?? [];
+    const pauses = timeline?.pauses ?? [];
+    this.#pauses = Map.groupBy(pauses, ({ node }) => node);
     this.#rounds = timeline?.rounds ?? [];
-    const transitsMs = this.#pauses.length === 0 ? [] : message.toSorted((a, b) => a - b);
+    const transitsMs = pauses.length === 0 ? [] : message.toSorted((a, b) => a - b);
     this.#transitMs = transitsMs[Math.floor(transitsMs.length / 4)] ?? 0;
+    this.#changesMs = pauses.length === 0 ? [] : changesOf(pauses, this.#rounds, this.#transitMs);
   }
 
   /** Returns for how long a node was paused between two times. */
   pausedMs(node: NodeId, fromMs: number, untilMs: number): number {
-    return this.#pauses
-      .filter((pause) => pause.node === node)
-      .reduce(
-        (sum, pause) => sum + Math.max(0, Math.min(untilMs, pause.untilMs) - Math.max(fromMs, pause.fromMs)),
-        0,
-      );
+    return this.#pausesDuring(node, fromMs, untilMs).reduce(
+      (sum, pause) => sum + Math.max(0, Math.min(untilMs, pause.untilMs) - Math.max(fromMs, pause.fromMs)),
+      0,
+    );
   }
 
   /** Returns the observed stages of a request and its reply, in order. A pause delays no message that is still on the link. */
@@ -66,7 +70,7 @@ export class PausedNodes {
     untilMs: number,
   ): { readonly ms: number; readonly byNode: ReadonlyMap<NodeId, number> } {
     const byNode = new Map<NodeId, number>();
-    const cutsMs = this.#pauses.length === 0 ? [] : this.#cutsBetween(fromMs, untilMs);
+    const cutsMs = this.#cutsBetween(fromMs, untilMs);
     for (const [at, beginMs] of cutsMs.slice(0, -1).entries()) {
       const endMs = cutsMs[at + 1] as number;
       const awaited = this.#awaitedAt((beginMs + endMs) / 2);
@@ -76,28 +80,25 @@ export class PausedNodes {
     return { ms: [...byNode.values()].reduce((sum, ms) => sum + ms, 0), byNode };
   }
 
-  /** Returns the times between which nothing changes, in order. */
+  /** Returns the pauses of a node that end after `fromMs`, and have begun at `untilMs`. */
+  #pausesDuring(node: NodeId, fromMs: number, untilMs: number): NonNullable<Timeline['pauses']> {
+    const pauses = this.#pauses.get(node) ?? [];
+    return pauses.slice(
+      countUpTo(pauses, fromMs, (pause) => pause.untilMs),
+      countUpTo(pauses, untilMs, (pause) => pause.fromMs),
+    );
+  }
+
+  /** Returns the two times, and the changes between them. */
   #cutsBetween(fromMs: number, untilMs: number): number[] {
-    const changesMs = [
-      ...this.#pauses.flatMap((pause) => [pause.fromMs, pause.untilMs]),
-      ...this.#rounds.flatMap(({ openedMs, endedMs, requests }) => [
-        openedMs,
-        endedMs ?? untilMs,
-        ...requests.flatMap(({ sentMs, decidedMs, answerHandledMs }) => [
-          (sentMs ?? openedMs) + this.#transitMs,
-          decidedMs ?? untilMs,
-          (decidedMs ?? untilMs) + this.#transitMs,
-          answerHandledMs ?? untilMs,
-        ]),
-      ]),
-    ];
-    const within = new Set(changesMs.filter((ms) => ms > fromMs && ms < untilMs));
-    return [fromMs, ...[...within].toSorted((a, b) => a - b), untilMs];
+    const changesMs = this.#changesMs;
+    const within = changesMs.slice(countUpTo(changesMs, fromMs, Number), countUpTo(changesMs, untilMs, Number));
+    return [fromMs, ...within.filter((ms) => ms < untilMs), untilMs];
   }
 
   /** Returns the paused nodes that hold up the latest round, or nothing if anything else is still to happen in it. */
   #awaitedAt(atMs: number): NodeId[] {
-    const round = this.#rounds.findLast(({ openedMs }) => openedMs <= atMs);
+    const round = this.#rounds[countUpTo(this.#rounds, atMs, ({ openedMs }) => openedMs) - 1];
     if (round === undefined) return [];
     // A round that ended for lack of replies waits for them until the next one.
     const lackedReplies = round.outcome === 'timedOut' || round.outcome === 'onlySilentLeft';
@@ -105,8 +106,8 @@ export class PausedNodes {
     const open = round.requests.filter(({ answerHandledMs }) => (answerHandledMs ?? Infinity) > atMs);
     const holders =
       open.length === 0 ? [round.node] : open.map((request) => this.#holderOf(round, request, atMs));
-    const paused = holders.filter((node): node is NodeId =>
-      this.#pauses.some((pause) => pause.node === node && pause.fromMs <= atMs && atMs < pause.untilMs),
+    const paused = holders.filter(
+      (node): node is NodeId => node !== null && this.#pausesDuring(node, atMs, atMs).length > 0,
     );
     return paused.length === holders.length ? [...new Set(paused)] : [];
   }
@@ -121,4 +122,25 @@ export class PausedNodes {
     if (sentMs !== null && atMs < sentMs) return node;
     return atMs >= (sentMs ?? openedMs) + this.#transitMs ? to : null;
   }
+}
+
+function changesOf(
+  pauses: NonNullable<Timeline['pauses']>,
+  rounds: Timeline['rounds'],
+  transitMs: number,
+): number[] {
+  const changesMs = new Set([
+    ...pauses.flatMap(({ fromMs, untilMs }) => [fromMs, untilMs]),
+    ...rounds.flatMap(({ openedMs, endedMs, requests }) => [
+      openedMs,
+      endedMs,
+      ...requests.flatMap(({ sentMs, decidedMs, answerHandledMs }) => [
+        (sentMs ?? openedMs) + transitMs,
+        decidedMs,
+        decidedMs === null ? null : decidedMs + transitMs,
+        answerHandledMs,
+      ]),
+    ]),
+  ]);
+  return [...changesMs].filter((ms) => ms !== null).toSorted((a, b) => a - b);
 }

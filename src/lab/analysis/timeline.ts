@@ -3,12 +3,12 @@
  * later. No side effects.
  */
 import type { NodeId } from '../../raft/brands.js';
-import type { Round } from '../../raft/messages.js';
 import type { LeaderLoss } from './analyse.js';
 import { toMicrosecond, type Timeline, type TimelineRound } from '../result/format/election.js';
 import type { EventOf, KeptEvent } from '../watch/recorder.js';
 
 type Decision = EventOf<'voteGranted' | 'voteRefused'>;
+type RoundEvent = Decision | EventOf<'roundOpened' | 'answered' | 'roundWon' | 'roundLost'>;
 
 /**
  * Builds the timeline of one election.
@@ -35,6 +35,8 @@ export function timelineOf(loss: LeaderLoss, events: readonly KeptEvent[]): Time
   const pauses = of('stalled')
     .filter(({ atMs, durationMs }) => atMs > beganMs && atMs - durationMs < lastReplyMs)
     .map(({ node, atMs, durationMs }) => ({ node, fromMs: since(atMs - durationMs), untilMs: since(atMs) }));
+  const byRound = Map.groupBy(of('voteGranted', 'voteRefused', 'answered', 'roundWon', 'roundLost'), roundKey);
+  const timers = Map.groupBy(of('timerFired'), turnKey);
   return {
     heard: lastContacts(of('suspected', 'voteGranted', 'voteRefused')).map(stamp),
     notices: of('exitNoticed').map(stamp),
@@ -51,7 +53,10 @@ export function timelineOf(loss: LeaderLoss, events: readonly KeptEvent[]): Time
       ...(event.backdatedMs !== undefined && { backdatedMs: toMicrosecond(event.backdatedMs) }),
       timeoutMs: toMicrosecond(event.timeoutMs),
     })),
-    rounds: opened.map((event) => roundOf(event, seen, { survivors: loss.survivors, since })),
+    rounds: opened.map((event) => {
+      const timer = timers.get(turnKey(event))?.[0];
+      return roundOf(event, timer, byRound.get(roundKey(event)) ?? [], { survivors: loss.survivors, since });
+    }),
     writes: of('written')
       .filter(({ atMs }) => atMs >= beganMs)
       .map(({ node, atMs, durationMs, hardState, entries }) => ({
@@ -118,24 +123,28 @@ function lastContacts(
   return [...heard].map(([node, atMs]) => ({ node, atMs })).toSorted((a, b) => a.atMs - b.atMs);
 }
 
+/** Identifies the round of an event, whether the candidate or a voter reported it. */
+function roundKey(event: RoundEvent): string {
+  const candidate = 'candidateId' in event ? event.candidateId : event.node;
+  return `${candidate} ${event.phase} ${event.round.incarnation} ${event.round.counter}`;
+}
+
+/** Identifies the input that caused an event. */
+function turnKey({ node, incarnation, cause }: EventOf<'timerFired' | 'roundOpened'>): string {
+  return `${node} ${incarnation} ${cause.id}`;
+}
+
+/** @param events The other events of this round. */
 function roundOf(
   opened: EventOf<'roundOpened'>,
-  seen: readonly KeptEvent[],
+  timer: EventOf<'timerFired'> | undefined,
+  events: readonly RoundEvent[],
   { survivors, since }: { readonly survivors: readonly NodeId[]; readonly since: (atMs: number) => number },
 ): TimelineRound {
-  const { node, incarnation, phase, term, cause } = opened;
-  const own = seen.filter((event) => event.node === node && event.incarnation === incarnation);
-  const isOfRound = (event: { readonly phase: string; readonly round: Round }): boolean =>
-    event.phase === phase &&
-    event.round.incarnation === opened.round.incarnation &&
-    event.round.counter === opened.round.counter;
-  const timer = own.find(
-    (event): event is EventOf<'timerFired'> => event.type === 'timerFired' && event.cause.id === cause.id,
-  );
-  const end = own.find(
-    (event): event is EventOf<'roundWon' | 'roundLost'> =>
-      (event.type === 'roundWon' || event.type === 'roundLost') && isOfRound(event),
-  );
+  const { node, incarnation, phase, term } = opened;
+  const own = events.filter((event) => event.node === node && event.incarnation === incarnation);
+  const answers = own.filter((event) => event.type === 'answered');
+  const end = own.find((event) => event.type === 'roundWon' || event.type === 'roundLost');
   const at = (atMs: number | null | undefined): number | null => (atMs == null ? null : since(atMs));
   const round: TimelineRound = {
     node,
@@ -151,17 +160,8 @@ function roundOf(
     requests: survivors
       .filter((id) => id !== node)
       .map((to) => {
-        const decisions = seen.filter(
-          (event): event is Decision =>
-            (event.type === 'voteGranted' || event.type === 'voteRefused') &&
-            event.node === to &&
-            event.candidateId === node &&
-            isOfRound(event),
-        );
-        const answered = own.find(
-          (event): event is EventOf<'answered'> =>
-            event.type === 'answered' && event.from === to && isOfRound(event),
-        );
+        const decisions = events.filter((event): event is Decision => event.node === to);
+        const answered = answers.find(({ from }) => from === to);
         const decided = decisionOf(decisions, answered);
         const reason = decided?.type === 'voteRefused' ? decided.reason : (answered?.reason ?? null);
         const leaseMs = decided?.type === 'voteRefused' ? decided.followerLeaseLeftMs : null;
@@ -178,9 +178,7 @@ function roundOf(
         };
       }),
   };
-  const otherVoters = own.flatMap((event) =>
-    event.type === 'answered' && isOfRound(event) && !survivors.includes(event.from) ? event.from : [],
-  );
+  const otherVoters = answers.map(({ from }) => from).filter((id) => !survivors.includes(id));
   return round.outcome === 'won' || otherVoters.length === 0 ? round : { ...round, otherVoters };
 }
 

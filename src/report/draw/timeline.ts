@@ -78,8 +78,8 @@ function drawLanes({ suspicions, rounds, writes, leaders, known }: Timeline): Ti
     ...leaders.map(({ node, readyMs }) => ['ready', node, readyMs] as const),
   ];
   const times = moments.flatMap(([, , atMs]) => atMs ?? []);
-  const first = Math.min(...times);
-  const last = Math.max(...times);
+  const first = times.reduce((a, b) => Math.min(a, b));
+  const last = times.reduce((a, b) => Math.max(a, b));
   const height = nodes.length * laneHeight;
   const x = (ms: number): string => `${(3 + (94 * (ms - first)) / (last - first || 1)).toFixed(2)}%`;
   const y = (node: string): number => (nodes.indexOf(node) + 0.6) * laneHeight;
