@@ -58,8 +58,10 @@ function lastElection(timeline: ClusterTimeline): { lostMs: number; readyMs: num
   const { election, text = '' } = events.findLast((event) => event.election !== undefined) ?? {};
   if (election !== undefined) return { ...election, text };
   const won = events.find(({ change }) => change?.role === 'leader');
-  // `record()` may begin long after the election. `up` begins with its cluster, and notes that as a line of script.
-  const hasStart = events.some(({ script }) => script !== undefined);
+  // `record()` may begin long after the election. A script or an early vote shows that it began with its cluster.
+  const hasStart =
+    events.some(({ script, wholeScript }) => (script ?? wholeScript) !== undefined) ||
+    events.some(({ atMs, message }) => atMs <= firstMs && message?.kind === 'granted');
   // A campaign without a winner, such as a split vote, lasts until the end of the recording.
   if (won === undefined && events.some(({ change }) => change?.role === 'candidate'))
     return { lostMs: firstMs, readyMs: timeline.lastMs, text: 'Election without a winner' };

@@ -36,7 +36,7 @@ for (const engine of ['simulation', 'threads'] as const) {
   test.serial(`${engine}: the first election of a feed can be drawn`, async (t) => {
     await using cluster = await Cluster.start({ ...quick, engine });
     using feed = startFeed(cluster);
-    feed.emit({ script: 'const cluster = await Cluster.start();' });
+    feed.emit({ wholeScript: 'const cluster = await Cluster.start();' });
     const timeline = new ClusterTimeline();
     t.is(animateElection(timeline), null);
     const shown = new Promise<void>((resolve) => {
