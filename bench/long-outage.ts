@@ -9,7 +9,9 @@ import { analysesOf, outages } from './support/outages.js';
 const shortMs = size(10_000, 1000);
 const rounds = size(15, 1);
 
-printHeader(`Outages of ${shortMs / 1000} s and ${shortMs / 100} s with 7 nodes: medians of ${rounds} rounds`);
+printHeader(
+  `Outages of ${shortMs / 1000} s and ${shortMs / 100} s with 7 nodes: medians of ${rounds} rounds`,
+);
 await using folder = await mkdtempDisposable(join(tmpdir(), 'electorate-outage-'));
 for (const [name, outage] of Object.entries(outages)) {
   const short = await analysesOf(outage, shortMs, folder.path);
@@ -22,7 +24,13 @@ for (const [name, outage] of Object.entries(outages)) {
       longTimesMs.push(await timeOf(long[command]));
     }
     const longMs = median(longTimesMs);
-    checkTarget(`${command}, ${name} (${figure(longMs)} ms)`, longMs / median(shortTimesMs), '≤', 15, 'times');
+    checkTarget(
+      `${command}, ${name} (${figure(longMs)} ms)`,
+      longMs / median(shortTimesMs),
+      '≤',
+      15,
+      'times',
+    );
   }
 }
 

@@ -19,7 +19,8 @@ export const outages: Readonly<Record<string, Outage>> = {
   plain: {},
   'without pre-vote': { options: { design: 'vanilla' } },
   'with pauses': {
-    disturb: (cluster, survivors) => Promise.all(survivors.map((id) => cluster.burden(id, { type: 'hog', forMs: 40, everyMs: 200 }))),
+    disturb: (cluster, survivors) =>
+      Promise.all(survivors.map((id) => cluster.burden(id, { type: 'hog', forMs: 40, everyMs: 200 }))),
   },
   'with loss': {
     options: { design: 'vanilla' },

@@ -5,6 +5,7 @@ import { renderPage } from '../../src/report/render/page.js';
 import { reportOf } from '../../src/report/report.js';
 import { showPage } from './browser.js';
 import { cellOf, needlessOf, resultOf, runOf } from './fixture.js';
+import { broke, gap, pause, sweep, writes } from './stress-cases.js';
 import { testRequiring } from '../support/requirements.js';
 
 const inBrowser = testRequiring('chromium');
@@ -14,9 +15,14 @@ const clients = { sent: 99, acknowledged: 99, outages: 1, outageMs: 3000, longes
 const contended = ['none', 'quota:50/100+burners:2@nice5', 'hog:400/1000@follower'].map((contention) =>
   cellOf({ contention, clients: 2 }, [needlessOf('throttled', { atMs: 9000 })], [runOf({ clients })]),
 );
+const held = { ...writes(7), ...gap(0.2) };
+const failed = { ...broke, ...writes(900), ...gap(1.5), timedOutGaps: 1 };
 const pages = {
   bench: await renderPage(reportOf(bench)),
   stress: await renderPage(reportOf(resultOf('stress', contended))),
+  'a stress sweep': await renderPage(
+    reportOf(resultOf('stress', sweep({ none: [held, held], [pause]: [failed, held] }))),
+  ),
 };
 
 for (const [name, html] of Object.entries(pages)) {
@@ -30,7 +36,7 @@ for (const [name, html] of Object.entries(pages)) {
         // The code is a string because this project is compiled without DOM types.
         const seen = await page.evaluate(`({
           width: document.documentElement.scrollWidth,
-          cut: [...document.querySelectorAll('.scroll :is(th, td):not(.secondary)')]
+          cut: [...document.querySelectorAll('.scroll :is(th, td, caption):not(.secondary)')]
             .filter((e) => e.getBoundingClientRect().right > e.closest('.scroll').getBoundingClientRect().right + 1).length,
           invisible: [...document.querySelectorAll('.plot-area text')].filter((e) => getComputedStyle(e).fill === 'none').length,
           outside: [...document.querySelectorAll('svg text')].map((e) => e.getBoundingClientRect())

@@ -59,7 +59,10 @@ test('regression: a sweep and its grid name a defect, and do not recommend a lon
   t.regex(textOf(result), /^Failed: .*it had diverging state machines/mu);
   t.notRegex(textOf(result), /Use a timeout/u);
   const grid = reportOf(result).blocks.find((block) => block.type === 'grid');
-  t.like(grid?.rows[0]?.tiles[0], { text: 'failed', about: 'disk:5: failed, had diverging state machines' });
+  t.like(grid?.rows[0]?.tiles[0], {
+    text: 'failed',
+    about: 'disk:5: failed, had diverging state machines; 1 false election in 20 s',
+  });
 });
 
 test('each timeout of a sweep gets its own threshold', (t) => {

@@ -267,7 +267,10 @@ export class ElectionAnalysis {
    */
   #latenessOf(measured: Election['lateMs']): Election['lateMs'] {
     const timer = this.#winner?.campaign?.lateMs;
-    const slowestMs = this.#writes.reduce((ms, { durationMs, heldMs = 0 }) => Math.max(ms, durationMs - heldMs), 0);
+    const slowestMs = this.#writes.reduce(
+      (ms, { durationMs, heldMs = 0 }) => Math.max(ms, durationMs - heldMs),
+      0,
+    );
     const lateMs: { [L in Lateness]?: number } = {
       ...(timer === undefined || timer === null ? {} : { timer: toMicrosecond(timer) }),
       ...measured,

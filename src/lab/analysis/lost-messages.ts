@@ -31,7 +31,10 @@ export function lostMessages(
   const failed = timeline.rounds.filter(
     ({ openedMs }) => openedMs >= 0 && openedMs < (campaign?.openedMs ?? 0),
   );
-  const voteWrites = Map.groupBy(timeline.writes.filter(({ hardState }) => hardState), ({ node }) => node);
+  const voteWrites = Map.groupBy(
+    timeline.writes.filter(({ hardState }) => hardState),
+    ({ node }) => node,
+  );
   const repeatedIn = (round: TimelineRound): Clause[] =>
     repeatedRequest(round, voteWrites.get(round.node) ?? [], isLossy);
   return {

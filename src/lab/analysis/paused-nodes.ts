@@ -92,7 +92,10 @@ export class PausedNodes {
   /** Returns the two times, and the changes between them. */
   #cutsBetween(fromMs: number, untilMs: number): number[] {
     const changesMs = this.#changesMs;
-    const within = changesMs.slice(countUpTo(changesMs, fromMs, Number), countUpTo(changesMs, untilMs, Number));
+    const within = changesMs.slice(
+      countUpTo(changesMs, fromMs, Number),
+      countUpTo(changesMs, untilMs, Number),
+    );
     return [fromMs, ...within.filter((ms) => ms < untilMs), untilMs];
   }
 

@@ -35,7 +35,10 @@ export function timelineOf(loss: LeaderLoss, events: readonly KeptEvent[]): Time
   const pauses = of('stalled')
     .filter(({ atMs, durationMs }) => atMs > beganMs && atMs - durationMs < lastReplyMs)
     .map(({ node, atMs, durationMs }) => ({ node, fromMs: since(atMs - durationMs), untilMs: since(atMs) }));
-  const byRound = Map.groupBy(of('voteGranted', 'voteRefused', 'answered', 'roundWon', 'roundLost'), roundKey);
+  const byRound = Map.groupBy(
+    of('voteGranted', 'voteRefused', 'answered', 'roundWon', 'roundLost'),
+    roundKey,
+  );
   const timers = Map.groupBy(of('timerFired'), turnKey);
   return {
     heard: lastContacts(of('suspected', 'voteGranted', 'voteRefused')).map(stamp),

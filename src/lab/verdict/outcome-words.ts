@@ -50,11 +50,13 @@ export function describeOutcome(result: Result, { outcome, cellIndex }: StressVe
   }
 }
 
-/** Words the outcome of one case with its count or its reason, such as `failed, 2 false elections in 20 s`. */
+/** Words the outcome of one case with its reason and its count, such as `failed, 2 false elections in 20 s`. */
 export function describeCase(measured: CellResult): string {
   const judged = judgeCase(measured);
-  const isCounted = holds(judged) || judged.reason === 'unstable';
-  return `${outcomeTerms[judged.outcome]}, ${isCounted ? describeCount(measured) : predicateOf(judged)}`;
+  const term = outcomeTerms[judged.outcome];
+  if (holds(judged) || judged.reason === 'unstable') return `${term}, ${describeCount(measured)}`;
+  const count = falseElectionsOf(measured).count > 0 ? `; ${describeCount(measured)}` : '';
+  return `${term}, ${predicateOf(judged)}${count}`;
 }
 
 /** Words the count of a case, such as `2 false elections in 20 s` or `at least 1 interruption in 10 s`. */

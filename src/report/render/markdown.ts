@@ -5,7 +5,12 @@ import { holdsFigures } from './text.js';
 
 /** Returns the report as Markdown, ending with a newline. */
 export function renderMarkdown({ blocks }: Pick<Report, 'blocks'>): string {
-  return `${plainText(blocks.flatMap(markdownOf).join('\n\n'))}\n`;
+  const shown = blocks.filter((block) => markdownOf(block).length > 0);
+  // A section of charts or folds has nothing to show here.
+  const isEmptySection = ({ type }: Block, at: number): boolean =>
+    type === 'heading' && (shown[at + 1]?.type ?? 'heading') === 'heading';
+  const parts = shown.flatMap((block, at) => (isEmptySection(block, at) ? [] : markdownOf(block)));
+  return `${plainText(parts.join('\n\n'))}\n`;
 }
 
 function markdownOf(block: Block): string[] {

@@ -50,7 +50,7 @@ th, td { text-align: left; padding: 5px 14px 5px 0; border-bottom: 1px solid var
 .figure { text-align: right; }
 @media (min-width: 561px) { td.figure { white-space: nowrap; } }
 .interval { white-space: nowrap; }
-caption { text-align: left; font-size: 1.05rem; font-weight: 700; overflow-wrap: anywhere; }
+caption { max-width: calc(100vw - 40px); text-align: left; font-size: 1.05rem; font-weight: 700; overflow-wrap: anywhere; }
 .scroll .quiet { margin-top: 8px; }
 thead th { color: var(--muted); font-weight: 600; border-bottom-color: var(--muted); vertical-align: bottom; }
 tbody th { font-weight: 600; overflow-wrap: break-word; }

@@ -5,14 +5,15 @@ import { describeCase } from '../../lab/verdict/outcome-words.js';
 import { inMs } from '../../base/text/format.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { judge, type Contended } from './cases.js';
+import { worstTable } from './causes.js';
 import { formatPercent } from './table.js';
 
 /** A chart adds about 50 kB to the page. Beyond this number, only the worst cases get one. */
 const maxCharts = 50;
 
 /**
- * Returns the chart of the worst run of all, and one fold per case with the chart of its worst run and the
- * measured effect of each run.
+ * Returns the chart of the worst run of all, and one fold per case with the chart of its worst run, its worst
+ * false elections and the measured effect of each run.
  */
 export function runBlocks(cells: readonly Contended[]): { worst: Block[]; others: Block[] } {
   const ranked = worstRuns(cells).toSorted(compare);
@@ -25,7 +26,7 @@ export function runBlocks(cells: readonly Contended[]): { worst: Block[]; others
     const blocks: Block[] = [];
     if (isShownAbove) blocks.push(say('The chart of this case is shown above.', 'quiet'));
     else blocks.push(...(charts.get(judged) ?? []));
-    blocks.push(...runTables(judged));
+    blocks.push(...worstTable([judged]), ...runTables(judged));
     return { type: 'fold', label: `${judged.name}: ${describeCase(judged.of)}`, blocks };
   });
   return { worst: worstChart, others: folds };
@@ -42,11 +43,11 @@ function worstRuns(cases: readonly Contended[]): RunOfCase[] {
   return worst;
 }
 
-/** Tabulates what the load of a benchmark did in each turn. Returns nothing for a case without a load. */
+/** Tabulates the false elections of a benchmark, and what its load did in each turn. A case without a load has neither. */
 export function loadEvidence(measured: CellResult): Block[] {
   const judged = judge(measured);
   if (judged.runs.length === 0) return [];
-  return onPage(...runTables(judged));
+  return onPage(...worstTable([judged]), ...runTables(judged));
 }
 
 interface RunOfCase {

@@ -85,7 +85,9 @@ export function figureTable(cells: readonly Contended[], grid: Grid | null): Blo
   const rows = rowsOf(cells, grid, figuresOf);
   const pageOnlyParts = pageOnlyHeads(columns, cells, head, rows);
   const glossary = glossaryOf(columns, cells);
-  const table: Block = { type: 'table', head, rows, pageOnlyParts, glossary };
+  const isMajor = (column: Column): boolean => column === outcomeColumn || column.textOf === countOf;
+  const minorColumns = columns.filter((column) => !isMajor(column)).map((column) => column.head);
+  const table: Block = { type: 'table', head, rows, pageOnlyParts, minorColumns, glossary };
   const notes = notesOf(columns, cells);
   return notes.length === 0 ? table : { ...table, note: notes.join(' ') };
 }

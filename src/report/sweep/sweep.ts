@@ -8,7 +8,7 @@ import { isChart, onPage, say, type Block, type Chart, type Report } from '../bl
 import { loadWarnings } from '../findings/load-warnings.js';
 import { noteOmittedFaults } from '../findings/omitted-faults.js';
 import { conditions, describeFault, titleOf, unelectedAlert } from '../setup/conditions.js';
-import { formatLatency, timesTable, unstableCases } from '../shared.js';
+import { formatLatency, timesTable, unstableCases, describeFalseElections } from '../shared.js';
 import { loadEvidence } from '../stress/runs.js';
 import { counted } from '../words.js';
 import { sweepGridOf } from './grid.js';
@@ -60,9 +60,10 @@ export function sweepReport(result: Result, planned: readonly CellResult[]): Rep
       ...onPage({ type: 'heading', text: 'Each case' }),
       ...rows.map(({ of, latency }): Block => {
         const { name } = of.cell;
+        const unstable = hasFinding(of, 'unstable') ? `; ${describeFalseElections(of)}` : '';
         return {
           type: 'fold',
-          label: `${name}: ${latency === null ? 'no fault injected' : hasKeptLeader(of) ? 'kept its leader' : formatLatency(latency)}`,
+          label: `${name}: ${latency === null ? 'no fault injected' : hasKeptLeader(of) ? 'kept its leader' : formatLatency(latency)}${unstable}`,
           blocks: [...caseDetails(of), ...loadEvidence(of)].flatMap((block): Block[] => {
             if (!isChart(block)) return [block];
             // The scatter plot of all elections would multiply the size of the page.

@@ -24,7 +24,7 @@ const isolated = (atMs: number, direction = 'both'): ClusterEvent =>
 const report = (node: string, index: number, voters: string[]): ClusterEvent =>
   event(100, node, 'configurationInForce', { index, configuration: { voters } });
 const wins = (atMs: number, term = 2): ClusterEvent[] => [
-  event(atMs, 'n2', 'roundOpened', { phase: 'vote', term }),
+  event(atMs, 'n2', 'roundOpened', { phase: 'vote', term, round: {} }),
   event(atMs + 1, 'n2', 'elected', { term, votes: ['n2', 'n3', 'n4'] }),
   event(atMs + 2, 'n2', 'ready', { term }),
 ];
@@ -131,7 +131,7 @@ for (const [title, events, fault, lostAtMs] of rows)
 
 test('an election history that drops events keeps earlier elections and standing faults', (t) => {
   const noise = Array.from({ length: 50_000 }, (_, at) =>
-    event(3000 + at, 'n5', 'roundOpened', { phase: 'preVote', term: 3 }),
+    event(3000 + at, 'n5', 'roundOpened', { phase: 'preVote', term: 3, round: {} }),
   );
   const history = historyOf([
     event(10, 'n5', 'isolated', { direction: 'both' }),
@@ -150,7 +150,7 @@ test('an election history that drops events keeps earlier elections and standing
 
 test("an election history that drops events keeps the voters in the winner's log", (t) => {
   const noise = Array.from({ length: 50_000 }, (_, at) =>
-    event(200 + at, 'n5', 'roundOpened', { phase: 'preVote', term: 2 }),
+    event(200 + at, 'n5', 'roundOpened', { phase: 'preVote', term: 2, round: {} }),
   );
   const informedWith = (voters: string[]) =>
     historyOf([

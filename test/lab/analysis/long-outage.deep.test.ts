@@ -26,6 +26,9 @@ for (const [name, outage] of Object.entries(outages))
       const many = await callsOf(long[command]);
       const [[busiest] = []] = Object.entries(many).toSorted(([, a], [, b]) => b - a);
       t.true(total(few) > 0);
-      t.true(total(many) <= 15 * total(few), `${command}: ${total(few)} to ${total(many)}, most in ${busiest}`);
+      t.true(
+        total(many) <= 15 * total(few),
+        `${command}: ${total(few)} to ${total(many)}, most in ${busiest}`,
+      );
     }
   });

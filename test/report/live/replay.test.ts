@@ -93,7 +93,11 @@ test('a timeline knows the design of each moment, also after it has evicted the 
 test('an election at the very start can be exported, but a leader from before the recording cannot', (t) => {
   const won = { atMs: 0, node: 'n1', change: { role: 'leader' } } as const;
   const vote = { kind: 'granted', from: 'n2', sentMs: 0, arrivedMs: 0 } as const;
-  for (const start of [{ atMs: 9, wholeScript: '' }, { atMs: 9, script: '' }, { atMs: 0, message: vote }])
+  for (const start of [
+    { atMs: 9, wholeScript: '' },
+    { atMs: 9, script: '' },
+    { atMs: 0, message: vote },
+  ])
     t.regex(animateElection(timelineOf(won, start)) ?? '', /Election of n1/u);
   t.is(animateElection(timelineOf(won, { atMs: 9, message: vote })), null);
 });

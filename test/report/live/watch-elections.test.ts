@@ -14,7 +14,7 @@ function event(atMs: number, node: string | null, type: string, more: object = {
 /** The events with which a node becomes leader. */
 function takesOver(atMs: number, node: string, term: number): object[] {
   return [
-    event(atMs, node, 'roundOpened', { phase: 'vote', term }),
+    event(atMs, node, 'roundOpened', { phase: 'vote', term, round: {} }),
     event(atMs + 2, node, 'elected', { term, votes: ['n2', 'n3'] }),
     event(atMs + 3, node, 'ready', { term }),
   ];
@@ -65,7 +65,7 @@ test('when only an isolated follower suspects the leader, latency counts from th
       ...takesOver(0, 'n2', 1),
       event(1000, 'n1', 'isolated', { direction: 'both' }),
       event(1150, 'n1', 'suspected', { leaderId: 'n2', silentMs: 150, term: 1 }),
-      event(1150, 'n1', 'roundOpened', { phase: 'preVote', term: 2 }),
+      event(1150, 'n1', 'roundOpened', { phase: 'preVote', term: 2, round: {} }),
       event(7000, 'n2', 'handedOver', { to: 'n3', term: 1 }),
       ...takesOver(7001, 'n3', 2),
     ],
