@@ -186,7 +186,7 @@ select { font: inherit; color: inherit; background: var(--panel); border: 1px so
 .scripted, .acted { display: grid; gap: 8px; } #script { user-select: text; white-space: pre-wrap; }
 #actions:empty::before { content: 'None yet'; color: var(--muted); }
 #actions { list-style: none; margin: 0; padding: 0; height: 4lh; overflow-y: auto; font-size: .92rem; overflow-wrap: anywhere; }
-#actions code { white-space: normal; }
+#actions code { white-space: normal; } #actions .outcome, #told li, .problem { white-space: pre-line; }
 #actions .outcome { font-weight: 600; color: var(--muted); } #actions [data-outcome=pending] .outcome { color: var(--ink); }
 #actions [data-outcome=committed] .outcome { color: var(--good); }
 #actions :is([data-outcome=refused], [data-outcome=unknown]) .outcome { color: var(--alert); }

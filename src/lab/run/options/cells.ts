@@ -2,6 +2,7 @@
 import { randomInt } from 'node:crypto';
 import { refuseOption } from '../../../base/options/option-table.js';
 import { maxCells } from '../../../base/limits.js';
+import { checkInstallation } from '../../../base/installation.js';
 import { resolveCell } from './cell.js';
 import type { CellOptions } from './cell-options.js';
 import { refuseIneffectiveOptions } from './ineffective-options.js';
@@ -18,6 +19,7 @@ export function resolveCells(
   kind?: 'stress',
   reader: PauseFileReader = new PauseFileReader(),
 ): Cell[] {
+  checkInstallation();
   if (!Array.isArray(options)) refuseOption('cells', options, 'to be an array');
   if (options.length === 0 || options.length > maxCells) {
     refuseOption(

@@ -2,6 +2,7 @@
  * A cluster's history as a list of events, with the cluster state after each one. This module runs both in Node.js and
  * in the browser.
  */
+import { countUpTo } from '../../../base/time/count-up-to.js';
 import { isOutage } from './outage.js';
 
 /** One event and its state change. Recordings store these as JSON, so the field names must not change. */
@@ -219,18 +220,6 @@ export function isReplicationEvent({ message, change, ...others }: TimelineEvent
 }
 
 const replicationFields: ReadonlySet<string> = new Set(['atMs', 'node', 'wroteMs']);
-
-/** Counts the items at or before `atMs` by binary search. The items must be sorted by time. */
-function countUpTo<T>(items: readonly T[], atMs: number, timeOf: (item: T) => number): number {
-  let from = 0;
-  let to = items.length;
-  while (from < to) {
-    const middle = (from + to) >> 1;
-    if (timeOf(items[middle] as T) <= atMs) from = middle + 1;
-    else to = middle;
-  }
-  return from;
-}
 
 /** Returns the state after an event. It shares unchanged parts with the previous state, to save memory. */
 function applyEvent(before: ClusterView, event: TimelineEvent): ClusterView {
