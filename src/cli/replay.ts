@@ -47,7 +47,8 @@ export const replay: CommandSpec = {
     const lines = events
       .toSorted((a, b) => a.atMs - b.atMs)
       .flatMap(({ atMs, text }) => {
-        return text === undefined ? [] : [`${(atMs / 1000).toFixed(3).padStart(9)}  ${text}`];
+        const time = `${(atMs / 1000).toFixed(3).padStart(9)}  `;
+        return text === undefined ? [] : time + text.replaceAll('\n', `\n${' '.repeat(time.length)}`);
       });
     const heading = (['failure', 'origin'] as const).flatMap(
       (field) => events.find((event) => event[field] !== undefined)?.[field] ?? [],

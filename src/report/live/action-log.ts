@@ -131,8 +131,7 @@ function isPending({ outcome }: Action): boolean {
 
 function endingOf([method]: Call, error: unknown): Ending {
   const code = error instanceof ElectorateError ? error.code : null;
-  // A detail is part of one line of the event log.
-  const detail = messageOf(error).replaceAll(/\s*\n\s*/gu, ' ');
+  const detail = messageOf(error);
   if (code === 'commandFailed') return { outcome: 'committed', detail };
   // A write that times out was never sent. Any other call may still take effect.
   const isUnknown = code === 'outcomeUnknown' || (code === 'timedOut' && method !== 'propose');

@@ -178,6 +178,21 @@ inBrowser.serial('regression: a write to a leader in a minority was discarded an
   }),
 );
 
+inBrowser.serial("regression: the diagnosis of a write's timeout keeps its lines", (t) =>
+  withPage(t, {}, async ({ page, cluster, leader, followers }) => {
+    for (const id of [leader, followers[0], followers[1]]) await cluster.crash(id);
+    const body = JSON.stringify(['propose', null, { timeoutMs: 500 }]);
+    await fetch(`${page.url()}call`, { method: 'POST', body });
+    for (const list of ['#actions', '#told']) {
+      await see(page, list, /unknown|refused/u);
+      t.regex(
+        await page.locator(`${list} li`, { hasText: /unknown|refused/u }).innerText(),
+        /\n\s*n2\b.*\n\s*n3\b/u,
+      );
+    }
+  }),
+);
+
 inBrowser.serial('regression: links with a delay or a loss are marked', (t) =>
   withPage(t, {}, async ({ page, cluster }) => {
     const marks = async (kind: string, count: number): Promise<void> => {
