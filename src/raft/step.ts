@@ -23,10 +23,10 @@
  * | Leaders: success, or retry further back | `handleAppendEntriesReply` | `leader.ts` |
  * | Leaders: advance the commit index | `advanceCommit` | `replicator.ts` |
  *
- * The design `lease-only` (docs/benchmark.md) models the description of an election in C++, whose steps map as
+ * The design `lease-only` (docs/benchmark.md) models a design note of an election in C++, whose steps map as
  * follows. docs/reference/models.md lists where the model departs from it.
  *
- * | Description | Code | File |
+ * | Design note | Code | File |
  * | --- | --- | --- |
  * | `mtx_`, the lock of the handlers | one turn at a time, `MailboxLoop` | `runtime/actor/mailbox-loop.ts` |
  * | A node starts as a follower | `handleStart` | `election.ts` |
