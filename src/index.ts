@@ -19,9 +19,7 @@
  * ```
  *
  * Each node is an actor: a worker thread with a mailbox, timers and a durable store around `step`, a deterministic
- * function that does no I/O. A supervisor thread starts the nodes, injects faults and restarts nodes that exit. By
- * default it gives each pair of nodes a direct MessagePort and relays only the links that have a fault; with
- * `routing: 'supervisor'` it relays every message.
+ * function that does no I/O. A supervisor thread starts the nodes, injects faults and restarts nodes that exit.
  *
  * `Replica` elects a leader among the processes of a service. `electorate/lab` benchmarks elections. Failures are
  * reported as an `ElectorateError` with a stable `code`.

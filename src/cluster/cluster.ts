@@ -134,8 +134,6 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * Starts a cluster. Resolves when every node has opened its store and is running. There is usually no
    * leader yet: call {@link Cluster.waitForLeader}.
    *
-   * @param options The size, timeouts, storage and state machine of the cluster.
-   * @param start An event listener and an abort signal for the startup.
    * @throws {ElectorateError} `invalidOption` if an option is invalid.
    * @throws {ElectorateError} `dataDirUnusable`, `storeForeign`, `storeLocked`, `storeLost`,
    * `stateMachineFailed` or `startFailed` if a node cannot start. Nothing is left running, and no data is
@@ -321,7 +319,6 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * The other voters keep their rules, so they refuse while they hear a leader. To replace a healthy leader, call
    * {@link Cluster.transferLeadership}.
    *
-   * @param id The node that campaigns.
    * @throws {ElectorateError} `unknownNode`; `invalidOption` for a learner; `nodeDown` if the node is not running or
    * exits during the round; `storeFailed`; `timedOut`, for example if the node hangs.
    * @example
@@ -374,7 +371,6 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * committed before the call. Waits for a leader, and retries at the next one if the leader steps down.
    *
    * @param query A JSON value for the state machine's `query` method.
-   * @returns The return value of the state machine's `query` method.
    * @throws {ElectorateError} `invalidOption` if the cluster has no `stateMachine`.
    * @throws {ElectorateError} `queryFailed` if the state machine threw or has no `query` method.
    * @throws {ElectorateError} `mailboxFull` if too many reads are pending. Retry later.
@@ -441,7 +437,6 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
   /**
    * Starts a new node and adds it as a voter, or promotes a learner to voter.
    *
-   * @param id The id of the new node or of the learner.
    * @throws {ElectorateError} The same errors as {@link Cluster.changeMembers}.
    * @example
    * ```js
@@ -467,7 +462,6 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
   /**
    * Removes a node from the cluster and shuts it down. The node may be the leader. Its folder is kept.
    *
-   * @param id The node to remove.
    * @throws {ElectorateError} `unknownNode`, or the same errors as {@link Cluster.changeMembers}.
    */
   async removeNode(id: string, options: CallOptions = {}): Promise<void> {
@@ -480,7 +474,6 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * Replaces a node with a new one, in a single membership change. The old node may be down or may have lost
    * its store.
    *
-   * @param id The node to remove.
    * @param by The id of the new node, which must not be a member yet.
    * @throws {ElectorateError} `unknownNode`, or the same errors as {@link Cluster.changeMembers}.
    * @example

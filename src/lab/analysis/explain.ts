@@ -41,7 +41,6 @@ interface Explanation {
  * Explains why an election began and where its time went. Only the slowest elections of a case have a
  * timeline; the others get a short sentence and no steps.
  *
- * @param election An election from a result.
  * @param cellResult The result of the election's benchmark case. Its `costs` define which messages and writes
  * count as slow, its `summary` which phase is unusual, and its `cell` whether heartbeats can be lost.
  * @example

@@ -24,8 +24,6 @@ const measuredShare = 0.25;
  * toggles one, such as `without pre-vote`. Each case's `summary.situations` shows how its rules handle
  * failure scenarios, such as a partial partition or a lost vote.
  *
- * @param options The options that all cases share.
- * @param run Progress callbacks and an abort signal.
  * @throws {ElectorateError} `invalidOption` if `cluster.rules.exitNotice` is on, and any error of {@link
  * runExperiment}.
  * @example

@@ -25,8 +25,6 @@ const quick = { electionTimeoutMs: 80, electionJitterMs: 40, heartbeatMs: 4 };
  * Recommends election and heartbeat timeouts for this machine, or for the given latencies, and validates them
  * by crashing leaders.
  *
- * @param options The cluster size, the requirements and any known latencies.
- * @param run Progress callbacks and an abort signal.
  * @returns A result with the recommendation in `advice` and one case per measurement step. `advice` is null
  * after an abort.
  * @throws {ElectorateError} `invalidOption` if an option is invalid or no timeout meets the requirements on

@@ -83,8 +83,6 @@ interface Figure16Options extends OptionsOf<typeof table> {}
  * Reproduces figure 16 of the Raft paper: election latency for different timeout ranges. The result has one
  * case per range and profile, named like `150-300 vanilla`.
  *
- * @param options The engine, ranges, profiles and sample size.
- * @param run Progress callbacks and an abort signal.
  * @throws {ElectorateError} `invalidOption` if a range is not in the paper, and any error of {@link
  * runExperiment}.
  * @example

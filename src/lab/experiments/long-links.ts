@@ -54,8 +54,6 @@ interface LongLinksOptions extends OptionsOf<typeof table> {}
  * Reproduces the wide-area elections of §9.4 and §9.5 of Ongaro's dissertation, with a one-way delay of 30 to
  * 40 ms. The result has one case per setting and profile, named like `2 failed (vanilla)`.
  *
- * @param options The engine, sample size and seed.
- * @param run Progress callbacks and an abort signal.
  * @throws {ElectorateError} Any error of {@link runExperiment}.
  * @example
  * ```js
@@ -87,8 +85,6 @@ export async function measureWideArea(
  * result has the cases `like etcd`, `fixed` and `adaptive`. `fixed` separates the gain of the standard rules
  * from the gain of adaptive timeouts.
  *
- * @param options The engine, sample size and seed.
- * @param run Progress callbacks and an abort signal.
  * @throws {ElectorateError} Any error of {@link runExperiment}.
  * @example
  * ```js
