@@ -193,8 +193,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
 
   /**
    * Resolves with the leader of the highest known term, once that leader is running, has committed an
-   * entry of its own term, and can still reach a quorum. Without `timeoutMs`, only a simulation has a time limit. The error of a timeout
-   * says what each node was doing.
+   * entry of its own term, and can still reach a quorum. Without `timeoutMs`, only a simulation has a time limit.
    *
    * A leader does not count while cut links, total loss, or nodes that are down or hung leave it without a quorum. The
    * call makes no node send a message, so it does not disturb a staged election.

@@ -339,8 +339,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   /**
    * Stops the replica gracefully. It aborts the leadership signal, waits up to `windUpMs` for the `lead`
    * callback or loop body, transfers leadership, and closes the connections and the store. It is safe to call twice. A job
-   * that awaits it waits for itself until `windUpMs` is over, so call it there without `await`. A replica that is starved of CPU time also waits up to a second for pending
-   * writes and reads.
+   * that awaits it waits for itself until `windUpMs` is over, so call it there without `await`.
    */
   stop(): Promise<void> {
     return this.#teardown.run(this.#client.stop().then(() => retryPause(this)));

@@ -24,7 +24,12 @@ export function renderItem(item: Item, locate: Locate, level = '###'): string {
 export function renderField(field: Field, locate: Locate, flag = ''): string {
   const address = field.references.map(locate).find((each) => each !== undefined);
   const type = address === undefined ? code(field.type) : `[${code(field.type)}](${address})`;
-  return entry(`${code(nameOf(field))} (${type})`, field.doc, flag);
+  return entry(`${code(nameOf(field))} (${type})`, withoutNamedUnit(field), flag);
+}
+
+/** A comment must stand alone in an editor, but an entry begins with the name, whose `Ms` already gives the unit. */
+function withoutNamedUnit({ path, doc }: Field): Doc {
+  return path.endsWith('Ms') ? { ...doc, text: doc.text.replace(/,?\s+in\s+ms(?=[.:])/u, '') } : doc;
 }
 
 /** Renders a variant of a union as a list entry, with the names of its fields. */

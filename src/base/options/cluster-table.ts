@@ -81,8 +81,7 @@ export const clusterTable = {
   },
   /**
    * Number of applied entries after which a node takes a snapshot and compacts its log. A node also takes one
-   * after 8 MB of entries (up to 32 MB if the last snapshot was that large). A follower that is behind the
-   * compacted log receives the snapshot.
+   * after 8 MB of entries (up to 32 MB if the last snapshot was that large).
    *
    * Without this option, a node also waits until the log since the last snapshot is half as large as that
    * snapshot (at most 32 MB with a memory store), so that a large state does not multiply the cost of each write.

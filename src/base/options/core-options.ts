@@ -167,8 +167,7 @@ export const coreTable = {
   },
   /**
    * Maximum random backoff after the first failed election round, in ms. The bound doubles with each further
-   * failure, up to the election timeout. After a failed vote among slow disks, it grows up to twice a quorum's write
-   * time. If replies take longer than `retryJitterMs`, their round trip is the first bound.
+   * failure, up to the election timeout. Slow disks and links raise it.
    *
    * @default 10
    */
@@ -202,8 +201,7 @@ export const coreTable = {
    * least 1, except with the rule `plainQuorumCheck`.
    * After one timeout the follower leases have expired and it yields to any candidate, so a higher value
    * delays failover only if no other node can campaign. It prevents false elections when a busy CPU or disk delays
-   * replies beyond a short timeout. A leader waits longer if its quorum needs a slow disk, or if it was elected again
-   * after it failed as leader.
+   * replies beyond a short timeout. Slow disks and earlier failures as leader lengthen the wait.
    *
    * @default 1; 3 if the election timeout is adaptive or below 75 ms; a design may set another
    */
@@ -283,9 +281,7 @@ export const coreTable = {
   },
   /**
    * Leadership priority by voter id, such as `{ n1: 2, n2: 1 }`. The leader transfers leadership to a voter
-   * with a higher priority once that voter has been up to date for ten election timeouts, unless its links or its disk
-   * are too slow to keep the lead. A voter that has failed as leader is passed over, for a time that doubles with each
-   * failure.
+   * with a higher priority once that voter has been up to date for ten election timeouts, unless it is too slow or has recently failed as leader.
    *
    * @default 0 for every voter
    */

@@ -3,8 +3,7 @@
 export const engineTable = {
   /**
    * What runs the cluster. `'simulation'` runs the same client, supervisor and nodes on the caller's thread in virtual
-   * time. It is much faster, and the same `seed`, options and calls repeat a run exactly. Its time advances only while
-   * a call of the cluster is pending.
+   * time. It is much faster, and the same `seed`, options and calls repeat a run exactly.
    *
    * @default 'threads'
    */

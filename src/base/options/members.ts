@@ -6,8 +6,7 @@ import { checkOption, checkValue } from './option-table.js';
 
 export const memberTable = {
   /**
-   * The voting nodes: a count, which names them `n1`, `n2` and so on, or a list of ids. Each node runs in its
-   * own worker thread.
+   * The voting nodes: a count, which names them `n1`, `n2` and so on, or a list of ids.
    *
    * @default 5
    */

@@ -1,6 +1,5 @@
 /**
- * `electorate/map`: a ready-made replicated key-value map, which also serves as an example of a state
- * machine.
+ * A ready-made replicated key-value map, which also serves as an example of a state machine.
  *
  * ```ts
  * import { Cluster } from 'electorate';

@@ -69,7 +69,7 @@ export interface CellResult {
   readonly throughput: readonly Throughput[];
   /** Samples of message and write latency, from at most 300 elections. */
   readonly costs: Costs;
-  /** Summary statistics of the case, so that scripts do not have to compute them. */
+  /** Summary statistics of the case. */
   readonly summary: CellSummary;
   /**
    * Why the case could not be measured to its end, such as a cluster that never got a stable leader. What was

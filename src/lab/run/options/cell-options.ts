@@ -237,8 +237,7 @@ const table = {
    * `cluster.placement` to `'processes'`.
    *
    * With `elections` or `writes`, the case measures the election latency or the throughput under the load, as it would
-   * without one, and `runs` of the result verify the load. A simulation takes only pauses. These may be
-   * as rare as `'stop:6s/~1h@all'`, or come from a file, as in `'hog:pauses.csv@current-leader'`.
+   * without one, and `runs` of the result verify the load. A simulation takes only pauses.
    *
    * @default null
    */
