@@ -281,7 +281,8 @@ export const coreTable = {
   },
   /**
    * Leadership priority by voter id, such as `{ n1: 2, n2: 1 }`. The leader transfers leadership to a voter
-   * with a higher priority once that voter has been up to date for ten election timeouts, unless it is too slow or has recently failed as leader.
+   * with a higher priority once that voter has been up to date for ten election timeouts, unless it is too slow or has
+   * recently failed as leader.
    *
    * @default 0 for every voter
    */
