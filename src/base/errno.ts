@@ -1,23 +1,12 @@
 /** Finds the system's error behind a thrown value. */
 import { constants } from 'node:os';
 
-/** LevelDB, `dlopen` and the module loader report the system's error only as its description, at the end of their message. */
+/** `dlopen` and the module loader report the system's error only as its description, at the end of their message. */
 const descriptions: Readonly<Record<string, RegExp>> = {
-  ENOSPC: /(?:no space left on device|not enough space on the disk\.?)\s*$/iu,
-  EDQUOT: /quota exceeded$/iu,
   EMFILE: /too many open files$/iu,
   ENFILE: /too many open files in system$/iu,
   ENOMEM: /cannot allocate memory$/iu,
-  EAGAIN: /resource temporarily unavailable$/iu,
   EIO: /input\/output error$/iu,
-  EBUSY: /resource busy$/iu,
-  EACCES: /permission denied$/iu,
-  EPERM: /operation not permitted$/iu,
-  EROFS: /read-only file system$/iu,
-  ENOLCK: /no locks available$/iu,
-  ESTALE: /stale file handle$/iu,
-  ENOTSUP: /not supported$/iu,
-  ENOSYS: /not implemented$/iu,
 };
 
 /** A chain of causes may be a cycle. */
@@ -58,5 +47,5 @@ function ownErrno({ code, errno, message }: Readonly<Record<string, unknown>>): 
   // `Worker` has no field for the name either.
   if (code === 'ERR_WORKER_INIT_FAILED') return message.split(/\W/u).find(isErrno);
   if (code === 'ERR_INVALID_PACKAGE_CONFIG') return errnoDescribedBy(message.replace(/\.$/u, ''));
-  return code.startsWith('LEVEL_') || code === 'ERR_DLOPEN_FAILED' ? errnoDescribedBy(message) : undefined;
+  return code === 'ERR_DLOPEN_FAILED' ? errnoDescribedBy(message) : undefined;
 }

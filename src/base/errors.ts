@@ -100,7 +100,7 @@ export type ErrorCode =
    * the `type` and the `node` of the first such event.
    */
   | 'unexpectedFailure'
-  /** Another cluster or process has the store open. Stop it, or choose another `dataDir`. */
+  /** Another cluster or process has the store open, or its file system has no locks. Stop it, or choose another `dataDir`. */
   | 'storeLocked'
   /**
    * The folder or store belongs to another cluster, node or program. Nothing was overwritten. Choose another

@@ -149,7 +149,7 @@ async function prepareDataDir(
   if (options.store === 'memory') return null;
   if (options.dataDir === null)
     return await makeTemporaryDataDir(options, options.keep, isMeasured ? diskTmpdir() : undefined);
-  await adoptLastBenchmark(resolve(options.dataDir), options);
+  adoptLastBenchmark(resolve(options.dataDir), options);
   return await openDataDir(options.dataDir, options);
 }
 

@@ -85,7 +85,7 @@ export async function packed(folder: string): Promise<string> {
 }
 
 /** Measures everything that was installed. */
-async function sizeOf(folder: string): Promise<{ packages: number; megabytes: number }> {
+async function sizeOf(folder: string): Promise<{ packages: number; megabytes: number; addons: string[] }> {
   const files = await readdir(folder, { recursive: true, withFileTypes: true });
   const sizes = await Promise.all(
     files
@@ -98,6 +98,7 @@ async function sizeOf(folder: string): Promise<{ packages: number; megabytes: nu
   return {
     packages: Object.keys(packages).length,
     megabytes: sizes.reduce((sum, size) => sum + size, 0) / 1e6,
+    addons: files.map(({ name }) => name).filter((name) => /\.(?:node|gyp)$/u.test(name)),
   };
 }
 
@@ -133,10 +134,10 @@ export function testInstallation(source: string, find: (folder: string) => Promi
         'workers',
       ]);
       t.deepEqual((await readdir(join(installed, 'dist'))).toSorted(), ['src', 'workers']);
-      const { packages, megabytes } = await sizeOf(join(folder, 'node_modules'));
+      const { packages, megabytes, addons } = await sizeOf(join(folder, 'node_modules'));
       t.log(`${packages} packages, ${megabytes.toFixed(1)} MB`);
-      // The limits only catch an accident. The size limit is a fifth above the size when it was last set.
-      t.true(packages <= 45 && megabytes <= 30);
+      t.true(packages <= 10 && megabytes <= 23);
+      t.deepEqual(addons, []);
 
       const pages = ['README.md', 'docs/scripts.md'].map((page) => readFile(join(root, page), 'utf8'));
       const readme = (await Promise.all(pages)).join('');

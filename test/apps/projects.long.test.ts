@@ -1,12 +1,12 @@
 /** Small projects install the tarball and follow the documentation. */
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import ava from 'ava';
 import { freePorts } from '../runtime/network/support.js';
 import { testRequiring } from '../support/requirements.js';
 import { documentedCommand, documentedFile, Installation } from './project.js';
-import { nodeBinary, toolsFolder } from './tools.js';
+import { nodeBinary } from './tools.js';
 
 const test = testRequiring('posix').serial;
 
@@ -165,27 +165,6 @@ test(`the job of a PM2 project goes on after a reload`, async (t) => {
   t.deepEqual((await started()).toSorted(), [0, 0, 1, 1, 2, 2]);
 });
 
-test('pnpm installs a working disk store without its build script', async (t) => {
-  t.timeout(300_000);
-  const { tarball } = await installation();
-  const project = await (
-    await installation()
-  ).project(null, {
-    ...documentedFiles('pnpm-workspace.yaml'),
-    'package.json': '{}',
-    'main.mjs': `import { Cluster } from 'electorate';
-      const cluster = await Cluster.start({ nodes: 1 });
-      await cluster.propose(1);
-      await cluster.stop();
-      console.log(cluster.options.store);`,
-  });
-  for (const name of ['node_modules', 'package-lock.json'])
-    await rm(join(project.path, name), { recursive: true });
-  const env = { PNPM: join(await toolsFolder('pnpm'), 'node_modules/.bin/pnpm'), TARBALL: tarball };
-  await project.run('"$PNPM" add --store-dir store "$TARBALL"', env);
-  t.is(await project.run('node main.mjs'), 'disk\n');
-});
-
 test('under --permission a memory store works, and a disk store is refused with the reason', async (t) => {
   t.timeout(300_000);
   const project = await (
@@ -203,7 +182,7 @@ test('under --permission a memory store works, and a disk store is refused with 
   const node = "node --no-warnings --permission --allow-worker '--allow-fs-read=*'";
   t.is(await project.run(`${node} main.mjs '{"store":"memory"}'`), 'committed\n');
   t.regex(
-    await project.run(`${node} '--allow-fs-write=*' --allow-addons main.mjs '{"dataDir":"data"}'`),
+    await project.run(`${node} '--allow-fs-write=*' main.mjs '{"dataDir":"data"}'`),
     /^dataDirUnusable .*without `--permission`/u,
   );
 });

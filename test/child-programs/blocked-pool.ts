@@ -81,9 +81,13 @@ async function useCluster(): Promise<void> {
   done('stop');
 }
 
-/** Without a store on disk there is no lock, so a node starts without any job. */
 async function startThreads(): Promise<void> {
-  await using cluster = await Cluster.start<Sum>({ ...quick, stateMachine });
+  await using cluster = await Cluster.start<Sum>({
+    ...quick,
+    store: 'disk',
+    dataDir: join(folder, 'data'),
+    stateMachine,
+  });
   await cluster.propose(1);
   using _ = blockPool(join(folder, 'fifo'));
   await cluster.restart('n1');

@@ -18,7 +18,7 @@ const threads = readdirSync(new URL('dist/workers/bundled', root))
 test('a bundled thread requires only Node.js and libraries, and imports no file of the package', (t) => {
   for (const text of threads) {
     for (const [, from = ''] of text.matchAll(/\brequire\("(.*?)"\)/gu))
-      t.regex(from, /^(?:node:|ws$|classic-level$|\.\.\/\.\.\/src\/base\/libraries\/)/u);
+      t.regex(from, /^(?:node:|ws$|\.\.\/\.\.\/src\/base\/libraries\/)/u);
     t.notRegex(text, /\bimport\("(?!node:)/u);
   }
 });

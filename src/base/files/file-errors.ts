@@ -7,9 +7,6 @@ import { messageOf } from '../errors.js';
 /** The owner and mode of a file do not explain these errors. */
 const unrelatedErrnos = new Set(['ENOENT', 'ENOSPC', 'EDQUOT']);
 
-/** LevelDB gives the path only in its message. */
-const levelPath = /^IO error: (?:lock )?(?<path>.+): [^:]+$/u;
-
 /**
  * Whether the system says that nothing is at `path`. Unlike `!existsSync`, this is false after any other error, such
  * as `EACCES`. The caller then goes on to use the path, which reports that error.
@@ -24,8 +21,8 @@ export function isAbsent(path: string): boolean {
 }
 
 /**
- * Returns the message of an error of the file system or of LevelDB, with the owner and mode of the file that it
- * concerns. Any other error keeps its message.
+ * Returns the message of an error of the file system, with the owner and mode of the file that it concerns.
+ * Any other error keeps its message.
  *
  * @param fallback The path to describe if the error has none, as after a call on a descriptor.
  */
@@ -48,7 +45,7 @@ export function describeFileError(error: unknown, fallback?: string): string {
 
 function pathOf(error: unknown): string | undefined {
   const { path, syscall = '' } = Object(error) as NodeJS.ErrnoException;
-  if (path === undefined) return levelPath.exec(messageOf(error))?.groups?.['path'];
+  if (path === undefined) return undefined;
   // These calls need permission for the folder, and none for the file.
   return ['rename', 'unlink', 'rmdir'].includes(syscall) ? dirname(path) : path;
 }

@@ -9,6 +9,7 @@ import { ElectorateError, isError, messageOf } from '../../base/errors.js';
 import { describeFileError, isAbsent } from '../../base/files/file-errors.js';
 import { makeFolder } from '../../base/files/files.js';
 import { noOlderCopy } from '../storage/store.js';
+import { lockFileName } from '../storage/store-folder.js';
 import { logFolderName } from '../storage/wal/segment.js';
 import { ignoreNewFolder } from './git-ignore.js';
 import {
@@ -39,11 +40,11 @@ export function storePathOf(dataDir: string, id: string): string {
 }
 
 /**
- * Whether the path holds a store. One in format 1 is a LevelDB database, which always has a `CURRENT` file. A path that
+ * Whether the path holds a store, or what is left of one. A store in format 1 always has a `CURRENT` file. A path that
  * cannot be examined counts as a store, so that opening it reports the reason.
  */
 export function hasStore(path: string): boolean {
-  return !isAbsent(join(path, logFolderName)) || !isAbsent(join(path, 'CURRENT'));
+  return [logFolderName, lockFileName, 'CURRENT'].some((name) => !isAbsent(join(path, name)));
 }
 
 /**

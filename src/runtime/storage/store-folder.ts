@@ -6,23 +6,32 @@ import { openFailure } from './open-failure.js';
 import { draftFolderName, makeStoreFolder } from './wal/create-log.js';
 import { logFolderName } from './wal/segment.js';
 
-/** Matches the names of LevelDB's files. */
-export const levelFile: RegExp = /^(?:CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d+|\d+\.(?:log|ldb|sst|dbtmp))$/u;
-const otherFiles = new Set([logFolderName, draftFolderName, 'snapshot', 'snapshot.new']);
+/** The empty file that the holder of a store locks. */
+export const lockFileName = 'LOCK';
+const ownFiles = new Set([lockFileName, logFolderName, draftFolderName, 'snapshot', 'snapshot.new']);
+
+/** Whether a file is part of a LevelDB database, which the releases up to 2.0.0 kept in every store. */
+export function isLevelFile(name: string): boolean {
+  return /^(?:CURRENT|LOG|LOG\.old|MANIFEST-\d+|\d+\.(?:log|ldb|sst|dbtmp))$/u.test(name);
+}
+
+/** Creates the folder of a store if it is missing, and makes it private. Throws as {@link listStore} does. */
+export function openStoreFolder(path: string): void {
+  makeStoreFolder(path);
+  // The folder of another program keeps its mode.
+  listStore(path);
+  makePrivate(path);
+}
 
 /**
- * Creates the folder of a store if it is missing, makes it private, and lists it without the files that the system has left there.
+ * Lists the folder of a store, without the files that the system has left there.
  *
  * @throws {ElectorateError} `storeForeign` if it contains another file. File system errors are passed on.
  */
-export function openStoreFolder(path: string): string[] {
-  makeStoreFolder(path);
+export function listStore(path: string): string[] {
   const names = readdirSync(path).filter((name) => !isSystemFile(name));
-  const foreign = names.find((name) => !levelFile.test(name) && !otherFiles.has(name));
-  if (foreign === undefined) {
-    makePrivate(path);
-    return names;
-  }
+  const foreign = names.find((name) => !isLevelFile(name) && !ownFiles.has(name));
+  if (foreign === undefined) return names;
   throw openFailure(
     'storeForeign',
     path,

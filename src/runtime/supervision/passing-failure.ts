@@ -13,7 +13,6 @@ const passingErrnos = new Set<string | null>([
   'EIO',
   'EBUSY',
   'EINTR',
-  'ENOLCK',
   'ESTALE',
   'ETIMEDOUT',
 ]);

@@ -16,7 +16,7 @@ const creations: Record<string, (project: string) => Promise<unknown>> = {
   'a folder of `keep`': (project) => makeTemporaryDataDir(members, true, project),
   'the data of a benchmark that has moved up': async (project) => {
     await openDataDir(freshSubfolder(join(project, 'data')), members);
-    await adoptLastBenchmark(join(project, 'data'), members);
+    adoptLastBenchmark(join(project, 'data'), members);
   },
 };
 
@@ -43,7 +43,7 @@ test("the data of a benchmark does not replace the user's `.gitignore`, and leav
   const folder = freshFolder(t);
   writeFileSync(join(folder, '.gitignore'), 'mine');
   await openDataDir(freshSubfolder(folder), members);
-  await adoptLastBenchmark(folder, members);
+  adoptLastBenchmark(folder, members);
   t.deepEqual(readdirSync(folder).toSorted(), ['.gitignore', 'electorate.json']);
   t.is(readFileSync(join(folder, '.gitignore'), 'utf8'), 'mine');
 });

@@ -50,13 +50,14 @@ async function stoppedReplica(t: ExecutionContext): Promise<{ dataDir: string; s
 asUser.serial('a start and a recovery name each file of a replica that is closed to them', async (t) => {
   const { dataDir, start, recover } = await stoppedReplica(t);
   const segment = 'a/wal/000000000001.wal';
-  const store = ['a', 'a/LOCK', 'a/CURRENT', 'a/wal', 'a/wal/end', segment];
+  const store = ['a', 'a/LOCK', 'a/wal', 'a/wal/end', segment];
   for (const name of ['..', '.', 'electorate.json', ...store])
     await checkNamed(t, join(dataDir, name), '0000', [start, recover]);
   // These folders can be listed, but not entered.
   for (const name of ['.', 'a', 'a/wal']) await checkNamed(t, join(dataDir, name), '0600', [start, recover]);
   // Root leaves files that others can read, but not write.
-  for (const name of ['.', 'a', 'a/wal', segment]) await checkNamed(t, join(dataDir, name), '0500', [start]);
+  for (const name of ['.', 'a', 'a/LOCK', 'a/wal', segment])
+    await checkNamed(t, join(dataDir, name), '0500', [start]);
   for (const name of ['a/snapshot', 'a/wal/halted']) {
     writeFileSync(join(dataDir, name), '');
     await checkNamed(t, join(dataDir, name), '0000', [start, recover]);

@@ -74,8 +74,7 @@ async function findPreparedData(
     const identity = isAbsent(join(dataDir, identityFileName)) ? null : findIdentity(dataDir);
     if (identity === null) return { names: [], obstacle: null };
     const obstacle =
-      (await whyUnfit(dataDir, identity, cluster)) ??
-      (await whyUnrestorable(dataDir, identity.nodes, cluster));
+      whyUnfit(dataDir, identity, cluster) ?? (await whyUnrestorable(dataDir, identity.nodes, cluster));
     const known = new Set([identityFileName, ...identity.nodes, ...identity.removed]);
     return {
       names: obstacle === null ? (await readdir(dataDir)).filter((name) => known.has(name)) : [],

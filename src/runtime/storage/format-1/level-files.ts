@@ -24,7 +24,7 @@ export function checkLevelFiles(path: string, names: readonly string[], founded:
     throw openFailure('storeLost', path, 'its journal is missing');
   }
   for (const name of journals) {
-    const at = findDamage(readJournal(join(path, name)));
+    const at = findDamage(readFileSync(join(path, name)));
     if (at !== null) throw openFailure('storeLost', path, `\`${name}\` is damaged at byte ${at}`);
   }
 }
@@ -48,18 +48,8 @@ export function isLevelDamage(error: unknown): boolean {
   );
 }
 
-/** Whether nothing was ever written to the store that has these files. */
+/** Whether nothing was ever written to the LevelDB database that has these files. */
 export function hasNoRecords(path: string, names: readonly string[]): boolean {
-  const files = names.filter((name) => /\.(?:log|ldb|sst)$|^snapshot$/u.test(name));
+  const files = names.filter((name) => /\.(?:log|ldb|sst)$/u.test(name));
   return files.every((name) => statSync(join(path, name)).size === 0);
-}
-
-/** If the journal has disappeared, another process is using the store, which the lock will report. */
-function readJournal(path: string): Buffer {
-  try {
-    return readFileSync(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return Buffer.alloc(0);
-    throw error;
-  }
 }

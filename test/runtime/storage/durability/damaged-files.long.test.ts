@@ -41,9 +41,8 @@ const kinds: Readonly<Record<string, Kind>> = {
   'the last segment': { name: /04\.wal$/u, isNeeded: true },
   'the end file': { name: /wal\/end$/u, isNeeded: false },
   'the snapshot': { name: /snapshot$/u, isNeeded: true },
-  "LevelDB's CURRENT": { name: /CURRENT$/u, isNeeded: false },
-  "LevelDB's manifest": { name: /MANIFEST-\d+$/u, isNeeded: false },
-  'another file of LevelDB': { name: /(?:LOCK|LOG|LOG\.old|\.log)$/u, isNeeded: false },
+  'the lock file': { name: /LOCK$/u, isNeeded: false },
+  'a file of LevelDB': { name: /CURRENT$|MANIFEST-\d+$/u, isNeeded: false },
   'a draft': { name: /\.(?:new|part)$|wal\.tmp/u, isNeeded: false },
 };
 
@@ -100,7 +99,9 @@ async function writeHistory(owner: Owner, dataDir: string): Promise<History> {
   const first = `n1/wal/${segmentName(1)}`;
   const obsolete = withFirst.get(first) ?? Buffer.alloc(0);
   const drafts = ['electorate.json.1.part', 'n1/snapshot.new', `n1/wal/${segmentName(5)}.new`];
-  const leftovers = [...drafts, `n1/wal.tmp/${segmentName(1)}`].map(
+  // The releases up to 2.0.0 have left these.
+  const levelFiles = ['n1/CURRENT', 'n1/MANIFEST-000002'];
+  const leftovers = [...drafts, ...levelFiles, `n1/wal.tmp/${segmentName(1)}`].map(
     (name) => [name, obsolete.subarray(0, 9000)] as const,
   );
   const littered = (image: Image): Image => new Map([...image, [first, obsolete], ...leftovers]);

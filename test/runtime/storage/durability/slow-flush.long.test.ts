@@ -91,7 +91,8 @@ for (const slowCall of ['pwrite64', 'fdatasync']) {
       let taken = 0;
       let held = 0;
       for (const line of lines) {
-        if (line.includes('F_WRLCK')) held = taken += 1;
+        // The last step of SQLite's exclusive lock covers 510 bytes.
+        if (/F_WRLCK.*l_len=510/u.test(line)) held = taken += 1;
         if (line.includes('F_UNLCK')) held = 0;
         const thread = /^(\d+) +(?:<\.\.\. )?(?:pwrite64|fdatasync)/u.exec(line)?.[1];
         if (thread !== undefined) locksOf.set(thread, (locksOf.get(thread) ?? new Set<number>()).add(held));
