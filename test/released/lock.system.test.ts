@@ -38,6 +38,8 @@ async function run(t: ExecutionContext, build: string, kind: Kind, dataDir: stri
     ...(kind === 'Replica' ? replica : { nodes: 1 }),
   };
   const script = `import { ${kind} } from ${JSON.stringify(url('index.js'))};
+    // An idle cluster or replica would let its process exit.
+    process.stdin.resume();
     try {
       const started = await ${kind}.start(${JSON.stringify(options)});
       const { runs = 0 } = await started.read({ get: 'runs' });
@@ -47,7 +49,7 @@ async function run(t: ExecutionContext, build: string, kind: Kind, dataDir: stri
       console.log(error.code);
     }`;
   const child = spawn(process.execPath, ['--input-type=module', '--eval', script], {
-    stdio: ['ignore', 'pipe', 'inherit'],
+    stdio: ['pipe', 'pipe', 'inherit'],
   });
   const exited = once(child, 'exit');
   const kill = async (): Promise<void> => {
