@@ -18,10 +18,10 @@ export const client: MutantsByFile = {
       'return null;',
     ],
   ],
-  'runtime/client/leader-calls.ts': [
+  'runtime/client/retry-at-leader.ts': [
     [
       'a failed majority makes the client forget its live leader',
-      "if (error.code === 'nodeDown') this.#nodes.failures.checkQuorum();",
+      "if (code === 'nodeDown' && !isBackground) nodes.failures.checkQuorum();",
       '',
     ],
   ],

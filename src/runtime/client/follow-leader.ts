@@ -7,11 +7,10 @@ import { onAbort, timeLimit } from '../../base/pending-calls.js';
 import type { NodeId } from '../../raft/brands.js';
 import { longestTimeout } from '../../raft/options.js';
 import type { Leader } from '../supervision/leader-view.js';
-import { Backoff } from './backoff.js';
 import type { CallOptions } from './call-options.js';
 import type { Nodes } from './nodes.js';
-import { mayRetryElsewhere } from './leader-calls.js';
 import type { RemoteNode } from './remote-node.js';
+import { retryAtLeader } from './retry-at-leader.js';
 
 interface FollowOptions extends Pick<CallOptions, 'signal'> {
   /** True if no caller waits for the request. It then lets the process exit, and outlasts a failed majority. */
@@ -34,34 +33,30 @@ export async function followLeader<T>(
   options: FollowOptions,
 ): Promise<T> {
   const { signal, isBackground = false } = options;
-  const backoff = new Backoff(nodes.options.heartbeatMs);
-  for (;;) {
-    const leader = await (isBackground
-      ? nodes.until(() => nodes.current, { signal })
-      : nodes.wait({ signal }));
-    const run = async (attempt: CallOptions): Promise<T> => {
-      const node = nodes.remote(leader.id);
-      try {
-        return await request(node, attempt, leader);
-      } catch (error) {
-        if (error instanceof ElectorateError && blamesPeers.has(error.code))
-          await awaitConfirmation(nodes, node, attempt);
-        throw error;
-      }
-    };
+  const findLeader = (): Promise<Leader> =>
+    isBackground ? nodes.until(() => nodes.current, { signal }) : nodes.wait({ signal });
+  const run = async (leader: Leader, attempt: CallOptions): Promise<T> => {
+    const node = nodes.remote(leader.id);
     try {
-      const result = await untilReplaced(nodes, leader, run, options);
-      if (result !== replaced) return result;
+      return await request(node, attempt, leader);
     } catch (error) {
-      signal?.throwIfAborted();
-      if (!(error instanceof ElectorateError)) throw error;
-      // These requests are rare, so they wait out a flood of proposals or reads instead of sharing its refusal.
-      if (error.code === 'leaderUnconfirmed' || error.code === 'mailboxFull')
-        await nodes.backOff(backoff, { signal });
-      else if (mayRetryElsewhere(error, leader)) nodes.view.retire(leader);
-      else throw error;
+      if (error instanceof ElectorateError && blamesPeers.has(error.code))
+        await awaitConfirmation(nodes, node, attempt);
+      throw error;
     }
-  }
+  };
+  const send = async (leader: Leader): Promise<T> => {
+    const result = await untilReplaced(nodes, leader, (attempt) => run(leader, attempt), options).catch(
+      (error: unknown) => {
+        signal?.throwIfAborted();
+        throw error;
+      },
+    );
+    if (result !== replaced) return result;
+    throw new ElectorateError('notLeader', `${leader.id} was replaced`, { details: { node: leader.id } });
+  };
+  // These requests are rare, so they wait out a flood of proposals or reads instead of sharing its refusal.
+  return await retryAtLeader(nodes, { findLeader, send, waitsForRoom: true, isBackground }, options);
 }
 
 /** Asks one leader to transfer leadership. Resolves when a later term has a leader, by transfer or by election. */

@@ -4,35 +4,20 @@
  */
 import { ElectorateError } from '../../base/errors.js';
 import { maxDurationMs, maxProposalsAtOnce, maxWaitingCalls } from '../../base/limits.js';
-import type { Platform } from '../../base/platform.js';
-import type { ResolvedClusterOptions } from '../../base/options/cluster-options.js';
 import { toJson } from '../../base/options/json.js';
-import type { NodeId } from '../../raft/brands.js';
 import type { Proposal } from '../../raft/log.js';
 import { longestTimeout } from '../../raft/options.js';
 import { Admission } from './admission.js';
-import { Backoff } from './backoff.js';
 import { outcomeUnknown } from './call-errors.js';
 import type { Applied } from './call-results.js';
 import { ResultWindow } from './result-window.js';
+import { retryAtLeader, type KnownNodes } from './retry-at-leader.js';
 import { SessionClient } from './session-client.js';
-import type { Failures } from './failures.js';
-import type { LeaderView, Leader } from '../supervision/leader-view.js';
+import type { Leader } from '../supervision/leader-view.js';
 import { onAbort, type RaceOptions } from '../../base/pending-calls.js';
 import type { RemoteNode } from './remote-node.js';
 
 type CallOptions = Pick<RaceOptions, 'signal'>;
-
-/** The part of `Nodes` that the calls use. */
-interface KnownNodes {
-  readonly options: ResolvedClusterOptions;
-  readonly platform: Platform;
-  readonly view: LeaderView;
-  readonly failures: Failures;
-  remote(id: NodeId): RemoteNode;
-  findLeader(check: () => Leader | null, options: CallOptions): Promise<Leader>;
-  backOff(backoff: Backoff, options: CallOptions): Promise<void>;
-}
 
 /** The calls of one client to the leader. */
 export class LeaderCalls {
@@ -55,25 +40,11 @@ export class LeaderCalls {
    * Sends a read to the leader of the highest known term, and retries at the next leader as long as the
    * request had no effect.
    */
-  async ask<T>(ask: (leader: RemoteNode) => Promise<T>, options: CallOptions): Promise<T> {
-    let backoff: Backoff | undefined;
-    for (;;) {
-      options.signal?.throwIfAborted();
-      this.#nodes.failures.checkQuorum();
-      const leader =
-        this.#nodes.view.elected ?? (await this.#nodes.findLeader(() => this.#nodes.view.elected, options));
-      try {
-        return await ask(this.#nodes.remote(leader.id));
-      } catch (error) {
-        if (!(error instanceof ElectorateError)) throw error;
-        // An outage abandons the requests of a leader that is still in office, and that must not be forgotten.
-        if (error.code === 'nodeDown') this.#nodes.failures.checkQuorum();
-        backoff ??= new Backoff(this.#nodes.options.heartbeatMs);
-        if (error.code === 'leaderUnconfirmed') await this.#nodes.backOff(backoff, options);
-        else if (mayRetryElsewhere(error, leader)) this.#nodes.view.retire(leader);
-        else throw error;
-      }
-    }
+  ask<T>(ask: (leader: RemoteNode) => Promise<T>, options: CallOptions): Promise<T> {
+    const nodes = this.#nodes;
+    const findLeader = (): Leader | Promise<Leader> =>
+      nodes.view.elected ?? nodes.findLeader(() => nodes.view.elected, options);
+    return retryAtLeader(nodes, { findLeader, send: ({ id }) => ask(nodes.remote(id)) }, options);
   }
 
   /**
@@ -91,13 +62,13 @@ export class LeaderCalls {
   }
 
   /** Proposes a command once, to one node and for one term. It rejects with the signal's reason only if nothing was sent. */
-  proposeInTerm({ id, term }: Leader, value: unknown, options: CallOptions): Promise<Applied<unknown>> {
+  proposeInTerm(leader: Leader, value: unknown, options: CallOptions): Promise<Applied<unknown>> {
     const json = toJson(value, this.#nodes.options.maxValueBytes);
     return this.proposals.run(json.length, options.signal, async () => {
       try {
-        return await this.#nodes.remote(id).propose({ type: 'command', json }, options, term);
+        return await this.#nodes.remote(leader.id).propose({ type: 'command', json }, options, leader.term);
       } catch (error) {
-        throw error === options.signal?.reason ? outcomeUnknown(id, 'the call was cancelled', error) : error;
+        throw error === options.signal?.reason ? cancelled(leader, error) : error;
       }
     });
   }
@@ -141,35 +112,21 @@ export class LeaderCalls {
    * @param isRetry Whether an earlier attempt may have been replicated. If so, a full mailbox is waited out,
    * and the wait for a leader has a timeout.
    */
-  async #propose(proposal: Proposal, options: CallOptions, isRetry: boolean): Promise<Applied<unknown>> {
+  #propose(proposal: Proposal, options: CallOptions, isRetry: boolean): Promise<Applied<unknown>> {
+    const nodes = this.#nodes;
     let leaderlessSinceMs: number | null = null;
-    let backoff: Backoff | undefined;
-    for (;;) {
-      options.signal?.throwIfAborted();
-      this.#nodes.failures.checkQuorum();
-      let leader = this.#nodes.view.proposedTo;
-      if (leader === null) {
-        leaderlessSinceMs ??= this.#nodes.platform.nowMs();
-        leader = await (isRetry
-          ? this.#findInTime(options, leaderlessSinceMs)
-          : this.#findProposalTarget(options));
-      }
+    const findLeader = (): Leader | Promise<Leader> => {
+      const known = nodes.view.proposedTo;
+      if (known !== null) return known;
+      leaderlessSinceMs ??= nodes.platform.nowMs();
+      return isRetry ? this.#findInTime(options, leaderlessSinceMs) : this.#findProposalTarget(options);
+    };
+    const send = (leader: Leader): Promise<Applied<unknown>> => {
       // A candidate is not a leader, or one that keeps losing would extend the wait forever.
-      if (leader === this.#nodes.view.elected) leaderlessSinceMs = null;
-      try {
-        return await this.#nodes.remote(leader.id).propose(proposal, options);
-      } catch (error) {
-        // The node may have accepted the proposal before the signal aborted.
-        if (error === options.signal?.reason)
-          throw outcomeUnknown(leader.id, 'the call was cancelled', error);
-        if (!(error instanceof ElectorateError)) throw error;
-        const isBusy = error.code === 'leaderUnconfirmed' || (isRetry && error.code === 'mailboxFull');
-        backoff ??= new Backoff(this.#nodes.options.heartbeatMs);
-        if (isBusy) await this.#nodes.backOff(backoff, options);
-        else if (mayRetryElsewhere(error, leader)) this.#nodes.view.retire(leader);
-        else throw error;
-      }
-    }
+      if (leader === nodes.view.elected) leaderlessSinceMs = null;
+      return nodes.remote(leader.id).propose(proposal, options);
+    };
+    return retryAtLeader(nodes, { findLeader, send, waitsForRoom: isRetry, cancelled }, options);
   }
 
   /** Waits for a node to propose to. Rejects if there is none within 100 election timeouts of `sinceMs`. */
@@ -199,10 +156,7 @@ export class LeaderCalls {
   }
 }
 
-/**
- * Whether the error shows that the supposed leader replicated nothing and no longer leads, so that another
- * node can be tried.
- */
-export function mayRetryElsewhere({ code, details }: ElectorateError, asked: Leader): boolean {
-  return details['node'] === asked.id && ['notLeader', 'nodeDown', 'storeFailed'].includes(code);
+/** The node may have accepted a proposal before its signal aborted. */
+function cancelled({ id }: Leader, reason: unknown): ElectorateError {
+  return outcomeUnknown(id, 'the call was cancelled', reason);
 }
