@@ -249,6 +249,11 @@ export const actor: MutantsByFile = {
       'this.#burdens?.disk.waitUntilWritable(isLight)',
     ],
   ],
+  'runtime/actor/drops.ts': [
+    ["backpressure: a sender's drops are not counted", 'this.#mailbox.countDropped(lane, drops[lane]);', ''],
+    ["backpressure: a sender's drops are not reported", 'if (drops[lane] > 0)', 'if (false)'],
+    ['drops are not reported', 'if (dropped > 0) this.#report', 'if (false) this.#report'],
+  ],
   'runtime/actor/actor.ts': [
     [
       'pitfall 1: an expiry goes before what waits in the port',
@@ -258,11 +263,8 @@ export const actor: MutantsByFile = {
     ['what comes before the beginning is heard', 'if (!this.#mailboxLoop.hasBegun) return;', ''],
     ['the end does not wait for the write under way', 'await lastWrite;', 'void lastWrite;'],
     ['the store is left open', 'await closeNode(this.#resources);', ''],
-    ['status stays as it was in the beginning', 'this.#lastTurn = lastTurnOf(this.#state);\n    if', 'if'],
+    ['status stays as it was in the beginning', 'this.#status.recordTurn();', ''],
     ['backpressure: no mail is stale', 'message.term < this.#state.currentTerm', 'false'],
-    ["backpressure: a sender's drops are not counted", 'this.#mailbox.countDropped(lane, drops[lane]);', ''],
-    ["backpressure: a sender's drops are not reported", 'if (drops[lane] > 0)', 'if (false)'],
-    ['drops are not reported', 'if (dropped > 0) this.#report', 'if (false) this.#report'],
     ['a full lane is no drop', 'nowMs);\n    return isQueued;', 'nowMs);\n    return true;'],
     [
       'identity rule 8: a node reports its configuration only when it has begun',
