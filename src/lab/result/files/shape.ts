@@ -254,3 +254,13 @@ export function unwritable(file: string, cause: unknown): ElectorateError {
   const message = `Cannot write ${file === '-' ? 'to stdout' : file}: ${messageOf(cause)}`;
   return new ElectorateError('resultUnwritable', message, { details: { file }, cause });
 }
+
+export const numberOrNull: Shape<number | null> = orNull(number);
+
+/** A count that was not observed is null in a file and NaN in memory. */
+export const count: Shape<number> = (value) => numberOrNull(value) ?? Number.NaN;
+
+/** Maps each of these field names to the same shape. */
+export function sameFor<K extends string, S>(names: readonly K[], shape: S): Readonly<Record<K, S>> {
+  return Object.fromEntries(names.map((name) => [name, shape])) as Record<K, S>;
+}
