@@ -235,10 +235,7 @@ export function fromWire(wire: WireError): ElectorateError {
  * while the errors of Node.js come from the main realm.
  */
 export function isError(value: unknown): value is Error {
-  return (
-    value instanceof Error ||
-    /^\[object (?:Error|DOMException)\]$/u.test(Object.prototype.toString.call(value))
-  );
+  return value instanceof Error || Error.isError(value);
 }
 
 /** Returns the message of any thrown value. */

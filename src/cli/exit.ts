@@ -80,7 +80,7 @@ export function exitStatusOf(
   if (error instanceof Interrupted) return { line: '', exitCode: error.exitCode };
   const isUsage = error instanceof ElectorateError && usageErrors.has(error.code);
   // System call errors, such as a full disk or a denied permission, are not bugs either.
-  const isKnown = error instanceof ElectorateError || (error instanceof Error && 'syscall' in error);
+  const isKnown = error instanceof ElectorateError || (Error.isError(error) && 'syscall' in error);
   const message = isKnown
     ? error.message
     : `This is a bug in electorate: ${messageOf(error).split('\n', 1)[0]}`;

@@ -83,7 +83,7 @@ export async function runHistories(
         .run(part, signal === undefined ? {} : { signal })
         .catch((error: unknown) => {
           // A thread can run out of memory. The first seed may be random, and no report will name it.
-          if (error instanceof Error)
+          if (Error.isError(error))
             error.message = `Seeds ${part.firstSeed} to ${part.firstSeed + part.seeds - 1} did not finish: ${error.message}`;
           throw error;
         });

@@ -82,7 +82,7 @@ export function runHistory(
 function violationOf(error: unknown): { readonly rule: string; readonly detail: string } {
   if (error instanceof SafetyViolation) return { rule: error.rule, detail: error.message };
   if (error instanceof InvariantError) return { rule: 'assertion', detail: error.message };
-  return { rule: 'no exceptions', detail: String(error instanceof Error ? error.stack : error) };
+  return { rule: 'no exceptions', detail: String(Error.isError(error) ? error.stack : error) };
 }
 
 /** A world together with the behavior of the fault phase and the recovery phase. */

@@ -77,7 +77,7 @@ export class PausedNodes {
       for (const node of awaited)
         byNode.set(node, (byNode.get(node) ?? 0) + (endMs - beginMs) / awaited.length);
     }
-    return { ms: [...byNode.values()].reduce((sum, ms) => sum + ms, 0), byNode };
+    return { ms: byNode.values().reduce((sum, ms) => sum + ms, 0), byNode };
   }
 
   /** Returns the pauses of a node that end after `fromMs`, and have begun at `untilMs`. */

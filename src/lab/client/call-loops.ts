@@ -123,7 +123,7 @@ export async function callSteadily(
 
 /** Goes by the code alone, because benchmarks also call other builds, which have their own error class. */
 function isRefusal(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'mailboxFull';
+  return Error.isError(error) && 'code' in error && error.code === 'mailboxFull';
 }
 
 /** The latency at the start and at the end of a run is taken from a tenth of the requests each, up to this many. */

@@ -38,7 +38,7 @@ function readPauseFile(name: string, load: Load): ReadPauseFile {
   try {
     return summarize(name, readListed(findFile(name, load.text)), load);
   } catch (error) {
-    const isReadError = error instanceof Error && 'syscall' in error;
+    const isReadError = Error.isError(error) && 'syscall' in error;
     if (!(error instanceof UnreadablePauses) && !isReadError) throw error;
     return refuseOption('contention', load.text, `to name a file of pauses (${messageOf(error)})`);
   }

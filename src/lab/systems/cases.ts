@@ -123,7 +123,7 @@ async function describe(system: Adapter, cell: Cell): Promise<string> {
   try {
     return await system.describe(settingsOf(cell));
   } catch (error) {
-    if (!(error instanceof Error) || error.name !== 'Error') throw error;
+    if (!Error.isError(error) || error.name !== 'Error') throw error;
     const why = plainText(`${system.name} can't be measured: ${error.message.trim()}`);
     throw new ElectorateError('systemFailed', why, { cause: error });
   }

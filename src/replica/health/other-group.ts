@@ -42,7 +42,7 @@ export class OtherGroupDetector {
 
   /** Describes both groups, or is undefined while no other group is known. */
   get problem(): string | undefined {
-    return [...this.#suspects.values()].find(({ finding }) => finding !== null)?.finding?.problem;
+    return this.#suspects.values().find(({ finding }) => finding !== null)?.finding?.problem;
   }
 
   /** Takes this replica's verdict on a hello, and corrects its text if the peer is of another group. */

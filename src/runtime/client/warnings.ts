@@ -62,7 +62,7 @@ export class Warnings {
   /** Reports what an event listener has thrown. The warning keeps the error's own name. */
   reportListenerError(error: unknown): void {
     this.#listener?.onListenerError(error);
-    process.emitWarning(error instanceof Error ? error : String(error));
+    process.emitWarning(Error.isError(error) ? error : String(error));
   }
 
   /** Whether this reason was reported of the subject recently. If not, it counts as reported now. */

@@ -31,7 +31,7 @@ const explanations: ReadonlyMap<string, string> = new Map([
 export function explainFailure(error: unknown): string {
   const message = messageOf(error);
   // Errors without a code are this package's own, such as a refusal, which names its remedy.
-  if (!(error instanceof Error && 'code' in error)) return message;
+  if (!(Error.isError(error) && 'code' in error)) return message;
   const code = String(error.code);
   if (code === otherName) return `${message}: correct the address, or give that process its own certificate`;
   if (isUntrusted(error)) return `${message}: ${remedyFor(code)}`;
@@ -43,7 +43,7 @@ export function explainFailure(error: unknown): string {
 /** Returns the refusal behind the error of a WebSocket or HTTP request, or null if no server has responded. */
 export function refusalIn(error: unknown): Refusal | null {
   if (error instanceof RefusedError) return error.refusal;
-  if (!(error instanceof Error)) return null;
+  if (!Error.isError(error)) return null;
   const why = explainFailure(error);
   if (isUntrusted(error))
     return { reason: 'untrusted', detail: `The peer's certificate was rejected: ${why}` };

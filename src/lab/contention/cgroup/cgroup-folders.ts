@@ -57,5 +57,5 @@ export function moveMembers(from: string, to: string, folders: CgroupFolders): v
 
 /** Returns the code of a system error, such as `ENOENT`. */
 export function codeOf(error: unknown): unknown {
-  return error instanceof Error && 'code' in error ? error.code : undefined;
+  return Error.isError(error) && 'code' in error ? error.code : undefined;
 }

@@ -3,7 +3,7 @@ import { clientOf, type Cluster } from '../../../cluster/cluster.js';
 import type { NodeId } from '../../../raft/brands.js';
 import type { RunningLoad } from '../running-load.js';
 import type { NodeProcesses } from './node-containers.js';
-import { followLeader } from '../follow-leader.js';
+import { trackLeader } from '../track-leader.js';
 
 /** Resolves after the first report. Another follows each change of the leader, exit, restart and end of a hang, until `end`. */
 export async function followProcesses(
@@ -15,5 +15,5 @@ export async function followProcesses(
     const pids = await clientOf(cluster).call((supervisor) => supervisor.processIds(cluster.nodeIds));
     report({ leader, pids: new Map(pids) });
   };
-  return await followLeader(cluster, first, read, ['exited', 'restarted', 'resumed']);
+  return await trackLeader(cluster, first, read, ['exited', 'restarted', 'resumed']);
 }

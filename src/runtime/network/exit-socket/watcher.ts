@@ -80,7 +80,7 @@ export class ExitWatcher {
 
   /** Takes over a TLS connection that asks to be an exit socket. Closes it unless it is requested and direct. */
   acceptTcp(socket: Socket, greeting: string): void {
-    const watch = [...this.#watches.values()].find(
+    const watch = this.#watches.values().find(
       ({ kinds, secret, waiting }) =>
         kinds[0] === 'tcp' && !waiting.signal.aborted && greeting.startsWith(secret),
     );

@@ -70,7 +70,7 @@ export async function warmUp(
   for (const id of voters) await start(id, 1, { kind: 'memory', journal: createJournal(journalBytes) });
   let term = 0;
   for (let election = 1; !loop.isCutShort; election += 1) {
-    const elected = (): WarmUpNode | undefined => [...nodes.values()].find(({ ledTerm }) => ledTerm > term);
+    const elected = (): WarmUpNode | undefined => nodes.values().find(({ ledTerm }) => ledTerm > term);
     await loop.until(() => elected() !== undefined);
     const leader = elected();
     if (leader === undefined) continue;

@@ -9,7 +9,7 @@ import type { RunningLoad } from './running-load.js';
  * not overlap. It resolves after the first one, and `end()` rejects if a later one failed.
  * @param alsoAfter Further events that cause a call.
  */
-export async function followLeader(
+export async function trackLeader(
   cluster: Cluster,
   first: NodeId,
   report: (leader: NodeId | null) => Promise<void>,
