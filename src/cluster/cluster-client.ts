@@ -265,7 +265,7 @@ export class ClusterClient {
   async #checkMachines(): Promise<void> {
     const checks = [...this.nodes.remotes].map(async ([id, remote]) => {
       if (!this.members.nodeIds.includes(id) || !this.conditions.isRunning(id)) return;
-      const waitsFor = await findStuckCall(remote, this.engine.platform);
+      const waitsFor = await findStuckCall(remote, this.engine);
       if (waitsFor !== null) this.verdict.onStuck(id, waitsFor);
     });
     await Promise.all(checks);

@@ -65,6 +65,8 @@ export function scanGcLog(lines: Iterable<string>): GcLog | null {
   /** The collection of JDK 8 whose lines are being read, and its first line. */
   let open: Stop | null = null;
   let openLine: Message = [0, ''];
+  /** The brackets of that collection that have not been closed. */
+  let depth = 0;
   let beginsRun = false;
   const add = (stop: Stop, line: string): void => {
     timeline.add(stop, beginsRun);
@@ -74,10 +76,12 @@ export function scanGcLog(lines: Iterable<string>): GcLog | null {
   };
   /** The next stop may stand for a collection that lacks its time or length, as that of CMS does for one around it. */
   const close = (next: Stop | null = null): null => {
-    if (open === null || (next !== null && covers(next, open))) return null;
+    if (open === null || (next !== null && covers(next, open, depth > 0))) return null;
     if (open.lengthMs > 0) add(open, '');
     // Without a time and a length, `[GC` may be the application's output.
     else if (open.end !== null) damaged.add(...openLine);
+    // The length so far may be only that of a phase.
+    if (open.lengthMs > 0 && depth > 0) damaged.add(openLine[0], '');
     return null;
   };
 
@@ -91,8 +95,10 @@ export function scanGcLog(lines: Iterable<string>): GcLog | null {
       close(next);
       open = next;
       openLine = [lineNumber, line];
+      depth = 0;
     } else if (open !== null) open = extendCollection(open.decorators, open.lengthMs, plain);
-    if (isDamaged(line, stop)) damaged.add(lineNumber, line);
+    if (open !== null) depth += plain.split('[').length - plain.split(']').length;
+    if (isDamaged(line, stop) || (plain === '' && openingOf(line) !== null)) damaged.add(lineNumber, line);
     if (stop !== null) {
       open = close(stop);
       add(stop, plain);
@@ -114,16 +120,16 @@ export function scanGcLog(lines: Iterable<string>): GcLog | null {
       ? order.faultOf(pauses.count)
       : `the stops in this JVM log have no times; ${howToRecord}`;
   if (damaged.refusedLine !== undefined && (cause === undefined || pauses.count === 0))
-    cause = `line ${damaged.refusedLine}: a stop cannot be read; replay the log as the JVM wrote it, without quotation marks or JSON (as docker logs prints it), or correct that line`;
+    cause = `line ${damaged.refusedLine}: a stop cannot be read; replay the log as the JVM wrote it, with whole lines and without quotation marks or JSON (as docker logs prints it), or correct that line`;
   const lineCount = pauses.count || otherLines;
   if (cause !== undefined) return { firstLine, lineCount, stops: new UnreadablePauses(cause) };
   return lineCount === 0 ? null : { firstLine, lineCount, stops: timeline.toListed(damaged.count) };
 }
 
-function covers(next: Stop, { end, lengthMs }: Stop): boolean {
+function covers(next: Stop, { end, lengthMs }: Stop, isUnfinished: boolean): boolean {
   if (end === null) return next.kind === 'safepoint' && next.lengthMs >= lengthMs;
   const distanceMs = Math.abs((next.end?.ms ?? end.ms) - end.ms);
-  return lengthMs === 0 && distanceMs <= next.lengthMs + maxJitterMs;
+  return (lengthMs === 0 || isUnfinished) && distanceMs <= next.lengthMs + maxJitterMs;
 }
 
 /** Yields each message that may come from a collector, with the number of its line. */

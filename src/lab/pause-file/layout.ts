@@ -70,8 +70,9 @@ function readFirstRow(line: string): Head | null {
 /** Above rows without a header, a line must be neither a damaged row nor a header that may put the length first. */
 function checkTitles(titles: readonly string[]): void {
   for (const [at, title] of titles.entries()) {
-    const hasTwoFields = filled(title.split(/[,;|\t]| {2}/u)).length === 2;
-    const isRow = isContent(title) && (hasTwoFields || /^\W*\d|^\s*\S+\s+[\d.,]+ ?\p{L}*\s*$/u.test(title));
+    const fields = filled(title.split(/[,;|\t]| {2}/u));
+    const hasRowFields = fields.length === 2 || fields.some((field) => parseAmount(field)?.unitMs);
+    const isRow = isContent(title) && (hasRowFields || /^\W*\d|^\s*\S+\s+[\d.,]+ ?\p{L}*\s*$/u.test(title));
     if (isRow || /(?:duration|length|pause).*start|duration.*time/iu.test(title))
       refuse(`line ${at + 1}: ${quoted(title)} is neither a row nor a header that fits; ${headerAdvice}`);
   }

@@ -1,7 +1,9 @@
 /** Splits the rows of a table into fields. */
 import { maxLineLength } from '../../base/files/text-lines.js';
 import { parse } from '../../base/libraries/papaparse.cjs';
+import { isKnownName } from './column-name.js';
 import { refuse, UnreadablePauses } from './unreadable.js';
+import { unitMsOf } from './values.js';
 
 /** The lines of a table, and how to read them. */
 export interface Layout {
@@ -40,8 +42,12 @@ export function forEachRow(layout: Layout, visit: (fields: string[]) => void): v
   try {
     for (const line of lines) {
       lineNumber += 1;
-      if (unfinished === '' && (lineNumber < firstLine || commentLine.test(line))) continue;
       if (unfinished === '') rowLine = lineNumber;
+      if (lineNumber < firstLine) continue;
+      if (unfinished === '' && commentLine.test(line)) {
+        checkComment(line, layout);
+        continue;
+      }
       if (line.length >= maxLineLength) refuse('the row has 20,000 characters or more');
       const { fields, hasOpenQuote } = parseRow(unfinished + line, delimiter, names);
       unfinished = hasOpenQuote ? `${unfinished}${line}\n` : '';
@@ -50,6 +56,8 @@ export function forEachRow(layout: Layout, visit: (fields: string[]) => void): v
       const isHeader = names.every((name, index) => name === fields[index]);
       if (hasOpenQuote || isHeader || fields.every((field) => emptyRow.test(field))) continue;
       if (totalLabel.test(fields[0] ?? '')) refuse('a row of totals is no pause; delete it');
+      if (fields.every((field) => field === '' || unitMsOf(field) !== undefined))
+        refuse('a row of units is no pause; put the units into the header');
       rowCount += 1;
       if (rowCount > maxRows) refuse('the file has over a million rows; leave out the shortest pauses');
       visit(checkWidth(fields, layout));
@@ -59,6 +67,14 @@ export function forEachRow(layout: Layout, visit: (fields: string[]) => void): v
     if (!(error instanceof UnreadablePauses)) throw error;
     refuse(`line ${rowLine}: ${error.message}`);
   }
+}
+
+/** A file that was joined to another may bring its own header as a comment. */
+function checkComment(line: string, { names, delimiter }: Layout): void {
+  const { fields } = parseRow(line.replace(/^\s*(?:#+|\/\/) */u, ''), delimiter);
+  const isHeader = fields.length === names.length && fields.filter(isKnownName).length > 1;
+  if (isHeader && fields.some((field, at) => field !== names[at]))
+    refuse('this is another header than the first; give all rows the same columns and units');
 }
 
 /** A row may lack its last fields, except between spaces, where any of its fields could be the missing one. */

@@ -10,6 +10,8 @@ import { isAmbiguous, parseAmount, parseTimestamp, unitMsOf, unitSymbolOf, type 
 
 const noStart =
   'is ambiguous or invalid; write a time such as 12.5s, or ISO 8601 such as 2027-04-03T10:15:00Z';
+/** Even a Unix time stays below this, unless its unit is wrong by a factor of 1,000. */
+const maxStartMs = 1e14;
 const noLength = 'is not a time such as 80ms or 1.5s; correct or delete the row';
 
 /** @throws {UnreadablePauses} */
@@ -38,7 +40,8 @@ export function readTable(layout: Layout): ListedPauses {
 
   function elapsedMsOf(field: string): number {
     const amount = parseAmount(field) ?? refuse(`the start ${quoted(field)} ${noStart}`);
-    return valueOf(amount) * (amount.unitMs ?? start.unitMs ?? refuseBare('start', field, start.text));
+    const ms = valueOf(amount) * (amount.unitMs ?? start.unitMs ?? refuseBare('start', field, start.text));
+    return ms < maxStartMs ? ms : refuse(`the start ${quoted(field)} is too large for its unit`);
   }
 
   function lengthMsOf(field: string, word: string): number {

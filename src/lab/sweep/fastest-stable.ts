@@ -26,9 +26,9 @@ export function fastestStable({ cells, figure }: ComparedSweep): FastestStable {
   const trials = new Map(cells.map((each) => [judgeCase(withoutTrials(each)), each]));
   const settings = settingsOf([...trials.keys()]);
   // Without a load, stability tells the settings apart only if one of them loses leaders.
-  const isAtStake = trials.keys().some(
-    ({ load, measured }) => load !== 'none' || falseElectionsOf(measured).count > 0,
-  );
+  const isAtStake = trials
+    .keys()
+    .some(({ load, measured }) => load !== 'none' || falseElectionsOf(measured).count > 0);
   const ranked = settings.flatMap((setting) => rank(setting, trials)).toSorted((a, b) => a.p50 - b.p50);
   if (!isAtStake || ranked.length < 2) return { best: null, withoutMargin: null };
 

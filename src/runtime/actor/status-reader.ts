@@ -39,7 +39,8 @@ export class StatusReader {
 
   /** Returns the status, and begins a new period for the maxima in its `strain`. */
   read(): NodeStatus {
-    const { state, clock, machine, applier, comparison, mailbox, mailboxLoop, drops, injector, gaps } = this.#parts;
+    const { state, clock, machine, applier, comparison, mailbox, mailboxLoop, drops, injector, gaps } =
+      this.#parts;
     const { lostMs, ...time } = clock.peek();
     const { progress } = machine;
     const differences = comparison?.differences ?? [];

@@ -16,6 +16,8 @@ export default class Machine {
     if (command === 'throw') throw new Error('as commanded');
     if (command === 'never') return new Promise(() => {});
     if (command === 'late') return new Promise((resolve) => (seen.finishLate = () => resolve(length)));
+    // A simulation stops its clock for only a second of this.
+    if (command === 'slow') return setTimeout(2000, length);
     // The real time differs from run to run.
     return command === 'timer' ? setTimeout(5 * Math.random(), length) : Promise.resolve(length);
   }

@@ -47,6 +47,18 @@ test('a real AbortSignal.timeout ends a call without a time limit', async (t) =>
   });
 });
 
+test.serial(
+  'regression: stop() waits in real time for a slow method, and does not call it stuck',
+  async (t) => {
+    collectWarnings(t);
+    const stateMachine = new URL('./machine.js', import.meta.url);
+    const cluster = await Cluster.start({ engine: 'simulation', seed: 7, nodes: 1, stateMachine });
+    cluster.propose('slow').catch(() => {});
+    await cluster.sleep(100);
+    await t.notThrowsAsync(cluster.stop());
+  },
+);
+
 test.serial('virtual time goes on after a real wait for a method that never returns', async (t) => {
   collectWarnings(t);
   const stateMachine = new URL('./machine.js', import.meta.url);

@@ -290,9 +290,20 @@ test('a cut line is not the last of its run if any later line of that run follow
   t.throws(() => read(t, log), { message: /line 4: /u });
 });
 
+for (const [what, line] of Object.entries({
+  'is cut after the length of a phase':
+    '30.000: [GC (Allocation Failure) 30.000: [ParNew: 9K->9K(20K), 0.0200000 secs]30.020: [CMS: 9K->5K(20K), 4.9',
+  'is wrapped in JSON': JSON.stringify({ log: '30.000: [Full GC 9K->1K(20K), 0.9120000 secs]' }),
+}))
+  test(`regression: a collection of JDK 8 that ${what} is refused`, (t) => {
+    const later = '40.000: [GC 9K->1K(20K), 0.0100000 secs]\n';
+    t.throws(() => read(t, `${olderLog}${line}\n${later}`), { message: /line 4: /u });
+  });
+
 test('a nested collection of JDK 8, and an application that prints [GC, are no damage', (t) => {
   const remark = '30.000: [GC (CMS Final Remark) [YG occupancy: 9 K (9 K)]{Heap before GC invocations=1:\n';
-  const nested = '30.001: [GC (CMS Final Remark) 30.001: [ParNew: 9K->1K(9K), 0.0100000 secs]\n';
+  const nested =
+    '30.001: [GC (CMS Final Remark) 30.001: [ParNew: 9K->1K(9K), 0.0090000 secs] 9K->1K(9K), 0.0100000 secs]\n';
   t.like(read(t, olderLog + remark + nested), { count: 4, damagedLines: 0 });
   t.like(read(t, `[GC monitor] on\n[GC monitor] off\n${plainLog}`), { count: 3, damagedLines: 0 });
 });

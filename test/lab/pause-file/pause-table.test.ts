@@ -111,7 +111,7 @@ for (const [text, message] of [
   ['time_s,lag\n10,2s\n20,2', /line 3: the length "2" has no unit/u],
   ['time_s,lag_ms,other_ms\n10,2,\n20,2,7', /several columns could be the length/u],
   ['start_s,duration,unit\n10,2,MB', /line 2: .* cannot have the unit "MB"/u],
-  ['start,duration\ns,s\n10,2', /line 2: the start "s"/u],
+  ['start,duration\ns,s\n10,2', /line 2: a row of units/u],
   ['start,duration\n2027-02-30T10:00:00Z,2', /line 2: the start/u],
   ['Dauer,Zeit\n# by hand\n2s,10s', /line 1: .* nor a header that fits/u],
   ['duration in us,t\n2 | 2027-04-03T10:15:00Z', /line 1: .* nor a header that fits/u],
@@ -143,4 +143,27 @@ test('a table says how its starts and lengths were read', (t) => {
   const local = readRows('2027-04-03 10:15:00,2s\n2027-04-03 10:16:00,2ms');
   t.is(local.source.lengthUnit, null);
   t.is(local.fileTimeOf(0).clock, 'local');
+});
+
+for (const [what, rows, message] of [
+  [
+    'a later header in a comment',
+    'start_s,duration_ms\n1,10\n# start_s,duration_s\n9,1.2',
+    /line 3: .*another header/u,
+  ],
+  [
+    'Unix milliseconds as seconds',
+    'start_s,duration_ms\n1700000000000,80\n1700000005000,80',
+    /line 2: .*unit/u,
+  ],
+  ['a damaged first row', '"Apr 3 10:15",900ms,x\n1s,10ms\n5s,10ms', /line 1: .*neither a row/u],
+] as const)
+  test(`regression: a table with ${what} is refused`, (t) => {
+    t.throws(() => readRows(rows), { message });
+  });
+
+test('a table may repeat its header in a comment, and have comments about its columns', (t) => {
+  const rows =
+    'start_s,duration_ms\n1,10\n# start_s,duration_ms\n# the start, and the duration, look odd\n9,12';
+  t.deepEqual(readRows(rows).lengthsMs, [10, 12]);
 });

@@ -6,6 +6,11 @@ export type Replacement = readonly [holder: object, name: string, value: unknown
 /** Returns a function that restores the property. */
 export function replace([holder, name, value, kind]: Replacement): () => void {
   const original = Reflect.getOwnPropertyDescriptor(holder, name);
+  // The audit replaces each clock for each call, and an assignment is much faster than a definition.
+  if (kind === undefined && original?.writable === true) {
+    Reflect.set(holder, name, value);
+    return () => void Reflect.set(holder, name, original.value);
+  }
   const content = kind === 'getter' ? { get: value as () => unknown } : { value, writable: true };
   Reflect.defineProperty(holder, name, { ...content, configurable: true });
   return () =>

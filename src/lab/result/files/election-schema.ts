@@ -6,7 +6,21 @@ import { blameCauses, phaseNames, toMicrosecond, type Election, type Timeline } 
 import { optionalFields } from '../figures/election-figures.js';
 import { faultNames } from '../../model/faults.js';
 import type { Cell } from '../../model/cell.js';
-import { boolean, count, numberOrNull, sameFor, listOf, maybe, number, object, oneOf, orNull, string, withDefault, type Shape } from './shape.js';
+import {
+  boolean,
+  count,
+  numberOrNull,
+  sameFor,
+  listOf,
+  maybe,
+  number,
+  object,
+  oneOf,
+  orNull,
+  string,
+  withDefault,
+  type Shape,
+} from './shape.js';
 import { unfitClauses } from '../../../base/text/unfitness.js';
 
 const node = string as Shape<NodeId>;

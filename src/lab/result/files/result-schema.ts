@@ -7,7 +7,24 @@ import type { Cell } from '../../model/cell.js';
 import { runFigures } from '../figures/run-figures.js';
 import type { Run, RunLoad, SystemRun } from '../format/run.js';
 import type { Calls, CellResult, Costs, MemberExit, Result } from '../format/result.js';
-import { boolean, count, numberOrNull, sameFor, listOf, maybe, multiline, nested, number, object, oneOf, orNull, partly, string, withDefault, type Shape } from './shape.js';
+import {
+  boolean,
+  count,
+  numberOrNull,
+  sameFor,
+  listOf,
+  maybe,
+  multiline,
+  nested,
+  number,
+  object,
+  oneOf,
+  orNull,
+  partly,
+  string,
+  withDefault,
+  type Shape,
+} from './shape.js';
 import type { Summary } from '../statistics/statistics.js';
 import type { Trouble } from '../format/trouble.js';
 import { election, fault, filledIn, type ReadElection } from './election-schema.js';

@@ -80,10 +80,12 @@ export class ExitWatcher {
 
   /** Takes over a TLS connection that asks to be an exit socket. Closes it unless it is requested and direct. */
   acceptTcp(socket: Socket, greeting: string): void {
-    const watch = this.#watches.values().find(
-      ({ kinds, secret, waiting }) =>
-        kinds[0] === 'tcp' && !waiting.signal.aborted && greeting.startsWith(secret),
-    );
+    const watch = this.#watches
+      .values()
+      .find(
+        ({ kinds, secret, waiting }) =>
+          kinds[0] === 'tcp' && !waiting.signal.aborted && greeting.startsWith(secret),
+      );
     if (watch === undefined) return void socket.destroy();
     if (greeting !== tcpGreeting(watch.secret, socket, 'watcher')) {
       if (!this.#indirect.has(watch.peer.id)) this.#hooks.onIndirect(watch.peer);
