@@ -1,6 +1,7 @@
 /** Module hooks that let a state machine's thread import TypeScript. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import type { LoadFnOutput, LoadHookSync, ResolveHookSync } from 'node:module';
+import { pathToFileURL } from 'node:url';
 import { compile } from './compile.js';
 
 /** Whether the URL names a TypeScript file. */
@@ -62,7 +63,8 @@ function strictnessOf(url = ''): boolean | undefined {
 /** Marks a module for compiling. Returns a new URL for it, because Node.js caches the failure of its first import. */
 export function retryUrlOf(module: string, isStrict: boolean): string {
   const url = new URL(module);
-  retriedPaths.set(url.pathname, isStrict);
+  // Node.js loads a file by its real path, unless it preserves symbolic links.
+  for (const { pathname } of [url, pathToFileURL(realpathSync(url))]) retriedPaths.set(pathname, isStrict);
   url.searchParams.set('electorate-compiled', isStrict ? '2' : '1');
   return url.href;
 }

@@ -81,6 +81,15 @@ for (const engine of ['simulation', 'threads'] as const)
       t.is(await versionAfterRestart(cluster), 1);
     });
 
+test.serial('regression: TypeScript that needs a compiler loads through a linked folder', async (t) => {
+  await using folder = await temporaryFolder();
+  symlinkSync(join(process.cwd(), 'node_modules'), join(folder.path, 'node_modules'), 'junction');
+  deploy(join(folder.path, 'release'), reloaded['TypeScript that needs a compiler'] ?? {}, 1);
+  symlinkSync(join(folder.path, 'release'), join(folder.path, 'current'), 'junction');
+  await using cluster = await start(join(folder.path, 'current/machine.mts'));
+  t.is(await cluster.read(null), 1);
+});
+
 const refused: Readonly<Record<string, Files>> = {
   'an installed package': {
     'machine.mjs': importing('part'),
