@@ -23,8 +23,9 @@ const blocks: readonly Block[] = [
 for (const block of blocks)
   test(`a block of the type ${block.type} shows control codes as symbols`, (t) => {
     for (const render of [renderText, renderMarkdown]) {
-      t.notRegex(render({ blocks: [block] }), controls);
-      t.regex(render({ blocks: [block] }), /␛/u);
+      const text = render({ blocks: [block, say('Markdown omits a heading with nothing below it.')] });
+      t.notRegex(text, controls);
+      t.regex(text, /␛/u);
     }
   });
 

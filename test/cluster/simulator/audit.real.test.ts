@@ -468,7 +468,9 @@ test.serial('a method that never returns ends the audit with a warning', async (
     { stateMachineTimeoutMs: 100 },
   );
   const warning = new Promise<Error>((resolve) => process.once('warning', resolve));
+  const stuck = cluster.waitFor('machineStuck');
   await t.throwsAsync(cluster.propose(1, { timeoutMs: 2000 }), { code: 'outcomeUnknown' });
+  await stuck;
   t.regex((await warning).message, /audit .* has ended early/u);
 });
 

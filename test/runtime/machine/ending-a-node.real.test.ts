@@ -21,6 +21,7 @@ test.serial("regression: a cluster's stop() lets the running call finish, and st
     ...patient,
     nodes: 2,
     stateMachine: trace.stateMachine,
+    stateMachineTimeoutMs: 1000,
   });
   trace.hold('running');
   for (const query of ['running', 'queued'])
@@ -29,6 +30,8 @@ test.serial("regression: a cluster's stop() lets the running call finish, and st
       .read(query, { consistency: 'local' })
       .catch(() => {});
   await trace.began('running');
+  // Otherwise `stop()` would wait for the call before it ends any node.
+  await cluster.waitFor('machineStuck');
   cluster.subscribe(({ type, node }) => type === 'exited' && node === 'n2' && trace.release('running'));
   await cluster.stop();
   t.deepEqual([trace.has('running.ended'), trace.has('queued.began')], [true, false]);
