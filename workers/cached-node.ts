@@ -8,10 +8,8 @@ import { packageFiles } from '../src/base/package-files.js';
 import { compileWithCache } from '../src/runtime/supervision/warm-up/code-cache.js';
 
 const path = fileURLToPath(packageFiles.raftNode());
-const { bun, deno } = process.versions;
 // Node.js applies source maps, also for coverage reports, only to the files that it loads itself.
-if (process.sourceMapsEnabled || 'NODE_V8_COVERAGE' in process.env || (bun ?? deno) !== undefined)
-  require(path);
+if (process.sourceMapsEnabled || 'NODE_V8_COVERAGE' in process.env) require(path);
 else {
   workerData.code = compileWithCache(path, workerData.codeCache);
   workerData.code.run();

@@ -116,7 +116,7 @@ async function startOn(
 ): Promise<ClusterClient> {
   let dataDir: DataDir | null = null;
   if (engine === threadsEngine) {
-    await checkRuntime();
+    checkRuntime();
     if (options.hosts === null) warn(overloadWarning(options));
     dataDir = await prepareDataDir({ ...options, ...internals.paths }, internals);
   }

@@ -160,8 +160,6 @@ export interface AppendEntries extends Envelope {
 export interface LongLinks {
   /** The round trip to the successor's nearest quorum without the leader, including jitter. */
   readonly quorumMs: number;
-  /** Always 0, and never read. A replica of 1.4.0 rejects a message without it. */
-  readonly leewayMs?: number;
 }
 
 /** Measures the round trip between two followers (`extensions/survey.ts`). */
@@ -222,19 +220,16 @@ export interface AppendEntriesReply extends Envelope {
 
 /**
  * A divergence check. `asked` is the index range for which the sender wants a checksum of the recipient's
- * command results. `told` is the reply to the recipient's last such request.
+ * command results. `told` is the range of the reply to the recipient's last such request, and `values` its checksum.
  */
-export interface Comparison {
-  readonly asked: readonly [firstIndex: number, lastIndex: number] | null;
-  readonly told: readonly [firstIndex: number, lastIndex: number, checksum: number] | null;
-  /**
-   * The checksum of all results in the `told` range. 1.4.0 knows only the one in `told`, in which a result that is
-   * not strict JSON counts as an error.
-   */
-  readonly values?: number;
-  /** Sent by 1.4.0 instead of `values`. It is 0 if all results in the range are strict JSON. */
-  readonly extended?: number;
-}
+export type Comparison = { readonly asked: readonly [firstIndex: number, lastIndex: number] | null } & (
+  | { readonly told: null; readonly values?: never }
+  /** 2.0.0 rejects a message without the third number, which nobody reads. */
+  | {
+      readonly told: readonly [firstIndex: number, lastIndex: number, unused: number];
+      readonly values: number;
+    }
+);
 
 /** A heartbeat gap and how long ago it was seen. `gapMs` is 0 if there is none to report. */
 export interface ReportedGap {

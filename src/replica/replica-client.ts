@@ -119,7 +119,7 @@ export class ReplicaClient {
         : { [Symbol.dispose]: stopOnSignal((name) => signalled.abort(name)) };
     const { dataDir, ...nodePaths } = absolutePaths(given);
     const options = resolveReplicaOptions(await withFirstCertificate(given));
-    await checkRuntime();
+    checkRuntime();
     const certificate = options.credentials && (await checkCertificate(options.credentials));
     const { path, identity } = await openDataDir(dataDir ?? options.dataDir, {
       voters: [options.id],

@@ -72,9 +72,11 @@ export const machine: MutantsByFile = {
   ],
   'runtime/machine/digest.ts': [['a value differs from its restored copy', 'plainJsonOf(text)', 'text']],
   'runtime/machine/outcomes.ts': [
-    ['different outcomes are not noticed', 'return values !== own;', 'return false;'],
-    ['a peer of 1.4.0 is not compared', '!hasExtended && strict !== own', 'false'],
-    ['extended results are compared with 1.4.0', '!hasExtended && strict', 'strict'],
+    [
+      'different outcomes are not noticed',
+      'outcomes.values !== this.#checksum(firstIndex, lastIndex)',
+      'false',
+    ],
     ['a former leader ignores a known difference', 'term > peer.differedInTerm', 'false'],
     ['outcomes are compared across a snapshot', 'index === this.#lastIndex + 1', 'true'],
   ],

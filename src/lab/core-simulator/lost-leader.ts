@@ -171,7 +171,7 @@ function learnLinks({ core, linkDelay }: LostLeaderOptions): Learnt {
   const { leaderMs, jitterMs } = linkOf(samplesMs);
   return {
     slotMs: core.successorSlotMs + Math.min(core.electionTimeoutMs, leaderMs / 2 + 2 * jitterMs),
-    fields: { longLinks: { quorumMs: leaderMs + jitterMs, leewayMs: 0 } },
+    fields: { longLinks: { quorumMs: leaderMs + jitterMs } },
   };
 }
 

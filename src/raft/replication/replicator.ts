@@ -265,6 +265,6 @@ function sendAppendEntries(
   };
   const quorumMs = entries.length > 0 ? null : quorumMsOf(state, peer);
   if (quorumMs === null) return send(turn, peer.store, message);
-  const longLinks = { quorumMs, leewayMs: 0 };
+  const longLinks = { quorumMs };
   send(turn, peer.store, survey === null ? { longLinks, ...message } : { longLinks, survey, ...message });
 }

@@ -59,12 +59,6 @@ export class OtherGroupDetector {
     return this.#suspect(link)?.finding?.problem ?? refusal.detail;
   }
 
-  /** Corrects the problem of a link to another group, whose replica may run a release that does not detect one. */
-  explain(link: LinkStatus): LinkStatus {
-    const problem = this.#suspects.get(link.address)?.finding?.problem;
-    return link.connected || problem === undefined ? link : { ...link, problem };
-  }
-
   #suspect({ id, address }: Pick<Hello, 'id' | 'address'>): Suspect | undefined {
     // The peer chooses its address, and without TLS no request may leave the machine.
     const parsed = parseAddress(address);

@@ -14,9 +14,9 @@ interface GroupMember {
 
 /** Says that two replicas belong to different groups of one name, and how to tell which group holds the data. */
 export function describeTwoGroups(one: GroupMember, other: GroupMember): string {
-  return plainText(
-    `Two groups have this name. ${whichGroup}. ${describeGroup(one)}; ${describeGroup(other)}`,
-  );
+  // Both replicas use the same words, so that a report can drop the repetition.
+  const groups = [one, other].map(describeGroup).toSorted();
+  return plainText(`Two groups have this name. ${whichGroup}. ${groups.join('; ')}`);
 }
 
 function describeGroup({ id, address, configuration }: GroupMember): string {

@@ -70,7 +70,7 @@ export class Requests {
     this.#port = port;
     this.#keepAlive = keepAlive;
     const outbox = (type: Batch['type']): Outbox =>
-      new Outbox(platform, (rows) => port.postMessage({ type, rows, fetchesSlices: true } satisfies Batch));
+      new Outbox(platform, (rows) => port.postMessage({ type, rows } satisfies Batch));
     this.#outboxes = {
       propose: outbox('propose'),
       proposeInTerm: outbox('proposeInTerm'),

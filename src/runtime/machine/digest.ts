@@ -1,17 +1,11 @@
 /**
- * Reduces a command's result to the hashes that nodes compare (`outcomes.ts`). They are part of the wire protocol:
+ * Reduces a command's result to the hash that nodes compare (`outcomes.ts`). It is part of the wire protocol:
  * versions that hash differently would report false divergence.
- *
- * A digest is one safe integer, so that it crosses a port cheaply. From its lowest bit, it has the 32 bits of the hash
- * that 1.4.0 knows, one bit for an extended result, and 20 bits of the hash of the value.
  */
 import { isExtended, plainJsonOf } from './results.js';
 import { isLarge, type Digest, type LargeResult, type MachineResult } from './state-machine.js';
 
-const extendedUnit = 2 ** 32;
-const valueUnit = 2 ** 33;
-const valueBits = 20;
-const errorText = 'error';
+const digestBits = 20;
 
 /**
  * A longer text is hashed by its length and this many evenly spaced characters, because hashing can run on the thread
@@ -25,34 +19,15 @@ export function digestOf(index: number, result: MachineResult | LargeResult): Di
   if (isLarge(result)) return result.digest;
   const seed = mix(1, index);
   const text = textOf(result);
-  const isStrict = !isExtended(result);
-  const json = isStrict ? text : plainJsonOf(text);
-  const textHash = hashText(seed, json, 0, json.length);
-  const valueHash = json.includes('{') ? hashValue(seed, json) : textHash;
-  // For 1.4.0, an extended result counts as an error.
-  const strictHash = isStrict ? textHash : hashText(seed, errorText, 0, errorText.length);
-  return (strictHash >>> 0) + (isStrict ? 0 : extendedUnit) + (valueHash >>> (32 - valueBits)) * valueUnit;
-}
-
-/** Returns the hash that equal values share. */
-export function valueHashIn(digest: Digest): number {
-  return Math.floor(digest / valueUnit);
-}
-
-/** Returns the hash that a replica of 1.4.0 has for the same text. */
-export function strictHashIn(digest: Digest): number {
-  return digest | 0;
-}
-
-/** Whether this is the digest of an extended result. */
-export function isOfExtended(digest: Digest): boolean {
-  return Math.floor(digest / extendedUnit) % 2 === 1;
+  const json = isExtended(result) ? plainJsonOf(text) : text;
+  const hash = json.includes('{') ? hashValue(seed, json) : hashText(seed, json, 0, json.length);
+  return hash >>> (32 - digestBits);
 }
 
 /** Ignores the text of an error, which can change between versions of the state machine or of Node.js. */
 function textOf(result: NonNullable<MachineResult>): string {
   if (typeof result === 'string') return result;
-  return 'error' in result ? errorText : 'expired';
+  return 'error' in result ? 'error' : 'expired';
 }
 
 /**

@@ -6,7 +6,7 @@
  */
 import type { NodeId } from '../../raft/brands.js';
 import type { Comparison, Message } from '../../raft/messages.js';
-import { digestOf, isOfExtended, strictHashIn, valueHashIn } from './digest.js';
+import { digestOf } from './digest.js';
 import type { Digest, LargeResult, MachineResult } from './state-machine.js';
 
 /**
@@ -48,12 +48,9 @@ const initialEntries = 256;
 export class Outcomes {
   /** A ring buffer, by log index, of the cumulative sum of result hashes. */
   #sums: Int32Array = new Int32Array(initialEntries);
-  /** The same for a replica of 1.4.0, in whose checksum an extended result counts as an error. */
-  #strictSums: Int32Array = new Int32Array(initialEntries);
   /** Results are known for the entries from `#firstIndex` to `#lastIndex`. */
   #firstIndex = 1;
   #lastIndex = 0;
-  #lastExtendedIndex = 0;
   readonly #peers = new Map<NodeId, Peer>();
 
   /**
@@ -64,25 +61,21 @@ export class Outcomes {
     this.#firstIndex =
       index === this.#lastIndex + 1 ? Math.max(this.#firstIndex, index - keptEntries + 2) : index;
     this.#lastIndex = index;
-    if (index >= initialEntries && this.#sums.length < keptEntries)
-      [this.#sums, this.#strictSums] = [grown(this.#sums), grown(this.#strictSums)];
+    if (index >= initialEntries && this.#sums.length < keptEntries) this.#grow();
     const digest = typeof result === 'number' ? result : digestOf(index, result);
-    if (isOfExtended(digest)) this.#lastExtendedIndex = index;
-    add(this.#sums, index, valueHashIn(digest));
-    add(this.#strictSums, index, strictHashIn(digest));
+    this.#sums[index % keptEntries] = this.#sumUpTo(index - 1) + digest;
   }
 
   /** Forgets all results, and how far they were compared, because the state machine applies its entries again. */
   clear(): void {
     this.#firstIndex = 1;
     this.#lastIndex = 0;
-    this.#lastExtendedIndex = 0;
     this.#peers.clear();
   }
 
   /** Returns the checksum that a peer sends as `values`, or null unless all results in the range are known. */
   checksumOf(firstIndex: number, lastIndex: number): number | null {
-    return this.#knows(firstIndex, lastIndex) ? checksumOf(this.#sums, firstIndex, lastIndex) : null;
+    return this.#knows(firstIndex, lastIndex) ? this.#checksum(firstIndex, lastIndex) : null;
   }
 
   /**
@@ -99,8 +92,7 @@ export class Outcomes {
     peer.asked = null;
     if (asked === null && shared === null) return message;
     if (shared === null) return { outcomes: { asked, told: null }, ...message };
-    const told = [...shared, checksumOf(this.#strictSums, ...shared)] as const;
-    return { outcomes: { asked, told, values: checksumOf(this.#sums, ...shared) }, ...message };
+    return { outcomes: { asked, told: [...shared, 0], values: this.#checksum(...shared) }, ...message };
   }
 
   /**
@@ -117,7 +109,7 @@ export class Outcomes {
     const [firstIndex, lastIndex] = outcomes.told;
     if (lastIndex <= peer.comparedIndex) return null;
     if (!this.#knows(firstIndex, lastIndex)) return null;
-    if (this.#differs(outcomes, outcomes.told)) {
+    if (outcomes.values !== this.#checksum(firstIndex, lastIndex)) {
       peer.differedInTerm = term;
       return { peer: from, firstIndex, lastIndex };
     }
@@ -149,13 +141,18 @@ export class Outcomes {
     return firstIndex >= this.#firstIndex && lastIndex <= this.#lastIndex;
   }
 
-  #differs({ values, extended = 0 }: Comparison, told: NonNullable<Comparison['told']>): boolean {
-    const [firstIndex, lastIndex, strict] = told;
-    const own = checksumOf(values === undefined ? this.#strictSums : this.#sums, firstIndex, lastIndex);
-    if (values !== undefined) return values !== own;
-    // A replica of 1.4.0 hashes equal values differently if only one is extended, so such a range proves nothing.
-    const hasExtended = extended !== 0 || this.#lastExtendedIndex >= firstIndex;
-    return !hasExtended && strict !== own;
+  #checksum(firstIndex: number, lastIndex: number): number {
+    return (this.#sumUpTo(lastIndex) - this.#sumUpTo(firstIndex - 1)) >>> 0;
+  }
+
+  #sumUpTo(index: number): number {
+    return this.#sums[index % keptEntries] ?? 0;
+  }
+
+  #grow(): void {
+    const all = new Int32Array(keptEntries);
+    all.set(this.#sums);
+    this.#sums = all;
   }
 
   /** Returns the part of an index range whose results are known here, or null if there is none. */
@@ -164,24 +161,6 @@ export class Outcomes {
     const last = Math.min(lastIndex, this.#lastIndex);
     return first <= last ? [first, last] : null;
   }
-}
-
-function grown(sums: Int32Array): Int32Array {
-  const all = new Int32Array(keptEntries);
-  all.set(sums);
-  return all;
-}
-
-function add(sums: Int32Array, index: number, hash: number): void {
-  sums[index % keptEntries] = sumUpTo(sums, index - 1) + hash;
-}
-
-function checksumOf(sums: Int32Array, firstIndex: number, lastIndex: number): number {
-  return (sumUpTo(sums, lastIndex) - sumUpTo(sums, firstIndex - 1)) >>> 0;
-}
-
-function sumUpTo(sums: Int32Array, index: number): number {
-  return sums[index % keptEntries] ?? 0;
 }
 
 function isHeartbeatOrReply(message: Message): boolean {

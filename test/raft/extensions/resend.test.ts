@@ -15,7 +15,7 @@ function successor({
 }: Setup & { rank?: number; quorumMs?: number } = {}): TestNode {
   const node = follower({ voters: voters(5), ...setup });
   const heartbeat = node.peer('n2').appendEntries({ term: 1, rank });
-  node.receive(quorumMs === 0 ? heartbeat : { ...heartbeat, longLinks: { quorumMs, leewayMs: 0 } });
+  node.receive(quorumMs === 0 ? heartbeat : { ...heartbeat, longLinks: { quorumMs } });
   return node;
 }
 

@@ -11,7 +11,7 @@ function successor(setup: Setup = {}): TestNode {
   const node = follower({ id: 'n3', voters, ...setup });
   node.receive({
     ...node.peer('n5').appendEntries({ term: 1, rank: 2 }),
-    longLinks: { quorumMs: 8, leewayMs: 0 },
+    longLinks: { quorumMs: 8 },
   });
   return node;
 }

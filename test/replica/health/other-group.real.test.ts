@@ -36,9 +36,14 @@ for (const order of ['newer', 'older'] as const)
           return twoGroups.test(otherGroup) && waitsFor === null;
         });
       }
-      const { links, otherGroup = '' } = await b.status();
-      t.regex(otherGroup, /b at \S+ is in \{a, b, c\}, formed 20\S+; a at \S+ is in \{a\}, formed 20/u);
-      t.is(links.find(({ id }) => id === 'a')?.problem, otherGroup);
+      const { otherGroup = '' } = await b.status();
+      t.regex(otherGroup, /a at \S+ is in \{a\}, formed 20\S+; b at \S+ is in \{a, b, c\}, formed 20/u);
+      // The link has the finding once a has refused the next connection.
+      for (const replica of [b, c])
+        await eventually(async () => {
+          const status = await replica.status();
+          return status.links.find(({ id }) => id === 'a')?.problem === status.otherGroup;
+        });
       const error = await t.throwsAsync(a.changeMembers(group.members, timeout()), {
         code: 'storeForeign',
         message: twoGroups,

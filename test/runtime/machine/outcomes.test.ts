@@ -1,10 +1,10 @@
 /** Two nodes compare the outcomes of their commands. */
 import test from 'ava';
 import { parseMessage } from '../../../src/runtime/actor/transport/parse-message.js';
-import { digestOf, strictHashIn, valueHashIn } from '../../../src/runtime/machine/digest.js';
+import { digestOf } from '../../../src/runtime/machine/digest.js';
 import { ResultPacker } from '../../../src/runtime/machine/large-result.js';
 import { Outcomes, type Difference } from '../../../src/runtime/machine/outcomes.js';
-import { isExtended, writeResult } from '../../../src/runtime/machine/results.js';
+import { writeResult } from '../../../src/runtime/machine/results.js';
 import type { LargeResult, MachineResult } from '../../../src/runtime/machine/state-machine.js';
 import { asTerm } from '../../../src/raft/brands.js';
 import type { Message } from '../../../src/raft/messages.js';
@@ -107,33 +107,17 @@ test('values that differ in more than the order of their keys are told apart', (
       `{"b":${b},"a":${a}}`,
     ]),
   );
-  const hashes = values.map((value) => valueHashIn(digestOf(1, writeResult(value))));
+  const hashes = values.map((value) => digestOf(1, writeResult(value)));
   t.is(new Set(hashes).size, values.length);
 });
 
-test('the hash for a peer of 1.4.0 is the one that it computes', (t) => {
-  const results = ['{"a":1}', `"${'abcdefg'.repeat(100)}"`, ' {}', { error: 'no' }, null];
+test('the hash of a result is the one that 2.0.0 computes', (t) => {
+  const extended = writeResult({ at: 1n });
+  const results = ['{"a":1}', `"${'abcdefg'.repeat(100)}"`, extended, { error: 'no' }, null];
   t.deepEqual(
-    results.map((result) => strictHashIn(digestOf(7, result))),
-    [-1_790_333_197, -2_117_279_163, -37_839_249, -37_839_249, 0],
+    results.map((result) => digestOf(7, result)),
+    [724_658, 531_662, 202_994, 1_039_337, 0],
   );
-});
-
-/** Whether a node reports a difference from a leader of 1.4.0. */
-function differs(ours: MachineResult, theirs: MachineResult): boolean {
-  const peer = having([theirs]);
-  peer.compare({ ...answer, outcomes: { asked: [1, 1], told: null } });
-  const told = peer.addTo(heartbeat).outcomes?.told ?? null;
-  const outcomes = { asked: null, told, extended: isExtended(theirs) ? 1 : 0 };
-  return having([ours]).compare({ ...heartbeat, outcomes }) !== null;
-}
-
-test('a peer of 1.4.0 is compared only where all results are strict JSON', (t) => {
-  t.true(differs('1', '2'));
-  t.true(differs('1', { error: 'no' }));
-  t.false(differs('1', '1'));
-  t.false(differs('{}', ' {}'));
-  t.false(differs(' {}', '{}'));
 });
 
 test('a difference is found again in a later term, in which the other node may lead', (t) => {

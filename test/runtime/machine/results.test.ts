@@ -21,7 +21,7 @@ test('a result that is strict JSON is its plain JSON text', async (t) => {
   t.is(writeResult({ $type: 'Date', value: 1 }), '{"$type":"Date","value":1}');
 });
 
-test('an object with a foreign prototype is extended, so that the checksums agree with 1.4.0', (t) => {
+test('an object with a foreign prototype is extended, and arrives as a plain object', (t) => {
   const inheriting: unknown = Object.assign(Object.create(Object.create(null)), { a: 1 });
   for (const value of [runInNewContext('({ a: 1 })'), inheriting]) {
     t.true(isExtended(writeResult([value])));

@@ -16,7 +16,7 @@ async function reopen(path: string): Promise<StoredState['divergence']> {
   return store.initial.divergence;
 }
 
-test('a divergence lasts until its file is deleted, and adds no file that 1.4.0 would refuse', async (t) => {
+test('a divergence lasts until its file is deleted, and adds no file that 2.0.0 would refuse', async (t) => {
   await using folder = await temporaryFolder();
   const path = join(folder.path, 'n1');
   const divergence = { leader: 'n2', firstIndex: 3, lastIndex: 4 };

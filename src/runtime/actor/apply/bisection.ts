@@ -16,7 +16,7 @@ export function narrowed(
   { told, values }: Comparison,
   outcomes: Pick<Outcomes, 'checksumOf'>,
 ): Difference | null {
-  if (told === null || values === undefined) return null;
+  if (told === null) return null;
   const [firstIndex, lastIndex] = told;
   // The reply may be to an earlier request, or lack results that the peer no longer has.
   if (firstIndex !== difference.firstIndex || lastIndex >= difference.lastIndex) return null;

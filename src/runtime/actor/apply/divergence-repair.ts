@@ -97,8 +97,7 @@ export class DivergenceRepair {
     if (message.outcomes === undefined) return;
     if (this.#bisection?.key === key) return this.#narrow(divergence, this.#bisection, message.outcomes);
     const { told, values } = message.outcomes;
-    // A leader of 1.4.0 sends no `values`, and its checksum leaves some results out.
-    if (told === null || values === undefined || this.#rangeToReplay === null) return;
+    if (told === null || this.#rangeToReplay === null) return;
     const [firstIndex, lastIndex] = told;
     // A leader has checksums only from its own start on. Later results can agree although the state is wrong.
     if (firstIndex > divergence.firstIndex || lastIndex < this.#leader.lastIndex) return;

@@ -185,8 +185,8 @@ function isBatch(field: unknown, term: number): boolean {
 
 function isOutcomes(field: unknown): boolean {
   if (!isRecord(field)) return false;
-  const { asked, told, values = 0, extended = 0 } = field;
-  return isRange(asked, 2) && isRange(told, 3) && Number.isInteger(values) && Number.isInteger(extended);
+  const { asked, told, values } = field;
+  return isRange(asked, 2) && isRange(told, 3) && (told === null || Number.isInteger(values));
 }
 
 /**
@@ -203,9 +203,7 @@ function isRange(field: unknown, length: number): boolean {
 }
 
 function isLongLinks(field: unknown): boolean {
-  if (!isRecord(field)) return false;
-  const { quorumMs, leewayMs = 0 } = field;
-  return isWait(quorumMs) && isWait(leewayMs);
+  return isRecord(field) && isWait(field['quorumMs']);
 }
 
 function isRoundTrips(field: unknown): boolean {

@@ -155,5 +155,5 @@ function untrusted(detail: string): Refusal {
   return { reason: 'untrusted', detail };
 }
 
-const olderRelease = 'If it runs electorate 1.4.0 or earlier, restart all processes with one release';
+const olderRelease = 'If it runs electorate 1.4.0 or earlier, stop the whole group and upgrade every process';
 const noChallenge = `The server at that address is not an electorate process of this release: correct the address. ${olderRelease}`;

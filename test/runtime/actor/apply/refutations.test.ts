@@ -29,8 +29,7 @@ test('a bisection ends at the first of any differing results', (t) => {
   }
 });
 
-test('a checksum of 1.4.0, or of a range that is no proper prefix, narrows nothing', (t) => {
-  t.is(narrowed(whole, { asked: null, told: [1, 3, 0] }, outcomesOf(0)), null);
+test('a checksum of a range that is no proper prefix narrows nothing', (t) => {
   t.is(narrowed(whole, { asked: null, told: [2, 3, 0], values: 0 }, outcomesOf(0)), null);
   t.is(narrowed(whole, { asked: null, told: [1, 6, 0], values: 0 }, outcomesOf(0)), null);
 });

@@ -28,7 +28,7 @@ const common = {
   fromStore: 'a',
   toStore: 'b',
   writeMs: 1,
-  outcomes: { asked: [1, 2], told: [1, 2, 3], values: 5, extended: 4 },
+  outcomes: { asked: [1, 2], told: [1, 2, 3], values: 5 },
 } as const;
 const position = { term: 1, index: 1 };
 const round = { incarnation: 1, counter: 1 };
@@ -55,7 +55,7 @@ const fieldsByType: { [Each in Message as Each['type']]: WithEveryField<Omit<Eac
     successorWaitMs: 1,
     electionTimeoutMs: 1,
     sent,
-    longLinks: { quorumMs: 1, leewayMs: 1 },
+    longLinks: { quorumMs: 1 },
     survey: ['n3'],
   },
   appendEntriesReply: {

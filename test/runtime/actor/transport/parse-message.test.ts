@@ -22,7 +22,7 @@ const probes = (['probe', 'probeReply'] as const).map((type): Message => {
   const { group, from, to, incarnation, term } = heartbeat();
   return { type, group, from, to, incarnation, term, probedMs: 12.5 };
 });
-const surveying = heartbeat({ longLinks: { quorumMs: 80.5, leewayMs: 0 }, survey: [asNodeId('n3')] });
+const surveying = heartbeat({ longLinks: { quorumMs: 80.5 }, survey: [asNodeId('n3')] });
 
 const wellFormed: readonly Message[] = [
   voteRequest(),
@@ -310,7 +310,11 @@ test('measurements of links are finite, and those that delay a campaign are with
     ...probes.map((probe) => [probe, 'probedMs', [...noTime, undefined]] as const),
     [surveying, 'longLinks', [null, []]],
     [surveying, 'longLinks.quorumMs', noWait],
-    [surveying, 'longLinks.leewayMs', [...noTime, -1, maxDurationMs + 1]],
+    [
+      heartbeat({ outcomes: { asked: null, told: [1, 2, 0], values: 3 } }),
+      'outcomes.values',
+      [undefined, 0.5],
+    ],
     [surveying, 'survey', [null, 'n3', [3]]],
     [appendReply(), 'roundTrips', [null, {}, ['n3', 1], [[3, 1]], ...noWait.map((ms) => [['n3', ms]])]],
   ] as const) {

@@ -55,7 +55,7 @@ for (const [path, upgrade] of [
       const refusal = await readRefusal(response);
       t.is(refusal.reason, 'untrusted');
       t.true(refusal.detail.includes(file));
-      t.regex(refusal.detail, /1\.4\.0.*restart all.*`tls` between users or containers/u);
+      t.regex(refusal.detail, /1\.4\.0.*stop the whole group.*`tls` between users or containers/u);
       t.deepEqual(a.refusals, [{ refusal, by: null }]);
     },
   );
@@ -71,7 +71,7 @@ test.serial('a server that answers without a proof, as 1.4.0 does, learns nothin
   });
   await serve(t, server, peerPort);
   await a.until(() => a.refusals.length > 0);
-  const message = /1\.4\.0.*restart all/u;
+  const message = /1\.4\.0.*stop the whole group/u;
   t.regex(a.refusals[0]?.refusal.detail ?? '', message);
   await t.throwsAsync(fetchGroupStatus(`${host}:${peerPort}`, null), { message });
   t.deepEqual([...asked], ['host,connection']);
