@@ -1,7 +1,8 @@
 /** Simulates an election after a long time without a quorum, and offers each kind of work that analyzes it. */
 import { join } from 'node:path';
-import { Cluster, type ClusterOptions } from '../../src/index.js';
-import { record } from '../../src/lab.js';
+import type { ClusterOptions } from '../../src/base/options/cluster-options.js';
+import { Cluster } from '../../src/cluster/cluster.js';
+import { record } from '../../src/report/live/record.js';
 import { animateElection } from '../../src/report/live/animation.js';
 import { ClusterTimeline } from '../../src/report/live/browser/timeline.js';
 import { readRecording } from '../../src/report/live/recording.js';
