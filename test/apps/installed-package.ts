@@ -137,11 +137,7 @@ export function testInstallation(source: string, find: (folder: string) => Promi
       const { packages, megabytes, addons } = await sizeOf(join(folder, 'node_modules'));
       t.log(`${packages} packages, ${megabytes.toFixed(1)} MB`);
       t.true(packages <= 10 && megabytes <= 23);
-      // Piscina has the optional, prebuilt `@napi-rs/nice`, which it loads only for an option that we do not set.
-      t.deepEqual(
-        addons.filter((name) => !name.startsWith('nice.')),
-        [],
-      );
+      t.deepEqual(addons, []);
 
       const pages = ['README.md', 'docs/scripts.md'].map((page) => readFile(join(root, page), 'utf8'));
       const readme = (await Promise.all(pages)).join('');

@@ -4,7 +4,7 @@
  */
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { Piscina } from 'piscina';
+import { Piscina } from '../../base/libraries/piscina.cjs';
 import { poolThreadOptions } from '../../base/process/launch.js';
 import { planHistory, type HistorySettings } from './history-plan.js';
 import { runHistory, type HistoryResult } from './history.js';

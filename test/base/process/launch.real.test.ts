@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import test from 'ava';
-import { Piscina } from 'piscina';
+import { Piscina } from '../../../src/base/libraries/piscina.cjs';
 import { poolThreadOptions } from '../../../src/base/process/launch.js';
 import { temporaryFolder } from '../../cluster/support.js';
 

@@ -4,7 +4,7 @@
  */
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import type { Piscina } from 'piscina';
+import type { Piscina } from '../../../base/libraries/piscina.cjs';
 import { realImmediate } from '../../../base/time/real-timers.js';
 import { sharedNowMs } from '../../../base/time/clock.js';
 import { poolThreadOptions } from '../../../base/process/launch.js';
@@ -149,7 +149,7 @@ export class SimulationPool {
 
   async #startWorkers(): Promise<void> {
     if (this.#workers === 0) return;
-    const { Piscina } = await import('piscina');
+    const { Piscina } = await import('../../../base/libraries/piscina.cjs');
     if (this.#isClosed) return;
     const piscina = new Piscina({
       filename: fileURLToPath(new URL('../../../../workers/simulate-batch.js', import.meta.url)),

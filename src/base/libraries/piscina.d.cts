@@ -1,0 +1,2 @@
+/** The types and the entry point of `piscina.cjs`, which `tools/bundle.ts` builds. */
+export { Piscina } from 'piscina';
