@@ -151,6 +151,7 @@ test('rule 7: a caller does not give its own name to a process that starts durin
   const leader = { configuration: async () => configurationOf(['a1', 'b1']) };
   const nodes = {
     options: { heartbeatMs: 30 },
+    failures: { checkQuorum() {} },
     wait: async () => ({ id: 'a', term: 1 }),
     remote: () => leader,
     race: (begin: () => unknown) => begin(),

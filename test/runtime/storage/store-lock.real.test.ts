@@ -1,7 +1,7 @@
 /** A store has one holder. A refused open in the same process must not release the lock that keeps other processes out. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { mkdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -117,7 +117,9 @@ test('a lock outlasts the garbage collector, and ends with a SIGKILL', async (t)
 testRequiring('linux', 'strace')('a file system without locks is named as a cause', async (t) => {
   const path = freshFolder(t);
   const script = openingOnce(path).replace('error.code', 'error.message');
-  const noLocks = ['-f', '-o', '/dev/null', '-P', join(path, 'LOCK'), '--inject=fcntl:error=ENOLCK'];
+  // strace knows an open file only by its real path.
+  const lock = join(realpathSync(path), 'LOCK');
+  const noLocks = ['-f', '-o', '/dev/null', '-P', lock, '--inject=fcntl:error=ENOLCK'];
   const { stdout } = await promisify(execFile)('strace', [...noLocks, process.execPath, '--eval', script]);
   t.regex(stdout, /has it open, or its file system has no locks$/u);
 });

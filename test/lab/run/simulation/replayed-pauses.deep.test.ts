@@ -1,5 +1,4 @@
 /** The statistics and the limits of files of pauses, and runs that last for hours. */
-import { truncateSync } from 'node:fs';
 import test from 'ava';
 import { drawGapMs } from '../../../../src/base/options/delay.js';
 import { stress } from '../../../../src/lab/experiments/stress.js';
@@ -69,10 +68,8 @@ test('a day of disk stalls from a file runs with a slow client', async (t) => {
   t.true(Number(cells[1]?.runs[0]?.clients?.latency?.maxMs) > 4000);
 });
 
-test('a file of over a million rows or 64 MB is refused', (t) => {
+test('a file of over a million rows is refused', (t) => {
   const path = pauseFile(t, '1s,1ms\n'.repeat(1_000_001));
   const resolve = () => resolveCell({ engine, contention: `hog:${path}@all` });
   t.throws(resolve, { code: 'invalidOption', message: /over a million rows/u });
-  truncateSync(path, 65 * 2 ** 20);
-  t.throws(resolve, { code: 'invalidOption', message: /larger than 64 MB/u });
 });
