@@ -9,7 +9,7 @@ import type { BlameCause } from '../src/lab/result/format/election.js';
 import { kinds } from '../src/lab/load/kinds.js';
 import { causeWords } from '../src/report/words.js';
 import { remedyTables } from './remedies.js';
-import { folders, layers } from './layers.js';
+import { folders } from './layers.js';
 
 const root = new URL('../../', import.meta.url);
 export const docs: URL = new URL('docs/', root);
@@ -59,10 +59,6 @@ export const tables: Readonly<Record<string, string>> = {
   folders: markdownTable(
     ['Folder', 'Job'],
     Object.entries(folders).map(([name, job]) => [code(name), job]),
-  ),
-  layers: markdownTable(
-    ['Layer', 'Job', 'Imports'],
-    Object.entries(layers).map(([name, { job, imports }]) => [code(name), job, imports.map(code).join(', ')]),
   ),
 };
 
