@@ -2,6 +2,9 @@
  * Searches for delays of single kinds of message with which a new, lagging or diverged follower does not catch up.
  * Whole clusters run in virtual time, so a seed repeats its case exactly.
  *
+ * Each kind of message gets a constant or varying delay, and the follower has 40 election timeouts. Round trips take up
+ * to 0.9 election timeouts, and those of heartbeats up to 0.75, because slower ones repeat elections.
+ *
  * `late-messages.js [--seed FIRST] [--cases 2000] [--trace] [FOLDER]`. `--trace` prints the events, and FOLDER is
  * another built checkout to measure instead. The exit code is 1 if a case fails.
  */

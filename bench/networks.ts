@@ -1,6 +1,9 @@
 /**
  * Simulates elections on random wide-area networks and on lossy links. It compares the default rules with randomized
  * timeouts, with plain Raft and with an ideal election. Usage: `networks.js [SEED] [KIND...]`
+ *
+ * In the ideal election, only the best-placed follower campaigns, and no message is lost. On wide-area networks, ranked
+ * successors come close to it. On short, lossy links, repeated vote requests keep the p99 near that without loss.
  */
 import { streamOf } from '../src/base/random-streams.js';
 import type { CellOptions } from '../src/lab/run/options/cell-options.js';
