@@ -10,6 +10,7 @@ import { ElectorateError } from '../../../src/base/errors.js';
 import { fetchPeerInfo } from '../../../src/runtime/network/peer-info.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { changeMembers } from '../../../src/replica/change-members.js';
+import { firstTermAt } from '../../../src/replica/joining/first-term.js';
 import type { Introduction } from '../../../src/replica/joining/founding.js';
 import type { Replica } from '../../../src/replica/replica.js';
 import { heartbeat } from '../../runtime/actor/messages.js';
@@ -50,7 +51,9 @@ test.serial('rule 7: the folder of an earlier group is refused, and added once i
   const { a: atA = '', c: atC = '' } = group.members;
   // c must form its group before a lists it, or it would wait to be added.
   const foreign = await group.start('c', { members: { c: atC } });
-  await foreign.waitForLeader(timeout());
+  const { term } = await foreign.waitForLeader(timeout());
+  // Groups that form in the same second cannot be told apart.
+  await eventually(async () => firstTermAt(Date.now()) >= term);
   const members = { a: atA, c: atC };
   const a = await group.found('a', members);
   await t.throwsAsync(a.changeMembers(members, timeout()), {
