@@ -193,8 +193,8 @@ export const raftPartialFailures: MutantsByFile = {
   'raft/replication/leader.ts': [
     [
       'a writing leader holds no review',
-      'if (turn.state.leadership !== null) review',
-      'if (commitIndex > 0 && turn.state.leadership !== null) review',
+      'rankSuccessors(turn.state, turn.time);\n  reviewRound(turn);',
+      'rankSuccessors(turn.state, turn.time);',
     ],
     [
       'a leader that often stalls refuses every proposal',

@@ -372,7 +372,7 @@ export const raftReplication: MutantsByFile = {
       'onBeatMs > time.nowMs ? onBeatMs : time.nowMs + heartbeatMs',
       'onBeatMs',
     ],
-    ['no heartbeats', 'sendHeartbeats(turn, state.commitIndex);', ''],
+    ['no heartbeats', 'if (isDue) sendHeartbeats(turn, state.commitIndex);', ''],
     ['a leader that commits nothing leads for ever', 'if (isStuck(turn))', 'if (false)'],
     ['slow link: a leader that waits for it steps down', ' + Math.max(0, ...linksMs)', ''],
     ['slow link: later entries on it count as progress', 'peer.matchIndex < next ?', 'true ?'],
