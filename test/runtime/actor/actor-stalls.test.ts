@@ -239,6 +239,29 @@ for (const [place, drainBeforeSuspect] of [
   );
 }
 
+test.serial('pitfall 1: a contact that arrives during the turn before an expiry overtakes it', async (t) => {
+  const store = new HeldStore();
+  const due = { type: 'setTimer', generation: 1, deadlineMs: 0, clock: 'running' } as const;
+  const core = scripted(({ type }) =>
+    type === 'start' ? [{ ...due, timer: 'vote' }, { ...due, timer: 'election' }, persist] : [],
+  );
+  const step: Runtime['step'] = (state, input, time) => {
+    state.leaderId = asNodeId('n2');
+    state.currentTerm = asTerm(1);
+    if (input.type === 'timer' && input.timer === 'election') node.deliver(append(1));
+    return core.step(state, input, time);
+  };
+  const node: LocalNode = await startLocal(t, {}, { step, openStore: () => store });
+  await store.begun;
+  while ((await node.control.status()).mailbox.control < 2);
+  store.succeed();
+  await node.until(() => core.inputs.length === 4);
+  t.deepEqual(
+    core.inputs.map(({ type }) => type),
+    ['start', 'timer', 'message', 'timer'],
+  );
+});
+
 test.serial(
   'pitfall 12: a continuous stream of single messages yields to timers after each slice',
   async (t) => {
