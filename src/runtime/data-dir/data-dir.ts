@@ -9,8 +9,7 @@ import { ElectorateError, isError, messageOf } from '../../base/errors.js';
 import { describeFileError, isAbsent } from '../../base/files/file-errors.js';
 import { makeFolder } from '../../base/files/files.js';
 import { noOlderCopy } from '../storage/store.js';
-import { lockFileName } from '../storage/store-folder.js';
-import { logFolderName } from '../storage/wal/segment.js';
+import { storeMarks } from '../storage/store-folder.js';
 import { ignoreNewFolder } from './git-ignore.js';
 import {
   changeIdentity,
@@ -44,7 +43,7 @@ export function storePathOf(dataDir: string, id: string): string {
  * cannot be examined counts as a store, so that opening it reports the reason.
  */
 export function hasStore(path: string): boolean {
-  return [logFolderName, lockFileName, 'CURRENT'].some((name) => !isAbsent(join(path, name)));
+  return storeMarks.some((name) => !isAbsent(join(path, name)));
 }
 
 /**

@@ -8,6 +8,8 @@ import { logFolderName } from './wal/segment.js';
 
 /** The empty file that the holder of a store locks. */
 export const lockFileName = 'LOCK';
+/** A folder with any of these is a store, in one of its formats. */
+export const storeMarks: readonly string[] = [logFolderName, lockFileName, 'CURRENT'];
 const ownFiles = new Set([lockFileName, logFolderName, draftFolderName, 'snapshot', 'snapshot.new']);
 
 /** Whether a file is part of a LevelDB database, which the releases up to 2.0.0 kept in every store. */

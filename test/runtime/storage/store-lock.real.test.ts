@@ -1,13 +1,14 @@
 /** A store has one holder. A refused open in the same process must not release the lock that keeps other processes out. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, realpathSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { mkdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import test from 'ava';
+import { findIdentity } from '../../../src/runtime/data-dir/identity.js';
 import { openDiskStore } from '../../../src/runtime/storage/disk-store.js';
 import { readStoppedStore } from '../../../src/runtime/storage/stopped-store.js';
 import { isStoreLocked } from '../../../src/runtime/storage/store-lock.js';
@@ -75,6 +76,21 @@ test('the lock survives a migration, a probe and a refused read in its own proce
   await store.close();
   t.false(isStoreLocked(path));
   t.deepEqual(readdirSync(path).toSorted(), ['LOCK', 'wal']);
+});
+
+test('regression: reading a stopped store of 0.1.0 writes nothing into its folder', async (t) => {
+  const path = await storeWithHistory(t);
+  utimesSync(path, 1, 1);
+  const stopped = await readStoppedStore(path);
+  await stopped.close();
+  t.not(stopped.content, null);
+  t.is(statSync(path).mtimeMs, 1000);
+});
+
+test('regression: stores without their `LOCK` still point to the missing electorate.json', async (t) => {
+  const folder = freshFolder(t);
+  await mkdir(join(folder, 'n1/wal'), { recursive: true });
+  t.throws(() => findIdentity(folder), { code: 'storeForeign', message: /It has no electorate\.json/u });
 });
 
 test('threads and processes that race for a store never hold it at once', async (t) => {
