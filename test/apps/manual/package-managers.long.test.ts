@@ -1,13 +1,15 @@
 /** Installs the package in the ways that the README and docs/integration.md show. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { once } from 'node:events';
 import { pathToFileURL } from 'node:url';
 import type { ExecutionContext } from 'ava';
 import { temporaryFolder } from '../../cluster/support.js';
 import { copyReleased } from '../../released/folders.js';
 import { imageOf } from '../../runtime/storage/durability/damages.js';
 import { freshFolder } from '../../runtime/storage/folders.js';
+import { freePorts } from '../../runtime/network/support.js';
 import { testRequiring } from '../../support/requirements.js';
 import { packed } from '../installed-package.js';
 import { packageRoot as root } from '../program.js';
@@ -115,4 +117,29 @@ test('pnpm installs from a git URL', async (t) => {
   const run = await projectWith(t, 'pnpm', { 'pnpm-workspace.yaml': codeBlock('pnpm from git') });
   await run('pnpm add --store-dir store git+URL');
   t.regex(await run(usesPackage), /^Election latency/u);
+});
+
+test('Yarn installs from an approved git URL', async (t) => {
+  // Yarn takes no `file:` URL for a repository.
+  const served = freshFolder(t);
+  execFileSync('git', ['clone', '--quiet', '--bare', root, join(served, 'electorate.git')]);
+  const [port] = await freePorts(1);
+  const flags = [
+    '--verbose',
+    '--export-all',
+    '--listen=127.0.0.1',
+    `--port=${port}`,
+    `--base-path=${served}`,
+  ];
+  const daemon = spawn('git', ['daemon', ...flags], { stdio: ['ignore', 'ignore', 'pipe'] });
+  t.teardown(() => void daemon.kill());
+  await once(daemon.stderr, 'data');
+  const url = `git://127.0.0.1:${port}/electorate.git`;
+  const run = await projectWith(t, 'yarn', {
+    'main.mjs': usesFolder,
+    'yarn.lock': '',
+    '.yarnrc.yml': `approvedGitRepositories: ['${url}']`,
+  });
+  await run(`yarn add electorate@${url}`);
+  t.is(await run('yarn node main.mjs data'), '1\n');
 });
