@@ -1,5 +1,5 @@
 /**
- * Checks that a healed cluster fails over as fast as a new one. "Healed faults" in docs/internals/checks.md has the
+ * Checks that a healed cluster fails over as fast as a new one. The header of bench/partial-failures.ts has the
  * target. The outage lasts until another node commits a write. In about one history of thirteen, all links stay slow
  * for 3,000 T, so that leaders fail repeatedly and the nodes must forget those failures once they are healthy.
  *
