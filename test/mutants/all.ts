@@ -20,8 +20,10 @@ import { raftMembership } from './raft-membership.js';
 import { raftModelRules } from './raft-model-rules.js';
 import { raftNetworks } from './raft-networks.js';
 import { raftPartialFailures } from './raft-partial-failures.js';
+import { raftReads } from './raft-reads.js';
 import { raftReplication } from './raft-replication.js';
 import { raftRoles } from './raft-roles.js';
+import { raftSnapshots } from './raft-snapshots.js';
 import { raftStep } from './raft-step.js';
 import { raftTimeouts } from './raft-timeouts.js';
 import { replica } from './replica.js';
@@ -47,8 +49,10 @@ export const mutants: MutantsByFile = merge([
   raftModelRules,
   raftNetworks,
   raftPartialFailures,
+  raftReads,
   raftReplication,
   raftRoles,
+  raftSnapshots,
   raftStep,
   raftTimeouts,
   replica,

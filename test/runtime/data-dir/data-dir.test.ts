@@ -209,3 +209,9 @@ test('a flipped bit in the identity file is refused or harmless, and a rewritten
   );
   t.like(findIdentity(folder), { nodes: ['n1'], removed: ['n2'] });
 });
+
+test('regression: stores without their `LOCK` still point to the missing electorate.json', async (t) => {
+  const folder = freshFolder(t);
+  await mkdir(join(folder, 'n1/wal'), { recursive: true });
+  t.throws(() => findIdentity(folder), { code: 'storeForeign', message: /It has no electorate\.json/u });
+});

@@ -8,7 +8,6 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import test from 'ava';
-import { findIdentity } from '../../../src/runtime/data-dir/identity.js';
 import { openDiskStore } from '../../../src/runtime/storage/disk-store.js';
 import { readStoppedStore } from '../../../src/runtime/storage/stopped-store.js';
 import { isStoreLocked } from '../../../src/runtime/storage/store-lock.js';
@@ -85,12 +84,6 @@ test('regression: reading a stopped store of 0.1.0 writes nothing into its folde
   await stopped.close();
   t.not(stopped.content, null);
   t.is(statSync(path).mtimeMs, 1000);
-});
-
-test('regression: stores without their `LOCK` still point to the missing electorate.json', async (t) => {
-  const folder = freshFolder(t);
-  await mkdir(join(folder, 'n1/wal'), { recursive: true });
-  t.throws(() => findIdentity(folder), { code: 'storeForeign', message: /It has no electorate\.json/u });
 });
 
 test('threads and processes that race for a store never hold it at once', async (t) => {
