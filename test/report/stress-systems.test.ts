@@ -104,6 +104,22 @@ test('the headline and the table tell an exact count from a lower bound and from
   }
 });
 
+test('regression: the warning about a load that one system did not feel names both in a sentence', (t) => {
+  const idle = (electionTimeoutMs: number): CellResult => {
+    const { cell, runs, ...rest } = caseOf({}, { system: 'etcd', electionTimeoutMs });
+    return measuredOf({
+      ...rest,
+      cell: { ...cell, name: `${contention}, etcd` },
+      runs: runs.map((run) => ({ ...run, exerted: false })),
+    });
+  };
+  for (const timeouts of [[100], [100, 200]])
+    t.regex(
+      textOf(caseOf({}, { system: 'electorate' }), ...timeouts.map(idle)),
+      /quota:100m@all on etcd (?:did not take effect|was too light)/u,
+    );
+});
+
 test('a timeout is confirmed only if its system kept serving, and was seen to keep its leader', (t) => {
   for (const bad of [exact(1), polled(1), unknown, stopped]) {
     t.regex(textOf(...sweep('etcd', bad, {})), /The shortest stable timeout is 200 ms/u);

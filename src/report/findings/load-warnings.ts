@@ -57,12 +57,12 @@ export function untestedWarnings(cells: readonly Contended[], isComplete: boolea
   const hasSystems = new Set(cells.map(({ system }) => system)).size > 1;
   // A load can take effect on one system and not on another, but it is skipped for all.
   const groupOf = ({ contention, system, runs }: Contended): string =>
-    hasSystems && runs.length > 0 ? `${contention}, ${system}` : contention;
+    hasSystems && runs.length > 0 ? `${contention} on ${system}` : contention;
   return [...new Map(cells.map((each) => [groupOf(each), each.contention]))].flatMap(
     ([group, contention]) => {
       const own = cells.filter((each) => groupOf(each) === group);
       const runs = own.flatMap(({ of }) => of.runs);
-      const name = own.length === 1 ? (own[0] as Contended).name : group;
+      const name = own.length === 1 && !hasSystems ? (own[0] as Contended).name : group;
       const warn = (types: readonly CaseFindingType[], what: string, reasons: readonly string[]): Block[] =>
         reasons.length === 0
           ? []
