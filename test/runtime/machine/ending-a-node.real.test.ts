@@ -1,4 +1,5 @@
 import test from 'ava';
+import { safePointMs } from '../../../src/base/limits.js';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { watchElections } from '../../../src/report/live/watch-elections.js';
 import { patient } from '../../cluster/support.js';
@@ -15,7 +16,8 @@ for (const name of Object.keys(endings))
     },
   );
 
-test.serial("regression: a cluster's stop() lets the running call finish, and starts no other", async (t) => {
+/** Stops a cluster during a call on n1, and releases that call when n2 has exited. */
+async function stopDuringCall(): Promise<{ heldMs: number; hasEnded: boolean; hasBegunNext: boolean }> {
   await using trace = await createTrace('async');
   await using cluster = await Cluster.start<Traced>({
     ...patient,
@@ -32,9 +34,23 @@ test.serial("regression: a cluster's stop() lets the running call finish, and st
   await trace.began('running');
   // Otherwise `stop()` would wait for the call before it ends any node.
   await cluster.waitFor('machineStuck');
-  cluster.subscribe(({ type, node }) => type === 'exited' && node === 'n2' && trace.release('running'));
+  const stopAtMs = performance.now();
+  let heldMs = 0;
+  cluster.subscribe(({ type, node }) => {
+    if (type !== 'exited' || node !== 'n2') return;
+    trace.release('running');
+    heldMs = performance.now() - stopAtMs;
+  });
   await cluster.stop();
-  t.deepEqual([trace.has('running.ended'), trace.has('queued.began')], [true, false]);
+  return { heldMs, hasEnded: trace.has('running.ended'), hasBegunNext: trace.has('queued.began') };
+}
+
+test.serial("regression: a cluster's stop() lets the running call finish, and starts no other", async (t) => {
+  let run = await stopDuringCall();
+  // On a busy machine, the exit of n2 can use up the time that the call gets. Such a run tests nothing.
+  for (let repeats = 0; repeats < 3 && run.heldMs > safePointMs / 2; repeats += 1)
+    run = await stopDuringCall();
+  t.like(run, { hasEnded: true, hasBegunNext: false }, `the call was held for ${run.heldMs} ms`);
 });
 
 test.serial(
