@@ -68,6 +68,15 @@ function caseOf(
   return measuredOf({ ...base, runs, cell: { ...base.cell, name: contention, varied, system, cluster } });
 }
 
+function unaffectedEtcd(electionTimeoutMs: number): CellResult {
+  const { cell, runs, ...rest } = caseOf({}, { system: 'etcd', electionTimeoutMs });
+  return measuredOf({
+    ...rest,
+    cell: { ...cell, name: `${contention}, etcd` },
+    runs: runs.map((run) => ({ ...run, exerted: false })),
+  });
+}
+
 function textOf(...cells: CellResult[]): string {
   return renderText(reportOf(resultOf('stress', cells)), { columns: 1000 });
 }
@@ -105,17 +114,9 @@ test('the headline and the table tell an exact count from a lower bound and from
 });
 
 test('regression: the warning about a load that one system did not feel names both in a sentence', (t) => {
-  const idle = (electionTimeoutMs: number): CellResult => {
-    const { cell, runs, ...rest } = caseOf({}, { system: 'etcd', electionTimeoutMs });
-    return measuredOf({
-      ...rest,
-      cell: { ...cell, name: `${contention}, etcd` },
-      runs: runs.map((run) => ({ ...run, exerted: false })),
-    });
-  };
   for (const timeouts of [[100], [100, 200]])
     t.regex(
-      textOf(caseOf({}, { system: 'electorate' }), ...timeouts.map(idle)),
+      textOf(caseOf({}, { system: 'electorate' }), ...timeouts.map(unaffectedEtcd)),
       /quota:100m@all on etcd (?:did not take effect|was too light)/u,
     );
 });
