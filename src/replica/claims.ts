@@ -3,9 +3,8 @@
  * waiting helps only if its holder is stopping.
  */
 import { realpathSync } from 'node:fs';
-import { isIPv4 } from 'node:net';
 import { ElectorateError } from '../base/errors.js';
-import { formatAddress, type Address } from '../base/options/address.js';
+import { formatAddress, overlap, type Address } from '../base/options/address.js';
 import { unusable } from '../runtime/data-dir/data-dir.js';
 import type { ResolvedReplicaOptions } from './options.js';
 
@@ -59,13 +58,4 @@ function refuseOverlap(claim: Claim, running: Claim): void {
       'Call its `stop()` first, or keep using it. See "Start" in docs/replicas/replicas.md',
     { details: address === undefined ? { path: folder } : { ...address } },
   );
-}
-
-function overlap(a: Address, b: Address): boolean {
-  return a.port === b.port && (includes(a.host, b.host) || includes(b.host, a.host));
-}
-
-/** `::` stands for every address of the machine, and `0.0.0.0` for those of IPv4. */
-function includes(host: string, other: string): boolean {
-  return host === other || host === '::' || (host === '0.0.0.0' && isIPv4(other));
 }

@@ -125,8 +125,6 @@ export class ReplicaClient {
       voters: [options.id],
       learners: [],
     });
-    // The thread of an aborted start would compete with the next start for the port.
-    signal?.throwIfAborted();
     const client = new ReplicaClient({ ...options, dataDir: path }, identity.group, nodePaths);
     const endWait = (): void => client.#endWait();
     signalled.signal.addEventListener('abort', endWait);

@@ -2,7 +2,8 @@
 import test from 'ava';
 import { property, assert, constantFrom, tuple } from 'fast-check';
 import { fetchPeerInfo } from '../../src/runtime/network/peer-info.js';
-import { listen, makeServer } from '../../src/runtime/network/server.js';
+import { listen } from '../../src/runtime/network/listen.js';
+import { makeServer } from '../../src/runtime/network/server.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { decideFounding, readIntroduction, type Introduction } from '../../src/replica/joining/founding.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';

@@ -1,4 +1,5 @@
 /** Parses and formats network addresses: a host and a port, as in `db-1.internal:7400` or `[::1]:7400`. */
+import { isIPv4 } from 'node:net';
 import { refuseOption } from './option-table.js';
 
 /** A parsed network address. */
@@ -31,6 +32,16 @@ export function formatAddress({ host, port }: Address): string {
 /** Whether the address is reachable only from this machine. */
 export function isLoopback({ host }: Address): boolean {
   return host === 'localhost' || host === '::1' || /^127(?:\.\d{1,3}){3}$/u.test(host);
+}
+
+/** Whether a server at one address keeps another from listening at the other. With port 0, the system picks a free one. */
+export function overlap(a: Address, b: Address): boolean {
+  return a.port !== 0 && a.port === b.port && (includes(a.host, b.host) || includes(b.host, a.host));
+}
+
+/** `::` stands for every address of the machine, and `0.0.0.0` for those of IPv4. */
+function includes(host: string, other: string): boolean {
+  return host === other || host === '::' || (host === '0.0.0.0' && isIPv4(other));
 }
 
 /** Whether the value is a valid `host:port` string. */

@@ -4,11 +4,10 @@
  */
 import { createServer, type IncomingMessage, type Server, type ServerOptions } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import type { AddressInfo, Server as NetServer, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
-import { formatAddress, type Address } from '../../base/options/address.js';
-import { ElectorateError, messageOf } from '../../base/errors.js';
+import { messageOf } from '../../base/errors.js';
 import { introductionMs, maxPendingHandshakes } from '../../base/limits.js';
 import type { Credentials } from './tls/credentials.js';
 import { currentOf } from './tls/keyring.js';
@@ -18,16 +17,6 @@ import { certifiedName, serverOptions, isUntrusted, remedyFor } from './tls/tls.
 
 /** The first byte of a TLS handshake. */
 const tlsHandshake = 0x16;
-
-/** The errors of binding an IPv6 address if the kernel lacks IPv6, or has it disabled. */
-const withoutIpv6: ReadonlySet<unknown> = new Set(['EAFNOSUPPORT', 'EPROTONOSUPPORT', 'EADDRNOTAVAIL']);
-
-/** The IPv4 equivalents of the hosts that mean all interfaces or this machine. */
-const ipv4Hosts: ReadonlyMap<string, string> = new Map([
-  ['::', '0.0.0.0'],
-  ['::1', '127.0.0.1'],
-  ['localhost', '127.0.0.1'],
-]);
 
 /** The response to a client without TLS. */
 const tlsRequired: Refusal = {
@@ -210,36 +199,6 @@ function screenConnections(
         for (const listener of ownListeners) listener.call(server, socket);
       }),
     );
-  });
-}
-
-/**
- * Starts listening and returns the port. Port 0 picks a free one. On a machine without IPv6, `::` and `::1`
- * fall back to their IPv4 equivalents.
- *
- * @param option The option that the address came from, for the error message.
- * @throws {ElectorateError} `startFailed` if the address cannot be bound.
- */
-export async function listen(server: NetServer, address: Address, option: string): Promise<number> {
-  let error = await bind(server, address);
-  const ipv4Host = ipv4Hosts.get(address.host);
-  if (ipv4Host !== undefined && withoutIpv6.has(error?.code))
-    error = await bind(server, { host: ipv4Host, port: address.port });
-  if (error === null) return (server.address() as AddressInfo).port;
-  const remedy = withoutIpv6.has(error.code)
-    ? `this machine has no such address, so set \`${option}\` to one that it has`
-    : `check whether another process uses the port, or set \`${option}\``;
-  const why = `Cannot listen on ${formatAddress(address)} (${messageOf(error)}): ${remedy}`;
-  throw new ElectorateError('startFailed', why, { details: { ...address }, cause: error });
-}
-
-/** Resolves with null once the server is listening, or with the system's error. */
-function bind(server: NetServer, address: Address): Promise<NodeJS.ErrnoException | null> {
-  return new Promise((resolve) => {
-    // Keep this listener after the start, because the server also emits `error` when it cannot accept a
-    // connection.
-    server.on('error', resolve);
-    server.listen(address, () => resolve(null));
   });
 }
 

@@ -39,6 +39,18 @@ function startElsewhere(group: Group, more: Partial<ReplicaOptions>, prelude = '
   return new ReplicaProcess([process.execPath, '--no-warnings', '--input-type=module', '--eval', script]);
 }
 
+/** Starts and stops `a` repeatedly in another process, which prints each incarnation. */
+function takeTurns(group: Group, more: Partial<ReplicaOptions>, turns: number): ReplicaProcess {
+  const options = { id: 'a', group: 'g', dataDir: join(group.path, 'a'), ...alone(group), ...more };
+  const script = `
+    import { Replica } from ${JSON.stringify(import.meta.resolve('../../../src/index.js'))};
+    for (let turn = 0; turn < ${turns}; turn++) {
+      await using replica = await Replica.start(${JSON.stringify(options)});
+      console.log(String((await replica.status()).node.incarnation));
+    }`;
+  return new ReplicaProcess([process.execPath, '--no-warnings', '--input-type=module', '--eval', script]);
+}
+
 /** Lists every file with its inode, which a replacement or a rotation changes. */
 function filesIn(folder: string): string[] {
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
@@ -65,6 +77,30 @@ for (const held of ['peer port', 'monitor port', 'store'] as const) {
     await replica.waitForLeader();
     t.is((await replica.status()).node?.incarnation, 2);
   });
+}
+
+for (const shared of ['ports and store', 'store'] as const) {
+  test.serial(
+    `processes that all wait for the same ${shared} take turns, each as a new incarnation`,
+    async (t) => {
+      await using group = await Group.create();
+      const old = await group.start('a', alone(group));
+      await old.propose({ set: 'x', to: 1 });
+      const [monitorPort, ...ports] = await freePorts(5);
+      const turns = 3;
+      await using contenders = new AsyncDisposableStack();
+      const processes = ports.map((port) => {
+        const where =
+          shared === 'store' ? { listen: `127.0.0.1:${port}` } : { monitorAt: `127.0.0.1:${monitorPort}` };
+        const options = { ...patient, ...where };
+        return contenders.use(takeTurns(group, options, turns));
+      });
+      await old.stop();
+      t.deepEqual(await Promise.all(processes.map((each) => each.ends())), [0, 0, 0, 0]);
+      const incarnations = processes.flatMap(({ lines }) => lines.map(Number));
+      t.is(new Set(incarnations).size, ports.length * turns);
+    },
+  );
 }
 
 test.serial('waiting for a stopping replica of the same process does not release its lock', async (t) => {

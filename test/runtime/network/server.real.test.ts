@@ -14,7 +14,8 @@ import { explainFailure } from '../../../src/runtime/network/failure.js';
 import { Keyring } from '../../../src/runtime/network/tls/keyring.js';
 import { fetchPeerInfo } from '../../../src/runtime/network/peer-info.js';
 import type { Refusal } from '../../../src/runtime/network/refusal.js';
-import { authenticate, listen, makeServer } from '../../../src/runtime/network/server.js';
+import { listen } from '../../../src/runtime/network/listen.js';
+import { authenticate, makeServer } from '../../../src/runtime/network/server.js';
 import { clientOptions } from '../../../src/runtime/network/tls/tls.js';
 
 const own = await makeCredentials(await makeAuthority('g', 1), { group: 'g', id: 'a', days: 1 });

@@ -10,7 +10,8 @@ import { helloHeader, protocol, writeHello, type Hello } from '../../../src/runt
 import { readRefusal } from '../../../src/runtime/network/peer-connection.js';
 import { Network, type NetworkInit, type RemoteIncarnation } from '../../../src/runtime/network/network.js';
 import { secretOptions } from '../../../src/runtime/network/secret/challenge.js';
-import { listen, makeServer } from '../../../src/runtime/network/server.js';
+import { listen } from '../../../src/runtime/network/listen.js';
+import { makeServer } from '../../../src/runtime/network/server.js';
 import type { Refusal } from '../../../src/runtime/network/refusal.js';
 import { asLogIndex, asNodeId, asTerm, type NodeId } from '../../../src/raft/brands.js';
 import type { ConfigurationInForce } from '../../../src/raft/log.js';

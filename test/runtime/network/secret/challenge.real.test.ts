@@ -8,7 +8,7 @@ import { fetchGroupStatus } from '../../../../src/replica/health/group-status.js
 import { readRefusal } from '../../../../src/runtime/network/peer-connection.js';
 import { writeRefusal } from '../../../../src/runtime/network/refusal.js';
 import { acceptWithSecret, connectWithSecret } from '../../../../src/runtime/network/secret/challenge.js';
-import { listen } from '../../../../src/runtime/network/server.js';
+import { listen } from '../../../../src/runtime/network/listen.js';
 import { End, freePorts, helloOf, membersOf } from '../support.js';
 import { ownFolders } from './folders.js';
 
