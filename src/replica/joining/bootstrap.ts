@@ -10,7 +10,12 @@ import type { Network } from '../../runtime/network/network.js';
 import { asLogIndex, asTerm } from '../../raft/brands.js';
 import type { Configuration } from '../../raft/configuration.js';
 import type { ConfigurationInForce } from '../../raft/log.js';
-import { hasStore, markFounded, recordReplica, storePathOf } from '../../runtime/data-dir/data-dir.js';
+import {
+  hadCompleteStore,
+  markFounded,
+  recordReplica,
+  storePathOf,
+} from '../../runtime/data-dir/data-dir.js';
 import type { NodeSupervisor } from '../../runtime/supervision/node-supervisor.js';
 import type { NodeSettings } from '../../runtime/actor/node-ports.js';
 import { isDiskFull, isPassing } from '../../runtime/supervision/passing-failure.js';
@@ -42,7 +47,7 @@ export class Bootstrap {
   readonly #deps: BootstrapDeps;
   #founding: Configuration | null;
   /** Whether the store was complete at some time, so that its absence is a loss. */
-  #hadStore: boolean;
+  #hadStore = false;
   /** Resolves when the configuration in the log is known. Before that, the replica would look empty to its peers. */
   #logRead: Promise<void> = Promise.resolve();
   #waitsFor: string | null = null;
@@ -51,7 +56,6 @@ export class Bootstrap {
   constructor(founding: Configuration | null, deps: BootstrapDeps) {
     this.#founding = founding;
     this.#deps = deps;
-    this.#hadStore = hasStore(storePathOf(deps.options.dataDir, deps.options.id));
   }
 
   /** Why the node has not begun to take part, or null. */
@@ -70,7 +74,9 @@ export class Bootstrap {
 
   /** Resolves once the node has read its log. A new folder does not wait, because its group may form much later. */
   async start(): Promise<void> {
-    if (this.#deps.oldCopy.isRefused) return;
+    const { options, oldCopy } = this.#deps;
+    if (oldCopy.isRefused) return;
+    this.#hadStore = hadCompleteStore(options.dataDir, options.id);
     if (this.#founding === null) return this.inBackground(this.#form());
     this.#logRead = this.#launch(false);
     await this.#logRead;
@@ -127,8 +133,8 @@ export class Bootstrap {
     const connect = await attempt(() => node.launch(isInBackground));
     this.#hadStore = true;
     await attempt(() => markFounded(options.dataDir));
-    // Write the incarnation again under the store's lock, because the previous process could write the file
-    // until it released that lock.
+    // Write the incarnation again under the store's lock. If that lock could not be reserved, or an earlier launch
+    // has released it, another process may have written the file.
     await attempt(() => recordReplica(options.dataDir, { lives: node.status.incarnation }));
     const takePart = (): void => {
       signal.throwIfAborted();

@@ -9,7 +9,7 @@ import { ElectorateError, isError, messageOf } from '../../base/errors.js';
 import { describeFileError, isAbsent } from '../../base/files/file-errors.js';
 import { makeFolder } from '../../base/files/files.js';
 import { noOlderCopy } from '../storage/store.js';
-import { storeMarks } from '../storage/store-folder.js';
+import { lockFileName, storeMarks } from '../storage/store-folder.js';
 import { ignoreNewFolder } from './git-ignore.js';
 import {
   changeIdentity,
@@ -17,6 +17,7 @@ import {
   changeIdentityOnThread,
   claim,
   findIdentity,
+  readIdentity,
   type Identity,
   type Members,
   type ReplicaRecord,
@@ -44,6 +45,17 @@ export function storePathOf(dataDir: string, id: string): string {
  */
 export function hasStore(path: string): boolean {
   return storeMarks.some((name) => !isAbsent(join(path, name)));
+}
+
+/**
+ * Whether the store of a replica was complete at some time. The lock file is no proof, because it is created first.
+ * The other files count too, because the folders of old releases lack `founded`.
+ *
+ * @throws {ElectorateError} `storeForeign` or `dataDirUnusable`
+ */
+export function hadCompleteStore(dataDir: string, id: string): boolean {
+  if (usable(dataDir, () => readIdentity(dataDir)).founded) return true;
+  return storeMarks.some((name) => name !== lockFileName && !isAbsent(join(storePathOf(dataDir, id), name)));
 }
 
 /**

@@ -1,10 +1,16 @@
 /** A start keeps the ports and the store that it has waited for, so that no other start gets between. */
+import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import test from 'ava';
 import { ElectorateError } from '../../../src/base/errors.js';
+import { formatAddress } from '../../../src/base/options/address.js';
 import { awaitPredecessor, type WaitOutcome } from '../../../src/replica/joining/predecessor.js';
 import { resolveReplicaOptions, type ReplicaOptions } from '../../../src/replica/options.js';
 import { Replica } from '../../../src/replica/replica.js';
+import { changeIdentity } from '../../../src/runtime/data-dir/identity.js';
 import { Group } from '../group.js';
 
 /** Returns the options of a sole voter that does not wait, and two more addresses. */
@@ -61,17 +67,86 @@ test.serial('a cancelled wait takes nothing, even if all is free', async (t) => 
   t.is(outcome, 'cancelled');
 });
 
-test.serial('a replica does not wait for its own port', async (t) => {
+test.serial('a start that gets nothing leaves the record of a new folder to the other start', async (t) => {
+  await using group = await Group.create();
+  const { options } = sceneIn(group);
+  await using other = createServer().listen(resolveReplicaOptions(options).listen);
+  await once(other, 'listening');
+  await t.throwsAsync(Replica.start(options), { code: 'startFailed' });
+  t.deepEqual(readdirSync(options.dataDir).toSorted(), ['.gitignore', 'electorate.json']);
+  t.is(JSON.parse(readFileSync(join(options.dataDir, 'electorate.json'), 'utf8')).replica, null);
+});
+
+test.serial('a replica whose group has not formed keeps its folder until it stops', async (t) => {
+  await using group = await Group.create();
+  const options = { ...sceneIn(group).options, members: group.members };
+  const elsewhere = { ...options, listen: '127.0.0.1:0' };
+  await using first = await Replica.start(options);
+  const refused = await wait(elsewhere);
+  release(refused);
+  t.is(refused instanceof ElectorateError && refused.code, 'storeLocked');
+  await first.stop();
+  const [replica] = await group.startAll({ predecessorTimeoutMs: 0 });
+  await t.notThrowsAsync(async () => await replica?.propose({ set: 'x', to: 1 }));
+});
+
+test.serial(
+  'a store with only its lock file is new before the first launch, and lost after it',
+  async (t) => {
+    await using group = await Group.create();
+    const { options } = sceneIn(group);
+    const store = join(options.dataDir, 'a');
+    const leaveOnlyLock = () => {
+      rmSync(store, { recursive: true });
+      mkdirSync(store);
+      writeFileSync(join(store, 'LOCK'), '');
+    };
+    await using first = await Replica.start(options);
+    await first.propose(1);
+    await first.stop();
+    leaveOnlyLock();
+    await t.throwsAsync(Replica.start(options), { code: 'storeLost' });
+
+    // A process that is killed while it creates its first log leaves this state.
+    changeIdentity(options.dataDir, () => ({ founded: false }));
+    await using second = await Replica.start(options);
+    await t.notThrowsAsync(second.propose(1));
+  },
+);
+
+test.serial('a replica does not wait for its own port under another name', async (t) => {
   await using group = await Group.create();
   const { options, b } = sceneIn(group);
+  const { address } = await lookup('localhost');
+  const { listen } = resolveReplicaOptions({ ...options, listen: b });
+  const named = {
+    listen: formatAddress({ ...listen, host: address }),
+    monitorAt: `localhost:${listen.port}`,
+  };
+  await t.throwsAsync(Replica.start({ ...options, ...named }), {
+    code: 'startFailed',
+    message: /or set `monitorAt`$/u,
+  });
+});
+
+test.serial('the monitor may not take a port for peers on this machine, but any other', async (t) => {
+  await using group = await Group.create();
+  const { options, b, c } = sceneIn(group);
+  const members = { ...options.members, b };
   for (const more of [
-    { monitorAt: options.members.a },
-    { monitorAt: b, listen: b },
-    { monitorAt: b.replace('127.0.0.1', '0.0.0.0'), listen: b },
+    { monitorAt: members.a },
+    { monitorAt: b },
+    { monitorAt: c, listen: c },
+    { monitorAt: c.replace('127.0.0.1', '0.0.0.0'), listen: c },
   ])
-    await t.throwsAsync(Replica.start({ ...options, ...more }), {
+    t.throws(() => resolveReplicaOptions({ ...options, members, ...more }), {
       code: 'invalidOption',
-      message:
-        /^Expected `monitorAt` to have another port than the one for peers \(127\.0\.0\.1:\d+\), got '/u,
+      message: /^Expected `monitorAt` to have a port of its own, but 127\.0\.0\.1:\d+ is for peers, got /u,
     });
+  for (const more of [
+    { monitorAt: c },
+    { monitorAt: b.replace('127.0.0.1', '127.0.0.2') },
+    { monitorAt: '127.0.0.1:0', listen: '127.0.0.1:0' },
+  ])
+    t.notThrows(() => resolveReplicaOptions({ ...options, members, ...more }));
 });
