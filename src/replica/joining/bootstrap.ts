@@ -10,12 +10,7 @@ import type { Network } from '../../runtime/network/network.js';
 import { asLogIndex, asTerm } from '../../raft/brands.js';
 import type { Configuration } from '../../raft/configuration.js';
 import type { ConfigurationInForce } from '../../raft/log.js';
-import {
-  hadCompleteStore,
-  markFounded,
-  recordReplica,
-  storePathOf,
-} from '../../runtime/data-dir/data-dir.js';
+import { isFounded, markFounded, recordReplica, storePathOf } from '../../runtime/data-dir/data-dir.js';
 import type { NodeSupervisor } from '../../runtime/supervision/node-supervisor.js';
 import type { NodeSettings } from '../../runtime/actor/node-ports.js';
 import { isDiskFull, isPassing } from '../../runtime/supervision/passing-failure.js';
@@ -76,7 +71,7 @@ export class Bootstrap {
   async start(): Promise<void> {
     const { options, oldCopy } = this.#deps;
     if (oldCopy.isRefused) return;
-    this.#hadStore = hadCompleteStore(options.dataDir, options.id);
+    this.#hadStore = isFounded(options.dataDir);
     if (this.#founding === null) return this.inBackground(this.#form());
     this.#logRead = this.#launch(false);
     await this.#logRead;
@@ -133,8 +128,8 @@ export class Bootstrap {
     const connect = await attempt(() => node.launch(isInBackground));
     this.#hadStore = true;
     await attempt(() => markFounded(options.dataDir));
-    // Write the incarnation again under the store's lock. If that lock could not be reserved, or an earlier launch
-    // has released it, another process may have written the file.
+    // Write the incarnation again under the store's lock. If a failed launch has released that lock, another
+    // process may have written the file.
     await attempt(() => recordReplica(options.dataDir, { lives: node.status.incarnation }));
     const takePart = (): void => {
       signal.throwIfAborted();

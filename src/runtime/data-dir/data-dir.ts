@@ -9,7 +9,7 @@ import { ElectorateError, isError, messageOf } from '../../base/errors.js';
 import { describeFileError, isAbsent } from '../../base/files/file-errors.js';
 import { makeFolder } from '../../base/files/files.js';
 import { noOlderCopy } from '../storage/store.js';
-import { lockFileName, storeMarks } from '../storage/store-folder.js';
+import { storeMarks } from '../storage/store-folder.js';
 import { ignoreNewFolder } from './git-ignore.js';
 import {
   changeIdentity,
@@ -45,17 +45,6 @@ export function storePathOf(dataDir: string, id: string): string {
  */
 export function hasStore(path: string): boolean {
   return storeMarks.some((name) => !isAbsent(join(path, name)));
-}
-
-/**
- * Whether the store of a replica was complete at some time. The lock file is no proof, because it is created first.
- * The other files count too, because the folders of old releases lack `founded`.
- *
- * @throws {ElectorateError} `storeForeign` or `dataDirUnusable`
- */
-export function hadCompleteStore(dataDir: string, id: string): boolean {
-  if (usable(dataDir, () => readIdentity(dataDir)).founded) return true;
-  return storeMarks.some((name) => name !== lockFileName && !isAbsent(join(storePathOf(dataDir, id), name)));
 }
 
 /**
@@ -118,6 +107,15 @@ export function refuseTemporaryInUse(path: string): void {
     `Cannot open ${path}: it is the temporary folder of a running cluster. To use a cluster's data after it has stopped, start it with \`dataDir\` or \`keep\``,
     { details: { path } },
   );
+}
+
+/**
+ * Whether every node has opened its store at least once, so that a missing store is a loss.
+ *
+ * @throws {ElectorateError} `storeForeign` or `dataDirUnusable`
+ */
+export function isFounded(path: string): boolean {
+  return usable(path, () => readIdentity(path)).founded;
 }
 
 /**

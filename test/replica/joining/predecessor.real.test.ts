@@ -10,7 +10,10 @@ import { formatAddress } from '../../../src/base/options/address.js';
 import { awaitPredecessor, type WaitOutcome } from '../../../src/replica/joining/predecessor.js';
 import { resolveReplicaOptions, type ReplicaOptions } from '../../../src/replica/options.js';
 import { Replica } from '../../../src/replica/replica.js';
-import { changeIdentity } from '../../../src/runtime/data-dir/identity.js';
+import { openDataDir } from '../../../src/runtime/data-dir/data-dir.js';
+import { changeIdentity, claim, holdsIdentity } from '../../../src/runtime/data-dir/identity.js';
+import { isStoreLocked, lockStore, reserveStore } from '../../../src/runtime/storage/store-lock.js';
+import { eventually } from '../../cluster/support.js';
 import { Group } from '../group.js';
 
 /** Returns the options of a sole voter that does not wait, and two more addresses. */
@@ -20,8 +23,10 @@ function sceneIn({ members, path }: Group) {
   return { options, b, c };
 }
 
-function wait(options: ReplicaOptions, isCancelled = false): Promise<WaitOutcome> {
-  return awaitPredecessor(resolveReplicaOptions(options), { isCancelled: () => isCancelled, onSlow() {} });
+async function wait(given: ReplicaOptions, isCancelled = false): Promise<WaitOutcome> {
+  const options = resolveReplicaOptions(given);
+  const { identity } = await openDataDir(options.dataDir, { voters: ['a'], learners: [] });
+  return await awaitPredecessor(options, identity.group, { isCancelled: () => isCancelled, onSlow() {} });
 }
 
 function release(outcome: WaitOutcome): void {
@@ -113,6 +118,51 @@ test.serial(
     await t.notThrowsAsync(second.propose(1));
   },
 );
+
+for (const change of ['emptied', 'replaced'] as const) {
+  test.serial(
+    `a start refuses a folder that was ${change} during its wait, and adds nothing to it`,
+    async (t) => {
+      await using group = await Group.create();
+      const { options } = sceneIn(group);
+      const other = createServer().listen(resolveReplicaOptions(options).listen);
+      await once(other, 'listening');
+      const starting = Replica.start({ ...options, predecessorTimeoutMs: 600_000 });
+      await eventually(async () => holdsIdentity(options.dataDir));
+      rmSync(options.dataDir, { recursive: true });
+      mkdirSync(options.dataDir);
+      if (change === 'replaced') claim(options.dataDir, { voters: ['a'], learners: [] });
+      other.close();
+      await t.throwsAsync(
+        starting.then((replica) => replica.stop()),
+        { code: 'storeForeign', message: /was emptied or replaced while replica a waited/u },
+      );
+      t.false(readdirSync(options.dataDir).includes('a'));
+    },
+  );
+}
+
+test.serial('a start that cannot lock a store does not write its record', async (t) => {
+  await using group = await Group.create();
+  const { options, b } = sceneIn(group);
+  await using first = await Replica.start(options);
+  await first.propose(1);
+  writeFileSync(join(options.dataDir, 'a', 'notes.txt'), '');
+  const refused = await wait({ ...options, listen: b });
+  release(refused);
+  t.is(refused instanceof ElectorateError && refused.code, 'storeForeign');
+});
+
+test.serial('a store whose folder was replaced after its reservation is locked anew', async (t) => {
+  await using group = await Group.create();
+  const path = join(group.path, 'store');
+  using locks = new DisposableStack();
+  locks.use(reserveStore(path));
+  rmSync(path, { recursive: true });
+  mkdirSync(path);
+  locks.use(lockStore(path));
+  t.true(isStoreLocked(path));
+});
 
 test.serial('a replica does not wait for its own port under another name', async (t) => {
   await using group = await Group.create();

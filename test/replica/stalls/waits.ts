@@ -86,7 +86,7 @@ export const waits: Readonly<Record<string, Wait>> = {
         members: { a: silent },
         predecessorTimeoutMs: 1_000,
       });
-      return awaitPredecessor(options, { isCancelled: () => false, onSlow: ignore });
+      return awaitPredecessor(options, 'store', { isCancelled: () => false, onSlow: ignore });
     },
   },
   'a new member': {
