@@ -110,6 +110,7 @@ export class ReplicaClient {
   /** Resolves once the replica is listening. After a failure, nothing is left running. */
   static async start(given: ReplicaOptions, signal: AbortSignal | undefined): Promise<ReplicaClient> {
     signal?.throwIfAborted();
+    checkRuntime();
     noteNewStart();
     // There is nothing to stop yet, but Linux drops a signal for PID 1 that has no listener, so remember it.
     const signalled = new AbortController();
@@ -119,7 +120,6 @@ export class ReplicaClient {
         : { [Symbol.dispose]: stopOnSignal((name) => signalled.abort(name)) };
     const { dataDir, ...nodePaths } = absolutePaths(given);
     const options = resolveReplicaOptions(await withFirstCertificate(given));
-    checkRuntime();
     const certificate = options.credentials && (await checkCertificate(options.credentials));
     const { path, identity } = await openDataDir(dataDir ?? options.dataDir, {
       voters: [options.id],
