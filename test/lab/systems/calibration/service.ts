@@ -21,6 +21,8 @@ let renewals = 0;
 let missedRenewals = 0;
 let tickedMs = 0;
 let followerWrites = 0;
+/** The next step of a second leader's failure. It waits for a poll, so that a stalled observer cannot miss a role. */
+let afterPoll: (() => void) | null = null;
 
 log({ type: 'started', id });
 process.on('exit', () => log({ type: 'exited', id }));
@@ -90,13 +92,13 @@ function campaign(): void {
   ledTerm = term;
   log({ type: 'led', id, term });
   publishRole();
-  if (term === 2 && switches.secondLeader !== undefined) setTimeout(failAsLeader, 400);
+  if (term === 2 && switches.secondLeader !== undefined) afterPoll = () => setTimeout(failAsLeader, 400);
 }
 
 function failAsLeader(): void {
   if (switches.secondLeader === 'crashes') openDatabase(40);
   stepDown();
-  setTimeout(campaign, 300);
+  afterPoll = () => setTimeout(() => term === 2 && campaign(), 300);
 }
 
 function stepDown(): void {
@@ -119,7 +121,11 @@ async function answer({ url = '', headers }: IncomingMessage): Promise<Reply> {
     return [415, 'unsupported media type'];
   readTerm();
   const [, route, number] = url.split('/');
-  if (route === 'leads') return [200, ledTerm !== null];
+  if (route === 'leads') {
+    afterPoll?.();
+    afterPoll = null;
+    return [200, ledTerm !== null];
+  }
   if (route === 'term') return [200, term];
   const write = Number(number);
   if (ledTerm !== null) {

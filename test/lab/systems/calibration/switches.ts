@@ -4,7 +4,7 @@ export interface Switches {
   readonly followers?: 'answer 503' | 'answer 500 to every other write';
   /** What a leader does once another member holds the lease. By default, it becomes a follower at once. */
   readonly onLostLease?: 'exits' | 'notices after 3 s' | 'never notices';
-  /** What the leader of term 2 does 400 ms after it has won. A leader that resigns campaigns again 300 ms later. */
+  /** What the leader of term 2 does 400 ms after a poll. One that resigns campaigns 300 ms after the next poll. */
   readonly secondLeader?: 'resigns' | 'crashes';
   /** Whether a request without a JSON `Content-Type` gets HTTP 415. */
   readonly needsContentType?: boolean;
