@@ -42,7 +42,6 @@ test.serial(
   'a deterministic state machine never halts through crashes, partitions and snapshots',
   async (t) => {
     const { seed, numRuns } = seeded(400);
-    t.timeout(60_000 + 200 * numRuns);
     fakeRealLimits(t);
     const counts = new Map<string, number>();
     let checksums = 0;
