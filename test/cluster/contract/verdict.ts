@@ -1,7 +1,9 @@
 /** `stop()` rejects with a failure of the cluster, unless the script has awaited or injected it. */
 import { existsSync } from 'node:fs';
 import test from 'ava';
+import { clientOf } from '../../../src/cluster/cluster.js';
 import { Cluster, ElectorateError, type ClusterEvent, type ClusterOptions } from '../../../src/index.js';
+import type { NodeId } from '../../../src/raft/brands.js';
 import { forgetful } from '../diverging.js';
 import { fakeRealLimits } from '../fake-limits.js';
 import { followersOf, poll, Watch } from '../support.js';
@@ -18,13 +20,12 @@ interface Kind {
 const machine = (name: string): URL => new URL(`../../state-machines/${name}`, import.meta.url);
 const unrestorable: ClusterOptions = {
   stateMachine: machine('flawed-counter.js?restore-throws'),
-  snapshotAfter: 1,
   audit: false,
 };
 
 const kinds: Readonly<Record<string, Kind>> = {
   'a divergence': {
-    options: forgetful,
+    options: { ...forgetful, snapshotAfter: undefined },
     types: ['outcomesDiffer', 'machineHalted'],
     message: /have diverged/u,
     cause: async (cluster) => {
@@ -144,17 +145,34 @@ export function testVerdict(options: ClusterOptions): void {
   });
 }
 
-/** Adds n4 after the leader has compacted its log. */
+/** Adds n4 after the other nodes have compacted their logs. */
 async function addLearnerBySnapshot(cluster: Cluster): Promise<void> {
-  const { id } = await cluster.settle();
-  while (((await cluster.node(id).log())[0]?.index ?? 2) === 1) await cluster.propose(1);
+  await takeSnapshots(cluster);
   await cluster.addNode('n4', { learner: true });
 }
 
-/** Writes until a follower has a snapshot with a write in it, and returns that follower. */
+/** Returns a follower that has a snapshot with a write in it. */
 async function snapshotAtFollower(cluster: Cluster): Promise<string> {
-  const [follower] = await followersOf(cluster, (await cluster.settle()).id);
-  const { index } = await cluster.propose(1);
-  while (((await cluster.node(follower).status()).snapshotIndex ?? 0) < index) await cluster.propose(1);
+  const [follower] = await followersOf(cluster, await takeSnapshots(cluster));
   return follower;
+}
+
+/**
+ * Writes once, and has every running node take a snapshot when all have applied that write. Returns the leader. With a
+ * low `snapshotAfter` instead, a slow follower would receive the leader's snapshot, and restore it too early.
+ */
+async function takeSnapshots(cluster: Cluster): Promise<NodeId> {
+  const { index } = await cluster.propose(1);
+  const leader = await cluster.settle();
+  const { nodes } = await cluster.status();
+  for (const { id } of nodes.filter(({ lifecycle }) => lifecycle === 'up')) {
+    // Only the public calls of the poll advance virtual time.
+    await Promise.all([
+      clientOf(cluster)
+        .nodes.remote(id as NodeId)
+        .takeSnapshot(),
+      poll(cluster, async () => (await cluster.node(id).status()).snapshotIndex >= index),
+    ]);
+  }
+  return leader.id;
 }
