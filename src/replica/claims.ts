@@ -29,8 +29,7 @@ const claimsKey = Symbol.for('electorate.claims');
  */
 export function claimResources(options: ResolvedReplicaOptions, isStopping: () => boolean): () => void {
   const { id, group, listen, monitorAt, dataDir } = options;
-  // With port 0, the system picks a free one.
-  const addresses = [listen, monitorAt ?? []].flat().filter(({ port }) => port !== 0);
+  const addresses = [listen, monitorAt ?? []].flat();
   const claim: Claim = { id, group, addresses, folder: realPathOf(dataDir), isStopping };
   const holder: NodeJS.Process & { [claimsKey]?: Set<Claim> } = process;
   const claims = (holder[claimsKey] ??= new Set());

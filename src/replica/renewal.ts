@@ -10,13 +10,8 @@ import { callerEventLoop } from '../base/time/clock.js';
 import { heldEventLoop } from '../base/time/held-timers.js';
 import { realDateNow, realTimeout } from '../base/time/real-timers.js';
 import type { Credentials } from '../runtime/network/tls/credentials.js';
-import {
-  readCredentials,
-  type ReplicaOptions,
-  type ResolvedReplicaOptions,
-  type TlsOptions,
-  type TlsSource,
-} from './options.js';
+import { readCredentials } from './credentials.js';
+import type { ReplicaOptions, ResolvedReplicaOptions, TlsOptions, TlsSource } from './options.js';
 
 const dayMs = 86_400_000;
 /**

@@ -19,8 +19,8 @@ import { asNodeId, type NodeId } from '../raft/brands.js';
 import { changeMembers } from './change-members.js';
 import type { Identified } from './joining/applicant.js';
 import type { Work } from './leader-work.js';
-import { warnOfLoopback } from './loopback.js';
-import { checkMembers, type ReplicaOptions, type ResolvedReplicaOptions } from './options.js';
+import { checkMemberAddresses, warnOfLoopback } from './addresses.js';
+import type { ReplicaOptions, ResolvedReplicaOptions } from './options.js';
 import { ReplicaClient } from './replica-client.js';
 import { describe, diagnose, statusOf, type ReplicaStatus } from './status.js';
 import type { Mandate } from './mandate.js';
@@ -306,7 +306,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * replica's own id to another data folder, or adds a member while a replica's `members` option lists only itself.
    */
   async changeMembers(members: Readonly<Record<string, string>>, options: CallOptions = {}): Promise<void> {
-    warnOfLoopback(checkMembers(members, this.options.credentials !== null));
+    warnOfLoopback(checkMemberAddresses(members, this.options.credentials !== null));
     const change: LimitedWork<void> = (limit) => {
       const identify = (id: NodeId, address: string): Promise<Identified> =>
         this.#client.call((supervisor) => supervisor.identify(id, address), limit);

@@ -10,7 +10,7 @@ import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { pageEnd, readRecording } from '../../../src/report/live/recording.js';
 import { makeAuthority, makeCredentials } from '../../../src/runtime/network/tls/certificates.js';
 import { readCertificate } from '../../../src/runtime/network/tls/credentials.js';
-import { readCredentials } from '../../../src/replica/options.js';
+import { readCredentials } from '../../../src/replica/credentials.js';
 import { claim, findIdentity } from '../../../src/runtime/data-dir/identity.js';
 import type { Result } from '../../../src/lab/result/format/result.js';
 import { temporaryFolder } from '../../cluster/support.js';
