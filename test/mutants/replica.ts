@@ -2,7 +2,7 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const replica: MutantsByFile = {
-  'replica/supervisor.ts': [
+  'replica/parts.ts': [
     ['identity rule 4: a sender names its own store', '.fromStore = store', '.fromStore ??= store'],
     ['identity rule 4: a goodbye names no store', 'incarnation, term, fromStore)', 'incarnation, term)'],
   ],

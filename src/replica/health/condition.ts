@@ -43,10 +43,10 @@ export class ReplicaCondition {
   work: WorkStatus = noWork;
   #stuck: Wait | null = null;
   #halted: Wait | null = null;
-  readonly #parts: () => Parts;
+  readonly #parts: Parts;
 
-  /** @param parts A function, because some of the parts need this object when they are created. */
-  constructor(parts: () => Parts) {
+  /** @param parts Is read only later, because some of the parts need this object when they are created. */
+  constructor(parts: Parts) {
     this.#parts = parts;
   }
 
@@ -67,12 +67,12 @@ export class ReplicaCondition {
 
   isHostSilent(): boolean {
     // Wall time is safe: a stalled service was unresponsive too, and its next timer clears the report.
-    const { lease, options } = this.#parts().init;
+    const { lease, options } = this.#parts.init;
     return new SharedLease(lease).hostBlockedMs(sharedNowMs()) > options.hostPatienceMs;
   }
 
   status(): ProcessStatus {
-    const { node, network, bootstrap, exits, otherGroup } = this.#parts();
+    const { node, network, bootstrap, exits, otherGroup } = this.#parts;
     const { refused, hello, members, links } = network;
     const { problem } = otherGroup;
     const configurationAgeMs = sharedNowMs() - this.membersLearnedMs;
@@ -98,7 +98,7 @@ export class ReplicaCondition {
   }
 
   async health(): Promise<ReplicaHealth> {
-    const { init, node, network, ports, leaseManager } = this.#parts();
+    const { init, node, network, ports, leaseManager } = this.#parts;
     return await gatherHealth({
       options: init.options,
       store: init.store,
@@ -113,6 +113,6 @@ export class ReplicaCondition {
   }
 
   #ifCurrent(wait: Wait | null): string | null {
-    return wait !== null && wait.incarnation === this.#parts().node.status.incarnation ? wait.waitsFor : null;
+    return wait !== null && wait.incarnation === this.#parts.node.status.incarnation ? wait.waitsFor : null;
   }
 }
