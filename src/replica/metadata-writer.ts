@@ -8,6 +8,7 @@ import { fullDiskRetryMs, termRecordDelayMs } from '../base/limits.js';
 
 export class MetadataWriter {
   readonly #dataDir: string;
+  readonly #store: string;
   /** All requested changes to the replica's record, merged, whether or not they have been written. */
   #wanted: Partial<ReplicaRecord> = {};
   #written = this.#wanted;
@@ -16,8 +17,9 @@ export class MetadataWriter {
   #postponed: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  constructor(dataDir: string) {
+  constructor(dataDir: string, store: string) {
     this.#dataDir = dataDir;
+    this.#store = store;
   }
 
   add(change: Partial<ReplicaRecord>): void {
@@ -51,7 +53,7 @@ export class MetadataWriter {
     clearTimeout(this.#retry);
     if (this.#wanted === this.#written) return;
     try {
-      recordReplica(this.#dataDir, this.#wanted);
+      recordReplica(this.#dataDir, this.#store, this.#wanted);
     } catch {
       // The node reports a failing disk.
     }
@@ -62,7 +64,7 @@ export class MetadataWriter {
     if (this.#isClosed || wanted === this.#written) return;
     clearTimeout(this.#retry);
     try {
-      if (await recordReplicaInPool(this.#dataDir, wanted)) this.#written = wanted;
+      if (await recordReplicaInPool(this.#dataDir, this.#store, wanted)) this.#written = wanted;
       else this.add({});
     } catch {
       // Retry without reporting. The node's store is in the same folder, so the node reports a failing disk.

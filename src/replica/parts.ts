@@ -77,7 +77,7 @@ export class ReplicaParts {
     this.keyring = credentials && new Keyring(credentials, (member) => this.#listedAt(member), members[id]);
     const options = { ...init.options, credentials: this.keyring };
     this.init = { ...init, options };
-    this.#metadata = new MetadataWriter(options.dataDir);
+    this.#metadata = new MetadataWriter(options.dataDir, init.store);
     const history = new PeerHistory(record.sightings ?? [], (all, news) =>
       news === 'term' ? this.#metadata.addLater({ sightings: all }) : this.#metadata.add({ sightings: all }),
     );
@@ -318,7 +318,7 @@ export class ReplicaParts {
   #settingsOf(incarnation: number): NodeSettings {
     const { id, group, node, dataDir } = this.init.options;
     // Persist the incarnation before its first message, so that its number is never reused.
-    recordReplica(dataDir, { lives: incarnation });
+    recordReplica(dataDir, this.init.store, { lives: incarnation });
     return {
       id,
       group,

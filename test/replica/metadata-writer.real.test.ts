@@ -3,7 +3,7 @@ import { readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
-import { recordReplica, openDataDir } from '../../src/runtime/data-dir/data-dir.js';
+import { recordReplica, recordReplicaInPool, openDataDir } from '../../src/runtime/data-dir/data-dir.js';
 import { findIdentity } from '../../src/runtime/data-dir/identity.js';
 import { MetadataWriter } from '../../src/replica/metadata-writer.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
@@ -12,12 +12,12 @@ const members = { voters: ['a'], learners: [] };
 
 test('an incarnation recorded during a background write is kept, and so is that write', async (t) => {
   await using folder = await temporaryFolder();
-  const { path } = await openDataDir(folder.path, members);
+  const { path, identity } = await openDataDir(folder.path, members);
   for (let lives = 1; lives <= 24; lives += 1) {
-    const notes = new MetadataWriter(path);
+    const notes = new MetadataWriter(path, identity.group);
     notes.add({ oldCopy: `note ${lives}` });
     for (let turn = 0; turn < 1.3 ** lives; turn += 1) await setImmediate();
-    recordReplica(path, { lives });
+    recordReplica(path, identity.group, { lives });
     await eventually(async () => findIdentity(path)?.replica?.oldCopy === `note ${lives}`);
     notes.close();
     t.like(findIdentity(path)?.replica, { lives, oldCopy: `note ${lives}` });
@@ -27,15 +27,15 @@ test('an incarnation recorded during a background write is kept, and so is that 
 
 test('close writes at once, and the background write that it cancels never follows', async (t) => {
   await using folder = await temporaryFolder();
-  const { path } = await openDataDir(folder.path, members);
-  const notes = new MetadataWriter(path);
+  const { path, identity } = await openDataDir(folder.path, members);
+  const notes = new MetadataWriter(path, identity.group);
   notes.add({ oldCopy: 'first' });
   // Wait without a turn of the event loop, so that the background write cannot get beyond its first step.
   await Promise.resolve();
   notes.add({ oldCopy: 'last' });
   notes.close();
   t.is(findIdentity(path)?.replica?.oldCopy, 'last');
-  recordReplica(path, { oldCopy: 'of the next process' });
+  recordReplica(path, identity.group, { oldCopy: 'of the next process' });
   while (process.getActiveResourcesInfo().some((type) => /^(?:FSReq|CloseReq)/u.test(type)))
     await setImmediate();
   t.is(findIdentity(path)?.replica?.oldCopy, 'of the next process');
@@ -43,9 +43,9 @@ test('close writes at once, and the background write that it cancels never follo
 
 test('an update that failed to write is kept, and updates after close are ignored', async (t) => {
   await using folder = await temporaryFolder();
-  const { path } = await openDataDir(join(folder.path, 'away'), members);
+  const { path, identity } = await openDataDir(join(folder.path, 'away'), members);
   const back = join(folder.path, 'back');
-  const notes = new MetadataWriter(back);
+  const notes = new MetadataWriter(back, identity.group);
   notes.add({ oldCopy: 'in time' });
   await setImmediate();
   renameSync(path, back);
@@ -57,8 +57,8 @@ test('an update that failed to write is kept, and updates after close are ignore
 
 test('a postponed update is written after its delay or at close', async (t) => {
   await using folder = await temporaryFolder();
-  const { path } = await openDataDir(folder.path, members);
-  const notes = new MetadataWriter(path);
+  const { path, identity } = await openDataDir(folder.path, members);
+  const notes = new MetadataWriter(path, identity.group);
   for (const oldCopy of ['first', 'second']) {
     notes.addLater({ oldCopy });
     await eventually(async () => findIdentity(path)?.replica?.oldCopy === oldCopy);
@@ -66,4 +66,14 @@ test('a postponed update is written after its delay or at close', async (t) => {
   notes.addLater({ oldCopy: 'last' });
   notes.close();
   t.is(findIdentity(path)?.replica?.oldCopy, 'last');
+});
+
+test('no update reaches the folder of another store', async (t) => {
+  await using folder = await temporaryFolder();
+  const { path, identity } = await openDataDir(folder.path, members);
+  await t.throwsAsync(recordReplicaInPool(path, 'another', { lives: 1 }), { code: 'storeForeign' });
+  const notes = new MetadataWriter(path, 'another');
+  notes.addLater({ lives: 1 });
+  notes.close();
+  t.deepEqual(findIdentity(path), identity);
 });

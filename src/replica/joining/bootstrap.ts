@@ -101,7 +101,7 @@ export class Bootstrap {
   }
 
   async #form(): Promise<void> {
-    const { options, network, events, signal } = this.#deps;
+    const { options, store, network, events, signal } = this.#deps;
     const refusals = new StartRefusals(events);
     const founding = await awaitFounding(
       this.#introduction,
@@ -113,24 +113,24 @@ export class Bootstrap {
       },
       () => network.wasCalled,
     );
-    await this.#retrying(() => recordReplica(options.dataDir, { founding }));
+    await this.#retrying(() => recordReplica(options.dataDir, store, { founding }));
     this.#founding = founding;
     await this.#launch(true);
   }
 
   /** @param isInBackground Whether `start` has returned, so that no caller could retry a failure that may pass. */
   async #launch(isInBackground: boolean): Promise<void> {
-    const { options, node, ports, oldCopy, signal } = this.#deps;
+    const { options, store, node, ports, oldCopy, signal } = this.#deps;
     const attempt = async <T>(step: () => T | Promise<T>): Promise<T> =>
       await (isInBackground ? this.#retrying(step) : step());
     this.#deps.learnMembers(beforeAllEntries(this.#founding));
     // The node reports the configuration in its log before this resolves.
     const connect = await attempt(() => node.launch(isInBackground));
     this.#hadStore = true;
-    await attempt(() => markFounded(options.dataDir));
     // Write the incarnation again under the store's lock. If a failed launch has released that lock, another
     // process may have written the file.
-    await attempt(() => recordReplica(options.dataDir, { lives: node.status.incarnation }));
+    await attempt(() => recordReplica(options.dataDir, store, { lives: node.status.incarnation }));
+    await attempt(() => markFounded(options.dataDir));
     const takePart = (): void => {
       signal.throwIfAborted();
       this.#waitsFor = null;

@@ -96,7 +96,7 @@ export class OldCopyGuard {
     if (other === null) return;
     const reason = waits.laterMembers(other, status.id);
     // Persist the verdict, because the peers may be unreachable at the next start.
-    await retrying(() => recordReplica(options.dataDir, { oldCopy: reason }));
+    await retrying(() => recordReplica(options.dataDir, this.#deps.store, { oldCopy: reason }));
     await node.stop();
     this.#announce(reason);
     throw new ElectorateError('storeLost', reason);

@@ -6,6 +6,7 @@ import test from 'ava';
 import { makeAuthority, makeCredentials } from '../../../src/runtime/network/tls/certificates.js';
 import type { Replica } from '../../../src/replica/replica.js';
 import { recordReplica } from '../../../src/runtime/data-dir/data-dir.js';
+import { readIdentity } from '../../../src/runtime/data-dir/identity.js';
 import { eventually } from '../../cluster/support.js';
 import { freePorts } from '../../runtime/network/support.js';
 import { Group } from '../group.js';
@@ -160,7 +161,7 @@ test('restarted members reject an old copy however often it starts, and accept t
     t.regex(await out(a), /^b: .* of a is an old copy \(incarnation 2 started twice\).*changeMembers/u);
   }
   {
-    recordReplica(ofLowerTerm, { lives: 9 });
+    recordReplica(ofLowerTerm, readIdentity(ofLowerTerm).group, { lives: 9 });
     await using a = await group.start('a', { dataDir: ofLowerTerm });
     t.regex(await out(a), /old copy \(its term went back/u);
   }
@@ -174,7 +175,7 @@ test('a member that has accepted an old copy still accepts the newest directory'
   await group.stopAll();
   await cp(join(group.path, 'a'), copy, { recursive: true });
   // Simulate a copy made during incarnation 2, before the election.
-  recordReplica(copy, { lives: 2 });
+  recordReplica(copy, readIdentity(copy).group, { lives: 2 });
   const [, b] = await Promise.all([group.start('a'), group.start('b')]);
   await b.propose({ set: 'x', to: 1 });
   await group.stopAll();

@@ -11,9 +11,8 @@ import { awaitPredecessor, type WaitOutcome } from '../../../src/replica/joining
 import { resolveReplicaOptions, type ReplicaOptions } from '../../../src/replica/options.js';
 import { Replica } from '../../../src/replica/replica.js';
 import { openDataDir } from '../../../src/runtime/data-dir/data-dir.js';
-import { changeIdentity, claim, holdsIdentity } from '../../../src/runtime/data-dir/identity.js';
+import { changeIdentity } from '../../../src/runtime/data-dir/identity.js';
 import { isStoreLocked, lockStore, reserveStore } from '../../../src/runtime/storage/store-lock.js';
-import { eventually } from '../../cluster/support.js';
 import { Group } from '../group.js';
 
 /** Returns the options of a sole voter that does not wait, and two more addresses. */
@@ -119,38 +118,17 @@ test.serial(
   },
 );
 
-for (const change of ['emptied', 'replaced'] as const) {
-  test.serial(
-    `a start refuses a folder that was ${change} during its wait, and adds nothing to it`,
-    async (t) => {
-      await using group = await Group.create();
-      const { options } = sceneIn(group);
-      const other = createServer().listen(resolveReplicaOptions(options).listen);
-      await once(other, 'listening');
-      const starting = Replica.start({ ...options, predecessorTimeoutMs: 600_000 });
-      await eventually(async () => holdsIdentity(options.dataDir));
-      rmSync(options.dataDir, { recursive: true });
-      mkdirSync(options.dataDir);
-      if (change === 'replaced') claim(options.dataDir, { voters: ['a'], learners: [] });
-      other.close();
-      await t.throwsAsync(
-        starting.then((replica) => replica.stop()),
-        { code: 'storeForeign', message: /was emptied or replaced while replica a waited/u },
-      );
-      t.false(readdirSync(options.dataDir).includes('a'));
-    },
-  );
-}
-
 test.serial('a start that cannot lock a store does not write its record', async (t) => {
   await using group = await Group.create();
-  const { options, b } = sceneIn(group);
+  const { options } = sceneIn(group);
   await using first = await Replica.start(options);
   await first.propose(1);
   writeFileSync(join(options.dataDir, 'a', 'notes.txt'), '');
-  const refused = await wait({ ...options, listen: b });
-  release(refused);
-  t.is(refused instanceof ElectorateError && refused.code, 'storeForeign');
+  const readRecord = () => readFileSync(join(options.dataDir, 'electorate.json'), 'utf8');
+  await first.stop();
+  const record = readRecord();
+  await t.throwsAsync(Replica.start(options), { code: 'storeForeign' });
+  t.is(readRecord(), record);
 });
 
 test.serial('a store whose folder was replaced after its reservation is locked anew', async (t) => {

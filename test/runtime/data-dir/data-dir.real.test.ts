@@ -33,7 +33,7 @@ test('an identity file with any content is either fully used, or rejected with a
       try {
         const { identity } = await openDataDir(folder, members);
         for (const id of identity.nodes) t.is(dirname(storePathOf(folder, id)), folder);
-        recordReplica(folder, {});
+        recordReplica(folder, identity.group, {});
         await recordNodes(folder, identity.nodes);
         t.deepEqual((await openDataDir(folder, members)).identity.nodes, identity.nodes);
         seen.used += 1;

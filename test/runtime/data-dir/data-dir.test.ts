@@ -188,8 +188,8 @@ test('a temporary directory is removed with its cluster, unless it is set to be 
 test('a flipped bit in the identity file is refused or harmless, and a rewritten file is no damage', async (t) => {
   const folder = freshFolder(t);
   const path = join(folder, 'electorate.json');
-  await openDataDir(folder, members);
-  recordReplica(folder, { lives: 7 });
+  const { identity } = await openDataDir(folder, members);
+  recordReplica(folder, identity.group, { lives: 7 });
   const bytes = await readFile(path);
   const expected = findIdentity(folder);
   for (let at = 0; at < bytes.length; at += byteStep) {

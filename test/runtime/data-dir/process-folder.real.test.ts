@@ -102,13 +102,13 @@ testRequiring('linux', 'strace')(
       import { writeSync } from 'node:fs';
       import * as dataDir from ${JSON.stringify(source)};
       const path = ${JSON.stringify(path)};
-      await dataDir.openDataDir(path, { voters: ['n1'], learners: [] });
+      const { identity } = await dataDir.openDataDir(path, { voters: ['n1'], learners: [] });
       writeSync(1, 'claimed');
       dataDir.markFounded(path);
       writeSync(1, 'founded');
       await dataDir.recordNodes(path, ['n1', 'n2']);
       writeSync(1, 'nodes');
-      dataDir.recordReplica(path, { lives: 1 });
+      dataDir.recordReplica(path, identity.group, { lives: 1 });
       writeSync(1, 'lives');`;
     const trace = join(folder, 'trace');
     const options = ['-f', '-y', '-e', 'trace=mkdir,rename,link,fsync,write', '-o', trace];
