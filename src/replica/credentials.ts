@@ -1,7 +1,7 @@
 /** Reads the TLS credentials of a replica from its `tls` option. */
 import { types } from 'node:util';
 import { decodeText } from '../base/files/text-file.js';
-import { checkNames, refuseOption } from '../base/options/option-table.js';
+import { checkNames, givenEntries, refuseOption } from '../base/options/option-table.js';
 import { describeCertificate, wildcardHint } from '../runtime/network/refusal.js';
 import {
   certifiesHost,
@@ -9,6 +9,8 @@ import {
   tidyPem,
   type Credentials,
 } from '../runtime/network/tls/credentials.js';
+
+const parts = ['ca', 'cert', 'key'];
 
 /** Whom a certificate must name. */
 interface Holder {
@@ -24,14 +26,19 @@ interface Holder {
  * @throws {ElectorateError} `invalidOption`
  */
 export function readCredentials(tls: unknown, { id, group, members }: Holder): Credentials {
-  const given = checkNames('tls', tls, ['ca', 'cert', 'key']);
-  const textOf = (name: keyof Credentials): string => {
-    const value: unknown = given[name];
-    if (typeof value !== 'string' && !types.isUint8Array(value))
-      return refuseOption(`tls.${name}`, value, 'to be a PEM string or buffer');
-    return tidyPem(typeof value === 'string' ? value : decodeText(value));
-  };
-  const credentials = { ca: textOf('ca'), cert: textOf('cert'), key: textOf('key') };
+  if (typeof tls !== 'object' || tls === null || Symbol.iterator in tls || types.isPromise(tls))
+    return refuseOption(
+      'tls',
+      withoutContent(tls),
+      'to be `{ ca, cert, key }`, or a function that returns it',
+    );
+  const given = new Map(givenEntries(tls));
+  checkNames(
+    'tls',
+    Object.fromEntries(given.entries().map(([name, value]) => [name, withoutContent(value)])),
+    parts,
+  );
+  const credentials = { ca: pemOf('ca', given), cert: pemOf('cert', given), key: pemOf('key', given) };
   const named = checkCredentials(credentials, (part) => `tls.${part}`);
   const certificate = new (process.getBuiltinModule('node:crypto').X509Certificate)(credentials.cert);
   if ((named.id !== id || named.group !== group) && !certifiesHost(certificate, members[id]))
@@ -41,4 +48,21 @@ export function readCredentials(tls: unknown, { id, group, members }: Holder): C
       `to be the certificate of ${id} (CN) of ${group} (O), or of the host of ${members[id]} (SAN): give each replica its own certificate${wildcardHint(certificate.subjectAltName)}`,
     );
   return credentials;
+}
+
+function pemOf(part: keyof Credentials, given: ReadonlyMap<string, unknown>): string {
+  const value = given.get(part);
+  const text = types.isUint8Array(value) ? decodeText(value) : value;
+  if (typeof text === 'string' && text.includes('-----BEGIN ')) return tidyPem(text);
+  return refuseOption(
+    `tls.${part}`,
+    withoutContent(value),
+    'to be a PEM string or buffer (the content of a file, not its path)',
+  );
+}
+
+/** Returns what an error may show of a value. Anything in `tls` may be a secret, in any encoding. */
+function withoutContent(value: unknown): unknown {
+  if (typeof value === 'string') return `a string of ${value.length} characters`;
+  return Object(value) === value ? Object.prototype.toString.call(value) : value;
 }

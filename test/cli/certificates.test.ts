@@ -94,7 +94,7 @@ test.serial(
       [{ 'ca.pem': ca }, /to have both ca\.pem and ca-key\.pem, or neither/u],
       [{ 'ca-key.pem': caKey }, /to have both/u],
       [{ 'ca.pem': ca, 'ca-key.pem': otherKey }, /ca-key\.pem` to be the key of `.*ca\.pem`/u],
-      [{ 'ca.pem': 'mine', 'ca-key.pem': caKey }, /ca\.pem` to be in PEM format/u],
+      [{ 'ca.pem': 'mine', 'ca-key.pem': caKey }, /ca\.pem` to hold a certificate in PEM format/u],
     ] as const) {
       await using half = await temporaryFolder();
       for (const [name, text] of Object.entries(files)) await writeFile(join(half.path, name), text);

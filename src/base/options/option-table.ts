@@ -226,6 +226,8 @@ export function unknownOption(
 
 function shownValue(value: unknown): string {
   const text = inspect(value, { depth: 2, breakLength: Number.POSITIVE_INFINITY });
+  // Errors reach logs, and a misplaced or misspelled `tls` can end up in any option.
+  if (text.includes('PRIVATE KEY-----')) return 'a value with a private key';
   // `inspect` prints a date without its type, so it would look like a valid string.
   return types.isDate(value) ? `the Date ${text}` : text;
 }

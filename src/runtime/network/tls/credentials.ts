@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { PeerCertificate } from 'node:tls';
 import { checkAddress, isAddress } from '../../../base/options/address.js';
-import { ElectorateError, messageOf } from '../../../base/errors.js';
+import { messageOf } from '../../../base/errors.js';
 import { realDateNow } from '../../../base/time/real-timers.js';
 import { readSmallText } from '../../../base/files/text-file.js';
 import { refuseOption } from '../../../base/options/option-table.js';
@@ -37,9 +37,12 @@ export function checkCredentials(
     try {
       return make(credentials[part]);
     } catch (error) {
-      const option = optionOf(part);
-      const why = `Expected \`${option}\` to be in PEM format: ${messageOf(error)}`;
-      throw new ElectorateError('invalidOption', why, { details: { option }, cause: error });
+      const labels = credentials[part].match(/(?<=-----BEGIN )[A-Z0-9 ]+(?=-----)/gu);
+      return refuseOption(
+        optionOf(part),
+        labels === null ? 'no PEM block' : `a block of type ${labels.join(', ')} (${messageOf(error)})`,
+        `to hold ${part === 'key' ? 'an unencrypted private key' : 'a certificate'} in PEM format`,
+      );
     }
   };
   read('ca', (text) => new X509Certificate(text));
