@@ -19,7 +19,7 @@ export function checkMemberAddresses(members: unknown, hasTls: boolean): Readonl
     return refuseOption(
       'members',
       members,
-      "to map each replica id to its address, e.g. { a: 'a.internal:7400' }",
+      "to be an object that maps each replica id to its address, e.g. { a: 'a.internal:7400' }",
     );
   const { voters } = resolveMembers({ voters: Object.keys(members), learners: [] }, 'members');
   const entries = Object.entries(members);
@@ -27,7 +27,17 @@ export function checkMemberAddresses(members: unknown, hasTls: boolean): Readonl
   if (twice !== undefined)
     refuseOption(`members.${twice[0]}`, twice[1], 'to differ from the address of every other member');
   return new Map(
-    voters.map((id, at) => [id, checkAddress(`members.${id}`, entries[at]?.[1], elsewhere(hasTls))]),
+    voters.map((id, at) => {
+      const text = entries[at]?.[1];
+      const address = checkAddress(`members.${id}`, text, elsewhere(hasTls));
+      if (address.port === 0 && voters.length > 1)
+        refuseOption(
+          `members.${id}`,
+          text,
+          'to have a port other than 0, so that the other members can connect',
+        );
+      return [id, address];
+    }),
   );
 }
 

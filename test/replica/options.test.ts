@@ -47,6 +47,7 @@ test('each invalid option is named in its error', (t) => {
     ['members', { members: {} }],
     ['members.b', { members: { ...good.members, b: 'nowhere' } }],
     ['members.c', { members: { ...good.members, c: '127.0.0.1:1' } }],
+    ['members.b', { members: { ...good.members, b: '127.0.0.1:0' } }],
     ['members.a', { members: far }],
     ['listen', { listen: '0.0.0.0:7400' }],
     ['nodes', { nodes: 3 }],
@@ -60,6 +61,21 @@ test('each invalid option is named in its error', (t) => {
     ['tls.ca', { tls: { cert: '', key: '' } }],
   ] as const)
     t.is(refusedOption(options), option);
+});
+
+test('a sole member may leave its port to the system', (t) => {
+  t.is(refusedOption({ members: { a: '127.0.0.1:0' } }), null);
+});
+
+test('an error for an address states the whole rule, and shows the given value', (t) => {
+  for (const [options, message] of [
+    [{ members: undefined }, /`members` to be an object .* got undefined$/u],
+    [{ members: { a: '127.0.0.1:70000' } }, /a port up to 65535/u],
+    [{ members: { a: '::1:7400' } }, /'\[::1\]:7400'/u],
+    [{ listen: 7400 }, /`listen` to be a host and a port/u],
+    [{ monitorAt: 9464 }, /`monitorAt` to be a host and a port/u],
+  ] as const)
+    t.throws(() => resolveReplicaOptions({ ...good, ...options } as never), { message });
 });
 
 test('certificates are read up front, and another replica’s certificate or key is rejected', async (t) => {

@@ -19,7 +19,12 @@ export interface Address {
  */
 export function checkAddress(option: string, text: unknown, remoteRequirement: string | null): Address {
   const address = typeof text === 'string' ? parseAddress(text) : null;
-  if (address === null) return refuseOption(option, text, "to be a host and a port, e.g. 'a.internal:7400'");
+  if (address === null)
+    return refuseOption(
+      option,
+      text,
+      "to be a host and a port up to 65535, e.g. 'a.internal:7400', '127.0.0.1:7400' or '[::1]:7400'",
+    );
   if (remoteRequirement !== null && !isLoopback(address))
     return refuseOption(option, text, `to be on this machine (127.0.0.1), or ${remoteRequirement}`);
   return address;

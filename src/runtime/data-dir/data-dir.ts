@@ -82,11 +82,11 @@ export async function openDataDir(dataDir: string, members: Members): Promise<Da
   });
   const { voters, learners, nodes } = identity;
   if (describeMembers(identity) !== describeMembers(members)) {
-    throw new ElectorateError(
-      'storeForeign',
-      `Expected \`dataDir\` to belong to a cluster with ${describeMembers(members)}, but ${path} belongs to one with ${describeMembers(identity)}`,
-      { details: { path, voters, learners } },
-    );
+    const message =
+      identity.replica === null
+        ? `Expected \`dataDir\` to belong to a cluster with ${describeMembers(members)}, but ${path} belongs to one with ${describeMembers(identity)}`
+        : `Expected \`dataDir\` to be a folder of its own, but ${path} belongs to replica ${voters.join(', ')}`;
+    throw new ElectorateError('storeForeign', message, { details: { path, voters, learners } });
   }
   const lost = identity.founded ? nodes.filter((id) => !hasStore(storePathOf(path, id))) : [];
   if (lost.length > 0) {

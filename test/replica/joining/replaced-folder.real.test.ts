@@ -44,6 +44,15 @@ for (const [name, [change, expected]] of Object.entries(changes))
     },
   );
 
+test.serial("a start on another replica's folder names that replica", async (t) => {
+  await using group = await Group.create();
+  await (await group.start('a')).stop();
+  await t.throwsAsync(group.start('b', { dataDir: join(group.path, 'a') }), {
+    code: 'storeForeign',
+    message: /belongs to replica a$/u,
+  });
+});
+
 for (const isMember of [true, false])
   test.serial(
     `a replica that waits for its group leaves alone a ${isMember ? "member's" : 'new'} folder that replaces its own`,
