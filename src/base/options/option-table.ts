@@ -137,7 +137,7 @@ export function resolveOptions<T extends OptionTable>(
  */
 export function checkNames(path: string, given: unknown, known: readonly string[]): Record<string, unknown> {
   const option = path === '' ? 'options' : path;
-  // These have no keys, so they would pass for the defaults. The error shows no content, which may be a private key.
+  // These have no keys, so they would pass for the defaults.
   if (types.isPromise(given) || types.isMap(given) || types.isSet(given))
     refuseOption(option, Object.prototype.toString.call(given), 'to be an object');
   const isObject = typeof given === 'object' && given !== null && !Array.isArray(given);

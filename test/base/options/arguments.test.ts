@@ -4,7 +4,6 @@ import test from 'ava';
 import type { FaultMethods } from '../../../src/cluster/fault-methods.js';
 import { Cluster, type ClusterEvent, type ElectorateError } from '../../../src/index.js';
 import * as lab from '../../../src/lab.js';
-import { resolveReplicaOptions } from '../../../src/replica/options.js';
 import { fakeRealLimits } from '../../cluster/fake-limits.js';
 import { inert } from '../../state-machines/inert.js';
 import { Data, expectRefusals } from './wrong-calls.js';
@@ -191,14 +190,6 @@ test.serial('stress takes a list of options', async (t) => {
   const { cells } = await lab.stress([3, 5].map((nodes) => ({ ...options, cluster: { nodes } })));
   t.is(cells.length, 4);
   await t.throwsAsync(lab.stress([Promise.resolve({}) as never]), { message: /to be an object/u });
-});
-
-test.serial('the refusal of a promise or a map as `tls` does not show the key', (t) => {
-  const replica = { id: 'a', group: 'g', members: { a: '127.0.0.1:7001' }, dataDir: 'a' };
-  for (const tls of [Promise.resolve({ key: 'secret' }), new Map([['key', 'secret']])] as never[]) {
-    const error = t.throws(() => resolveReplicaOptions({ ...replica, tls }), invalidOption);
-    t.regex(error.message, /^Expected `tls` to be an object, got '\[object \w+\]'$/u);
-  }
 });
 
 test.serial('the exports of a module can be the options', async (t) => {

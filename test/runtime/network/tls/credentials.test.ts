@@ -55,7 +55,10 @@ test('any certificate input is either usable or rejected with the name of its op
           t.true(typeof id === 'string');
           seen.used += 1;
         } catch (error) {
-          if (!(error instanceof ElectorateError) || !/^Expected `tls\.\w+` to be /u.test(error.message))
+          if (
+            !(error instanceof ElectorateError) ||
+            !/^Expected `tls\.\w+` to (?:be|hold) /u.test(error.message)
+          )
             throw error;
           seen.refused += 1;
         }
