@@ -172,44 +172,36 @@ function withStarts(known: Identity, starts: Starts): Pick<Identity, 'starts'> {
  * @throws {ElectorateError} `storeForeign` or `dataDirUnusable`
  */
 export function recordReplica(path: string, store: string, change: Partial<ReplicaRecord>): ReplicaRecord {
-  return usable(path, () => changeIdentity(path, changeRecord(path, store, change))).replica;
+  checkOwnFolder(path, store);
+  return usable(path, () => changeIdentity(path, (known) => changeRecord(known, change))).replica;
 }
 
 /**
  * Like {@link recordReplica}, but in the thread pool. Calls must not overlap. Resolves with false if a
- * synchronous update has cancelled this one, and rejects with the file system's error.
+ * synchronous update has cancelled this one, and rejects with the error of {@link checkOwnFolder} or of the file system.
  */
 export async function recordReplicaInPool(
   path: string,
   store: string,
   change: Partial<ReplicaRecord>,
 ): Promise<boolean> {
-  return await changeIdentityInPool(path, changeRecord(path, store, change));
+  checkOwnFolder(path, store);
+  return await changeIdentityInPool(path, (known) => changeRecord(known, change));
 }
 
-function changeRecord(
-  path: string,
-  store: string,
-  change: Partial<ReplicaRecord>,
-): (known: Identity) => { replica: ReplicaRecord } {
-  return ({ group, replica }) => {
-    if (group !== store) throw replacedFolder(path);
-    return { replica: { lives: 0, founding: null, ...replica, ...change } };
-  };
+function changeRecord({ replica }: Identity, change: Partial<ReplicaRecord>): { replica: ReplicaRecord } {
+  return { replica: { lives: 0, founding: null, ...replica, ...change } };
 }
 
 /**
- * Refuses a folder that has lost the identity `store`, in which a replica would create an empty log under that identity.
+ * Refuses a folder that has lost the identity `store`. A replica would create an empty log in it, or overwrite the record of another store.
  *
  * @throws {ElectorateError} `storeForeign` or `dataDirUnusable`
  */
 export function checkOwnFolder(path: string, store: string): void {
-  if (isAbsent(join(path, identityFileName)) || usable(path, () => readIdentity(path)).group !== store)
-    throw replacedFolder(path);
-}
-
-function replacedFolder(path: string): ElectorateError {
-  return new ElectorateError(
+  if (!isAbsent(join(path, identityFileName)) && usable(path, () => readIdentity(path)).group === store)
+    return;
+  throw new ElectorateError(
     'storeForeign',
     `${path} was emptied or replaced after the replica had begun to start. Mount its volume first, and start the replica again`,
     { details: { path } },

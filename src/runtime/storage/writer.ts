@@ -101,9 +101,11 @@ function serve(
       log.append(batchRecord(request.batch));
       return null;
     case 'appendSnapshot':
+      refuseAfterLoss(log);
       snapshots.append(request.piece);
       return null;
     case 'commitSnapshot':
+      refuseAfterLoss(log);
       snapshots.commit(request.snapshot);
       return null;
     case 'readSnapshot':
@@ -113,6 +115,12 @@ function serve(
       snapshots.discardDraft();
       return null;
   }
+}
+
+/** A snapshot is written by its path, which may lead into another store if the folder was replaced. */
+function refuseAfterLoss(log: LogWriter): void {
+  const loss = log.findLoss();
+  if (loss !== null) throw new Error(loss);
 }
 
 function freeSpace(log: LogWriter): void {

@@ -82,3 +82,16 @@ for (const isMember of [true, false])
       if (isMember) await settledMandate([await group.start('a'), ...others]);
     },
   );
+
+test.serial('a replica that waits for its group reports an emptied folder, and adds nothing', async (t) => {
+  collectWarnings(t);
+  await using group = await Group.create();
+  const dataDir = join(group.path, 'a');
+  const early = await group.start('a');
+  renameSync(dataDir, join(group.path, 'hidden'));
+  mkdirSync(dataDir);
+  await Promise.all([group.start('b'), group.start('c')]);
+  await eventually(async () => (await early.status()).waitsFor?.includes(dataDir) === true);
+  t.regex((await early.status()).waitsFor ?? '', replaced.message);
+  t.deepEqual(readdirSync(dataDir), []);
+});

@@ -164,6 +164,8 @@ export class LogWriter {
     for (;;) {
       const [oldest, next] = this.#segments;
       if (oldest === undefined || next === undefined || next.highestIndexBefore > baseIndex) return;
+      // After a loss, the path may lead to a segment of another log.
+      if (this.findLoss() !== null) return;
       // Log writes would wait for a retry, so a segment that a reader holds is left to the next compaction.
       rmSync(join(this.#folder, segmentName(oldest.number)), { recursive: true, force: true });
       this.#segments.shift();
