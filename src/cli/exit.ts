@@ -3,6 +3,7 @@ import { constants } from 'node:os';
 import { inspect } from 'node:util';
 import { plainText } from '../base/text/plain-text.js';
 import { ElectorateError, messageOf, type ErrorCode } from '../base/errors.js';
+import { withoutKeys } from '../base/text/secrets.js';
 
 /** The abort reason of the signal returned by {@link untilInterrupted}. */
 export class Interrupted extends Error {
@@ -85,7 +86,8 @@ export function exitStatusOf(
     ? error.message
     : `This is a bug in electorate: ${messageOf(error).split('\n', 1)[0]}`;
   const request = isKnown ? '' : '. Please report it, with the output of a run with ELECTORATE_DEBUG=1';
-  return { line: debug ? inspect(error) : `error: ${message}${request}`, exitCode: isUsage ? 2 : 1 };
+  const line = withoutKeys(debug ? inspect(error) : `error: ${message}${request}`);
+  return { line, exitCode: isUsage ? 2 : 1 };
 }
 
 /**

@@ -1,7 +1,8 @@
 /** Reads the TLS credentials of a replica from its `tls` option. */
 import { types } from 'node:util';
 import { decodeText } from '../base/files/text-file.js';
-import { checkNames, givenEntries, refuseOption } from '../base/options/option-table.js';
+import { checkNames, refuseOption } from '../base/options/option-table.js';
+import { withoutContent } from '../base/text/secrets.js';
 import { describeCertificate, wildcardHint } from '../runtime/network/refusal.js';
 import {
   certifiesHost,
@@ -9,8 +10,6 @@ import {
   tidyPem,
   type Credentials,
 } from '../runtime/network/tls/credentials.js';
-
-const parts = ['ca', 'cert', 'key'];
 
 /** Whom a certificate must name. */
 interface Holder {
@@ -32,12 +31,7 @@ export function readCredentials(tls: unknown, { id, group, members }: Holder): C
       withoutContent(tls),
       'to be `{ ca, cert, key }`, or a function that returns it',
     );
-  const given = new Map(givenEntries(tls));
-  checkNames(
-    'tls',
-    Object.fromEntries(given.entries().map(([name, value]) => [name, withoutContent(value)])),
-    parts,
-  );
+  const given = checkNames('tls', tls, ['ca', 'cert', 'key']);
   const credentials = { ca: pemOf('ca', given), cert: pemOf('cert', given), key: pemOf('key', given) };
   const named = checkCredentials(credentials, (part) => `tls.${part}`);
   const certificate = new (process.getBuiltinModule('node:crypto').X509Certificate)(credentials.cert);
@@ -50,8 +44,8 @@ export function readCredentials(tls: unknown, { id, group, members }: Holder): C
   return credentials;
 }
 
-function pemOf(part: keyof Credentials, given: ReadonlyMap<string, unknown>): string {
-  const value = given.get(part);
+function pemOf(part: keyof Credentials, given: Readonly<Record<string, unknown>>): string {
+  const value = given[part];
   const text = types.isUint8Array(value) ? decodeText(value) : value;
   if (typeof text === 'string' && text.includes('-----BEGIN ')) return tidyPem(text);
   return refuseOption(
@@ -59,10 +53,4 @@ function pemOf(part: keyof Credentials, given: ReadonlyMap<string, unknown>): st
     withoutContent(value),
     'to be a PEM string or buffer (the content of a file, not its path)',
   );
-}
-
-/** Returns what an error may show of a value. Anything in `tls` may be a secret, in any encoding. */
-function withoutContent(value: unknown): unknown {
-  if (typeof value === 'string') return `a string of ${value.length} characters`;
-  return Object(value) === value ? Object.prototype.toString.call(value) : value;
 }

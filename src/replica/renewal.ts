@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { runningTimeout } from '../base/time/ticker.js';
 import type { CertificateObservation } from '../runtime/supervision/events.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
+import { withoutKeys } from '../base/text/secrets.js';
 import { callerEventLoop } from '../base/time/clock.js';
 import { heldEventLoop } from '../base/time/held-timers.js';
 import { realDateNow, realTimeout } from '../base/time/real-timers.js';
@@ -151,8 +152,11 @@ async function call(
     if (typeof tls !== 'object' || tls === null) throw new Error(`got ${tls === null ? 'null' : typeof tls}`);
     return tls;
   } catch (error) {
-    const why = `Expected \`tls\` to return \`{ ca, cert, key }\`: ${messageOf(error)}`;
-    throw new ElectorateError('invalidOption', why, { details: { option: 'tls' }, cause: error });
+    // A function that takes the content of a key for its path fails with an error that quotes the key.
+    const reason = withoutKeys(messageOf(error));
+    const cause = reason === messageOf(error) ? { cause: error } : {};
+    const why = `Expected \`tls\` to return \`{ ca, cert, key }\`: ${reason}`;
+    throw new ElectorateError('invalidOption', why, { details: { option: 'tls' }, ...cause });
   } finally {
     cancel?.();
   }

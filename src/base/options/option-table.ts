@@ -16,6 +16,7 @@ import { ElectorateError } from '../errors.js';
 import { maxDurationMs } from '../limits.js';
 import { standardRules } from '../../raft/options.js';
 import { briefText } from '../text/plain-text.js';
+import { withoutContent, withoutKeys } from '../text/secrets.js';
 
 /** The definition of one option. */
 export type OptionSpec = ValueSpec & {
@@ -196,8 +197,10 @@ export function checkOption(option: string, value: unknown, holds: boolean, rule
  *
  * @throws {ElectorateError} `invalidOption`, always, such as ``Expected `nodes` to be at least 1, got 0``.
  */
-export function refuseOption(option: string, value: unknown, rule: string): never {
-  const shown = shownValue(value);
+export function refuseOption(option: string, value: unknown, broken: string): never {
+  // A key can end up in any option, and in a rule that quotes it.
+  const shown = withoutKeys(shownValue(value));
+  const rule = withoutKeys(broken);
   throw new ElectorateError(
     'invalidOption',
     `Expected \`${briefText(option, 200)}\` ${briefText(rule, 2_000)}, got ${briefText(shown)}`,
@@ -226,8 +229,6 @@ export function unknownOption(
 
 function shownValue(value: unknown): string {
   const text = inspect(value, { depth: 2, breakLength: Number.POSITIVE_INFINITY });
-  // Errors reach logs, and a misplaced or misspelled `tls` can end up in any option.
-  if (text.includes('PRIVATE KEY-----')) return 'a value with a private key';
   // `inspect` prints a date without its type, so it would look like a valid string.
   return types.isDate(value) ? `the Date ${text}` : text;
 }
@@ -291,7 +292,8 @@ function refuseName(option: string, name: string, value: unknown, known: readonl
   }
   const nearest = nearestName(name, known);
   const hint = nearest === undefined ? '' : ` (did you mean \`${nearest}\`?)`;
-  const { message, details } = unknownOption(option, shownValue(value), hint);
+  // A misspelled `tls` holds a private key.
+  const { message, details } = unknownOption(option, shownValue(withoutContent(value)), hint);
   throw new ElectorateError('invalidOption', message, { details });
 }
 

@@ -1,0 +1,15 @@
+/** Keeps secrets out of errors, which end up in logs. */
+
+/** Replaces each private key in PEM format, even one that is cut short. */
+export function withoutKeys(text: string): string {
+  return text.replaceAll(
+    /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----.*?(?:PRIVATE KEY-----|$)/gsu,
+    '<private key>',
+  );
+}
+
+/** Returns what an error may show of a value that may be a secret in any encoding. */
+export function withoutContent(value: unknown): unknown {
+  if (typeof value === 'string') return `a string of ${value.length} characters`;
+  return Object(value) === value ? Object.prototype.toString.call(value) : value;
+}
