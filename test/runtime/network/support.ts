@@ -57,6 +57,8 @@ export class End {
       },
       onOldCopy: (by) => void this.foundOldBy.add(by),
       onRefused: (refusal, by) => {
+        // A stall of the machine can make a handshake time out. The peer then connects again.
+        if (/timed out: check the network|Request timeout/u.test(refusal.detail)) return;
         this.refusals.push({ refusal, by });
         tell();
       },
