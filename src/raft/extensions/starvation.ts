@@ -37,15 +37,18 @@ export function collectsProposals({ isStarved, leadership, waiting }: RaftState)
  */
 export function skipsHeartbeat({ state, time }: Turn, peer: Progress, writingMs: number): boolean {
   const { isStarved, leadership, timeoutMs } = state;
-  if (!isStarved || leadership === null || peer.starvedSendMs === null) return false;
+  if (!isStarved || leadership === null || peer.starvedHeartbeatMs === null) return false;
   // The leader goes silent once its write has taken a timeout, and its lease counts from the last heartbeat before that.
   if (writingMs >= timeoutMs / 2) return false;
-  const isAnswered = peer.contact !== null && peer.contact.nowMs >= peer.starvedSendMs;
+  // Entries count only once they are acknowledged, because that reply waits for the peer's disk, and the lease does not.
+  const contactMs = peer.contact?.nowMs ?? -Infinity;
+  const isAnswered = contactMs >= peer.starvedHeartbeatMs;
+  const ageMs = time.nowMs - Math.max(contactMs, peer.starvedHeartbeatMs);
   const isBusy = !isAnswered || leadership.pending.length > 0;
   const { intervals, timeoutShare } = isAnswered ? answered : unanswered;
   const heartbeatMs = heartbeatMsOf(state);
   const maxAgeMs = Math.min(intervals * heartbeatMs, timeoutShare * timeoutMs - heartbeatMs);
-  const skips = isBusy && time.nowMs - peer.starvedSendMs < maxAgeMs && peer.skippedHeartbeats < maxSkipped;
+  const skips = isBusy && ageMs < maxAgeMs && peer.skippedHeartbeats < maxSkipped;
   peer.skippedHeartbeats = skips ? peer.skippedHeartbeats + 1 : 0;
   return skips;
 }

@@ -61,8 +61,8 @@ export interface Progress {
   receipt: Receipt | null;
   /** The round-trip time of the last acknowledged batch, or 0 before the first. */
   repliedInMs: number;
-  /** When the leader last sent the peer an AppendEntries while it was starved, or null if it never has. */
-  starvedSendMs: number | null;
+  /** When the leader last sent the peer a heartbeat while it was starved, or null if it never has. */
+  starvedHeartbeatMs: number | null;
   /** The number of consecutive rounds in which a starved leader has sent the peer no heartbeat. */
   skippedHeartbeats: number;
   /** Extra time allowed for a slow link: twice the backlog reported in the peer's last heartbeat reply. */
@@ -140,7 +140,7 @@ export function createProgress(id: NodeId, lastIndex: LogIndex, store?: string):
     isResending: false,
     receipt: null,
     repliedInMs: 0,
-    starvedSendMs: null,
+    starvedHeartbeatMs: null,
     skippedHeartbeats: 0,
     linkPatienceMs: 0,
     contact: null,

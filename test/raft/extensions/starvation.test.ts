@@ -83,7 +83,7 @@ function rounds(node: TestNode, count: number, between: (round: Outcome) => void
 for (const [who, isStarved, isAnswered, hasBatch, expected] of [
   ['a healthy leader without replies', false, false, true, [1, 1, 1, 1]],
   ['a starved leader that is idle', true, true, false, [1, 1, 1, 1]],
-  ['a starved leader with a batch in progress', true, true, true, [1, 0, 1, 0]],
+  ['a starved leader with a batch in progress', true, true, true, [0, 1, 0, 1]],
   ['a starved leader without replies', true, false, false, [0, 0, 1, 0]],
 ] as const)
   test(`${who} sends the heartbeats ${expected.join(', ')}`, (t) => {
@@ -108,6 +108,7 @@ test('a starved leader skips no heartbeat if the next one would come too close t
 test('a starved leader skips no heartbeat once its write has taken half a timeout', (t) => {
   const sent = [T / 2 - 1, T / 2].map((writingMs) => {
     const node = settled(true);
+    answer(node, node.fire('heartbeat'));
     node.propose(0);
     node.advance(node.remainingMs('heartbeat'));
     const { generation } = node.timer('heartbeat');
@@ -118,12 +119,34 @@ test('a starved leader skips no heartbeat once its write has taken half a timeou
   t.deepEqual(sent, [0, 2]);
 });
 
+for (const isStarved of [false, true])
+  test(`a ${isStarved ? 'starved' : 'healthy'} leader renews its lease while its followers' disks stall`, (t) => {
+    for (const quietRounds of [1, 2, 3])
+      for (const phase of [0, 0.3, 0.6, 0.9]) {
+        const node = settled(isStarved);
+        const stored = node.propose('stored');
+        rounds(node, quietRounds, (round) => answer(node, round));
+        answer(node, stored);
+        node.advance(phase * h);
+        node.propose('stalled');
+        const agesMs = Array.from({ length: 8 }, () => {
+          const round = node.fire('heartbeat');
+          const ageMs = node.nowMs - (node.state.leadership?.peers[0]?.contact?.nowMs ?? 0);
+          answer(node, round);
+          return ageMs;
+        });
+        t.true(Math.max(...agesMs) <= T / 2, `${quietRounds} rounds, phase ${phase}: ${agesMs.join(', ')} ms`);
+      }
+  });
+
 test('a stream of entries leaves every fifth heartbeat, which carries the checksums', (t) => {
   const node = settled(true);
+  answer(node, node.fire('heartbeat'));
   let batch = node.propose(0);
   const sent = rounds(node, 10, (round) => {
     answer(node, round);
     answer(node, batch);
+    answer(node, node.propose(0));
     batch = node.propose(0);
   });
   t.deepEqual(sent, [0, 0, 0, 0, 1, 0, 0, 0, 0, 1]);
