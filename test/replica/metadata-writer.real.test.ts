@@ -1,7 +1,9 @@
 /** Tests the asynchronous writes of a replica's metadata. */
+import { pbkdf2 } from 'node:crypto';
 import { readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import test from 'ava';
 import { recordReplica, recordReplicaInPool, openDataDir } from '../../src/runtime/data-dir/data-dir.js';
 import { findIdentity } from '../../src/runtime/data-dir/identity.js';
@@ -76,4 +78,19 @@ test('no update reaches the folder of another store', async (t) => {
   notes.addLater({ lives: 1 });
   notes.close();
   t.deepEqual(findIdentity(path), identity);
+});
+
+test('regression: an update that waits for the thread pool does not reach a folder that has replaced its own', async (t) => {
+  await using folder = await temporaryFolder();
+  const own = await openDataDir(join(folder.path, 'own'), members);
+  const volume = await openDataDir(join(folder.path, 'volume'), members);
+  const files = readdirSync(volume.path);
+  // Each of the pool's four threads gets enough work to outlast the two renames.
+  const work = Array.from({ length: 4 }, () => promisify(pbkdf2)('', '', 300_000, 64, 'sha512'));
+  const update = recordReplicaInPool(own.path, own.identity.group, { lives: 2 });
+  renameSync(own.path, join(folder.path, 'hidden'));
+  renameSync(volume.path, own.path);
+  await Promise.all([t.throwsAsync(update, { code: 'storeForeign' }), ...work]);
+  t.deepEqual(findIdentity(own.path), volume.identity);
+  t.deepEqual(readdirSync(own.path), files);
 });

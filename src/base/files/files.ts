@@ -112,8 +112,15 @@ function publishUnlessPresent(draft: string, path: string): void {
  *
  * @param signal Aborting it prevents the replacement. The promise then rejects, unless the file was already
  * replaced.
+ * @param checkFolder Called once the temporary file exists, and throws to prevent the replacement. If the folder is
+ * replaced after that call, the rename finds no temporary file.
  */
-export async function putFileAsync(path: string, text: string, signal: AbortSignal): Promise<void> {
+export async function putFileAsync(
+  path: string,
+  text: string,
+  signal: AbortSignal,
+  checkFolder?: () => void,
+): Promise<void> {
   const draft = `${path}.${randomId()}.part`;
   // A rename that is queued in the thread pool cannot be cancelled, but it fails once the temporary file is
   // gone.
@@ -121,6 +128,7 @@ export async function putFileAsync(path: string, text: string, signal: AbortSign
   try {
     await writeFile(draft, text, { flag: 'wx', flush: true, signal });
     signal.throwIfAborted();
+    checkFolder?.();
     signal.addEventListener('abort', withdraw);
     await replaceFileAsync(draft, path, signal);
   } finally {

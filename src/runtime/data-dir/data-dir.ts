@@ -185,8 +185,8 @@ export async function recordReplicaInPool(
   store: string,
   change: Partial<ReplicaRecord>,
 ): Promise<boolean> {
-  checkOwnFolder(path, store);
-  return await changeIdentityInPool(path, (known) => changeRecord(known, change));
+  const checkFolder = (): void => checkOwnFolder(path, store);
+  return await changeIdentityInPool(path, (known) => changeRecord(known, change), checkFolder);
 }
 
 function changeRecord({ replica }: Identity, change: Partial<ReplicaRecord>): { replica: ReplicaRecord } {
