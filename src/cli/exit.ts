@@ -86,17 +86,17 @@ export function exitStatusOf(
     ? error.message
     : `This is a bug in electorate: ${messageOf(error).split('\n', 1)[0]}`;
   const request = isKnown ? '' : '. Please report it, with the output of a run with ELECTORATE_DEBUG=1';
-  const line = withoutKeys(debug ? inspect(error) : `error: ${message}${request}`);
+  const line = debug ? inspect(error) : `error: ${message}${request}`;
   return { line, exitCode: isUsage ? 2 : 1 };
 }
 
 /**
  * Formats a message as a line for stderr. It is wrapped only for a terminal: in a log file or a pipe, it stays on
- * one line for grep. Control codes become symbols, because a message may quote any text.
+ * one line for grep. Control codes become symbols and private keys are left out, because a message may quote any text.
  */
 export function stderrLine(message: string): string {
   const { isTTY, columns } = process.stderr;
-  const text = plainText(message);
+  const text = plainText(withoutKeys(message));
   return `${isTTY && columns > 0 ? wrapMessage(text, columns) : text}\n`;
 }
 

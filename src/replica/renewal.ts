@@ -2,6 +2,7 @@
  * Reloads a replica's certificate and warns before it expires. Runs in the service's thread, because it calls
  * the `tls` function.
  */
+import { inspect } from 'node:util';
 import { isDeepStrictEqual } from 'node:util';
 import { runningTimeout } from '../base/time/ticker.js';
 import type { CertificateObservation } from '../runtime/supervision/events.js';
@@ -153,9 +154,9 @@ async function call(
     return tls;
   } catch (error) {
     // A function that takes the content of a key for its path fails with an error that quotes the key.
-    const reason = withoutKeys(messageOf(error));
-    const cause = reason === messageOf(error) ? { cause: error } : {};
-    const why = `Expected \`tls\` to return \`{ ca, cert, key }\`: ${reason}`;
+    const logged = inspect(error, { depth: Infinity });
+    const cause = withoutKeys(logged) === logged ? { cause: error } : {};
+    const why = `Expected \`tls\` to return \`{ ca, cert, key }\`: ${withoutKeys(messageOf(error))}`;
     throw new ElectorateError('invalidOption', why, { details: { option: 'tls' }, ...cause });
   } finally {
     cancel?.();

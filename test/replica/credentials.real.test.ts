@@ -3,7 +3,7 @@ import { createPrivateKey } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { inspect } from 'node:util';
 import test from 'ava';
-import { exitStatusOf } from '../../src/cli/exit.js';
+import { exitStatusOf, stderrLine } from '../../src/cli/exit.js';
 import { withFirstCertificate } from '../../src/replica/renewal.js';
 import { readCertificate } from '../../src/runtime/network/tls/credentials.js';
 import { resolveReplicaOptions } from '../../src/replica/options.js';
@@ -69,10 +69,25 @@ test('a key that is given instead of a path is not shown', async (t) => {
     inspect(await t.throwsAsync(withFirstCertificate({ tls: () => readFile(key) } as never))),
     inspect(t.throws(() => readCertificate(key + cert))),
     inspect(t.throws(() => readCertificate('a.pem', { ca: key }))),
-    exitStatusOf(ofSystem, false).line,
-    exitStatusOf(ofSystem, true).line,
+    stderrLine(exitStatusOf(ofSystem, false).line),
+    stderrLine(exitStatusOf(ofSystem, true).line),
+    stderrLine(`error: unknown option '--key=${key}'`),
   ]) {
     t.regex(shown, /<private key>/u);
     t.false(shown.includes(key.split('\n')[2]?.slice(0, 20) ?? ''), shown);
+  }
+  const wrapped = () => Promise.reject(new Error('cannot load the files', { cause: ofSystem }));
+  const logged = inspect(await t.throwsAsync(withFirstCertificate({ tls: wrapped } as never)));
+  t.regex(logged, /cannot load the files/u);
+  t.notRegex(logged, /PRIVATE KEY/u);
+});
+
+test('a key in base64 that is given instead of a path is not shown', async (t) => {
+  const { key } = await makeCredentials(await makeAuthority('g', 1), { group: 'g', id: 'a', days: 1 });
+  const base64 = Buffer.from(key).toString('base64');
+  for (const given of [base64, base64.replaceAll(/.{76}/gu, '$&\n')]) {
+    const shown = inspect(t.throws(() => readCertificate('a.pem', { ca: given })));
+    t.regex(shown, /<PEM in base64>/u);
+    t.false(shown.includes(base64.slice(80, 120)), shown);
   }
 });

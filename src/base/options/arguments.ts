@@ -196,7 +196,7 @@ function wrongName(option: string, value: unknown, known: readonly string[], sig
   if (position >= 0) return mistakeOf(option, value, `to be passed in argument ${position + 1}`);
   const likely = nearestName(option, known) ?? known.find((name) => overlap(name, option));
   const hint = hintFor([option], signature) ?? (likely === undefined ? '' : ` (did you mean \`${likely}\`?)`);
-  return unknownOption(option, briefText(describe(value)), hint);
+  return unknownOption(option, value, hint);
 }
 
 /** Returns the rule for a surplus argument, or for a bare value in the place of the `known` options. */

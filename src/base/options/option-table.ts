@@ -140,7 +140,7 @@ export function checkNames(path: string, given: unknown, known: readonly string[
   const option = path === '' ? 'options' : path;
   // These have no keys, so they would pass for the defaults.
   if (types.isPromise(given) || types.isMap(given) || types.isSet(given))
-    refuseOption(option, Object.prototype.toString.call(given), 'to be an object');
+    refuseOption(option, withoutContent(given), 'to be an object');
   const isObject = typeof given === 'object' && given !== null && !Array.isArray(given);
   if (!isObject) refuseOption(option, given, 'to be an object');
   const entries = givenEntries(given);
@@ -211,19 +211,19 @@ export function refuseOption(option: string, value: unknown, broken: string): ne
 }
 
 /**
- * Returns the message and the details of the error for an option that does not exist.
+ * Returns the message and the details of the error for an option that does not exist. The content of its value
+ * is left out, because a misspelled `tls` holds a private key.
  *
- * @param value The option's value, as an error shows it.
  * @param hint Advice in parentheses after a space, or the empty string.
  */
 export function unknownOption(
   option: string,
-  value: string,
+  value: unknown,
   hint: string,
 ): { message: string; details: { option: string; rule: string; value: string } } {
   return {
     message: `There is no option \`${briefText(option, 200)}\`${hint}`,
-    details: { option, rule: `to be the name of an option${hint}`, value },
+    details: { option, rule: `to be the name of an option${hint}`, value: shownValue(withoutContent(value)) },
   };
 }
 
@@ -292,8 +292,7 @@ function refuseName(option: string, name: string, value: unknown, known: readonl
   }
   const nearest = nearestName(name, known);
   const hint = nearest === undefined ? '' : ` (did you mean \`${nearest}\`?)`;
-  // A misspelled `tls` holds a private key.
-  const { message, details } = unknownOption(option, shownValue(withoutContent(value)), hint);
+  const { message, details } = unknownOption(option, value, hint);
   throw new ElectorateError('invalidOption', message, { details });
 }
 
