@@ -13,7 +13,7 @@ const unreachable = 'the host is unreachable: check that it is running, and chec
  * Explanations by system error code. None mentions certificates, because these errors are unrelated to TLS.
  */
 const explanations: ReadonlyMap<string, string> = new Map([
-  ['ECONNREFUSED', 'connection refused: start the process, or correct its address'],
+  ['ECONNREFUSED', 'connection refused: start the process, or correct its address or its `listen`'],
   ['ENOTFOUND', 'the host name was not found: correct the address, or the DNS record'],
   ['EAI_AGAIN', 'the DNS lookup failed: check the name server'],
   ['ETIMEDOUT', timedOut],

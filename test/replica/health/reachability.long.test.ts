@@ -82,7 +82,7 @@ test.serial('one dead peer leaves a replica ready and is listed, and two make it
   await eventually(async () => (await probe(monitorAt)).body === '{"ok":true,"problem":null}\n');
 
   await c.stop();
-  const problem = 'connection refused: start the process, or correct its address';
+  const problem = 'connection refused: start the process, or correct its address or its `listen`';
   const linksDown = [{ id: 'c', address: group.members['c'], problem }];
   const body = `${JSON.stringify({ ok: true, problem: null, linksDown })}\n`;
   await eventually(async () => (await probe(monitorAt)).body === body);
