@@ -2,7 +2,7 @@
 /**
  * A ZooKeeper ensemble, as a system to benchmark: `electorate bench --system examples/zookeeper.js`.
  *
- * Needs `java`, ZooKeeper's jars and `npm install node-zookeeper-client@1.1.3`. The jars are those of Debian's
+ * Needs `java`, ZooKeeper's jars and `npm install node-zookeeper-client@1.2.1`. The jars are those of Debian's
  * `libzookeeper-java`, unless `ZOOKEEPER_CLASSPATH` lists others by absolute path, such as `/opt/zookeeper/lib/*`.
  */
 import { execFile } from 'node:child_process';
@@ -137,7 +137,7 @@ async function loadClient() {
     return (await import('node-zookeeper-client')).default;
   } catch (/** @type {any} */ cause) {
     if (cause.code !== 'ERR_MODULE_NOT_FOUND') throw cause;
-    throw new Error('its client is missing. Run `npm install node-zookeeper-client@1.1.3`', { cause });
+    throw new Error('its client is missing. Run `npm install node-zookeeper-client@1.2.1`', { cause });
   }
 }
 
