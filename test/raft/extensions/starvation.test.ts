@@ -135,7 +135,10 @@ for (const isStarved of [false, true])
           answer(node, round);
           return ageMs;
         });
-        t.true(Math.max(...agesMs) <= T / 2, `${quietRounds} rounds, phase ${phase}: ${agesMs.join(', ')} ms`);
+        t.true(
+          Math.max(...agesMs) <= T / 2,
+          `${quietRounds} rounds, phase ${phase}: ${agesMs.join(', ')} ms`,
+        );
       }
   });
 
