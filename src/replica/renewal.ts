@@ -2,8 +2,7 @@
  * Reloads a replica's certificate and warns before it expires. Runs in the service's thread, because it calls
  * the `tls` function.
  */
-import { inspect } from 'node:util';
-import { isDeepStrictEqual } from 'node:util';
+import { inspect, isDeepStrictEqual } from 'node:util';
 import { runningTimeout } from '../base/time/ticker.js';
 import type { CertificateObservation } from '../runtime/supervision/events.js';
 import { ElectorateError, messageOf } from '../base/errors.js';

@@ -86,8 +86,12 @@ test('a key in base64 that is given instead of a path is not shown', async (t) =
   const { key } = await makeCredentials(await makeAuthority('g', 1), { group: 'g', id: 'a', days: 1 });
   const base64 = Buffer.from(key).toString('base64');
   for (const given of [base64, base64.replaceAll(/.{76}/gu, '$&\n')]) {
-    const shown = inspect(t.throws(() => readCertificate('a.pem', { ca: given })));
-    t.regex(shown, /<PEM in base64>/u);
-    t.false(shown.includes(base64.slice(80, 120)), shown);
+    for (const shown of [
+      inspect(t.throws(() => readCertificate('a.pem', { ca: given }))),
+      stderrLine(exitStatusOf(await t.throwsAsync(readFile(given)), true).line),
+    ]) {
+      t.regex(shown, /<PEM in base64>/u);
+      t.false(shown.includes(base64.slice(80, 120)), shown);
+    }
   }
 });

@@ -1,4 +1,4 @@
-/** At the timeout that `stress` names for stalls of the leader's disk, real replicas keep their job through them. */
+/** Real replicas keep their job at the timeout that `stress` names for disk stalls. This needs an idle machine. */
 import { rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sharedNowMs } from '../../src/base/time/clock.js';
