@@ -85,8 +85,12 @@ export class OutcomeComparison {
     const index = this.#deps.applier.appliedIndex;
     const isAwaited = (id: NodeId): boolean =>
       !this.#differences.has(id) && (this.#comparedIndex.get(id) ?? 0) < index;
-    const endMs = loop.nowMs() + limitMs;
-    while (loop.nowMs() < endMs && followers().some(isAwaited) && !isStopping()) {
+    // Count rounds instead of reading the clock, because a pause of the process stops the followers too.
+    for (
+      let leftMs = limitMs;
+      leftMs > 0 && followers().some(isAwaited) && !isStopping();
+      leftMs -= pauseMs
+    ) {
       sendHeartbeats();
       await new Promise<void>((resolve) => void loop.after(pauseMs, resolve));
     }
