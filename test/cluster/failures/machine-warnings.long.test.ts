@@ -1,7 +1,9 @@
 /** Tests what a script without a listener is told of a faulty state machine. */
+import { execFileSync } from 'node:child_process';
 import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { Group } from '../../replica/group.js';
+import { testRequiring } from '../../support/requirements.js';
 import { eventually, quick } from '../support.js';
 import { collectWarnings } from '../warnings.js';
 
@@ -81,3 +83,22 @@ test.serial('each replica warns once of a divergence, and each follower of its h
   await eventually(async () => kindsOf(warnings).length >= 5);
   t.deepEqual(kindsOf(warnings).toSorted(), ['diverged', 'diverged', 'diverged', 'halted', 'halted']);
 });
+
+testRequiring('posix').serial(
+  'regression: a pause of the process before stop() hides no divergence',
+  async (t) => {
+    collectWarnings(t);
+    const cluster = await Cluster.start({
+      ...quick,
+      stateMachine,
+      electionTimeoutMs: 1_000,
+      heartbeatMs: 300,
+    });
+    await cluster.settle();
+    // The first replies after the pause then arrive only once `stop` has begun.
+    await cluster.setLink('*', '*', { delay: 50 });
+    await cluster.propose('diverge');
+    execFileSync('sh', ['-c', 'kill -STOP $PPID; sleep 1.5; kill -CONT $PPID']);
+    await t.throwsAsync(cluster.stop(), diverged);
+  },
+);
