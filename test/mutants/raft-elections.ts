@@ -64,7 +64,7 @@ export const raftElections: MutantsByFile = {
       'contact === null) return true',
       'contact === null) return peer.hasExited',
     ],
-    ['silent only beyond T', 'contact.nowMs >= ms', 'contact.nowMs > ms'],
+    ['silent only beyond T', 'contact[clock] >= ms', 'contact[clock] > ms'],
     ['the shorter log goes first', 'a.matchIndex > b.matchIndex', 'a.matchIndex < b.matchIndex'],
     ['pitfall 17: learners are ranked', '    if (!isVoter(configuration, peer.id)) continue;\n', ''],
   ],

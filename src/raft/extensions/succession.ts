@@ -125,14 +125,26 @@ export function isUpToDate(state: RaftState, { matchIndex }: Progress): boolean 
  * Whether leadership can be transferred to a peer: it remains a voter, has replied within the election
  * timeout, and its state machine is running. A new leader assumes that peers it has not heard from yet are
  * alive. Any other target would leave the group without a working leader.
+ * @param clock the clock that measures the peer's silence
  */
-export function mayTakeOver(state: RaftState, time: Time, peer: Progress): boolean {
+export function mayTakeOver(
+  state: RaftState,
+  time: Time,
+  peer: Progress,
+  clock: keyof Time = 'nowMs',
+): boolean {
   if (peer.isHalted || !configurationInForce(state.log).configuration.voters.includes(peer.id)) return false;
-  return !isSilentFor(state.timeoutMs, time, peer, peer.contact ?? state.leadership?.since);
+  return !isSilentFor(state.timeoutMs, time, peer, peer.contact ?? state.leadership?.since, clock);
 }
 
-function isSilentFor(ms: number, time: Time, peer: Progress, contact = peer.contact): boolean {
+function isSilentFor(
+  ms: number,
+  time: Time,
+  peer: Progress,
+  contact = peer.contact,
+  clock: keyof Time = 'nowMs',
+): boolean {
   if (peer.hasExited || contact === null) return true;
   // The contact is a send time, so on a long link it is already one round trip old when the reply arrives.
-  return time.nowMs - contact.nowMs >= ms + (peer.distance?.leaderMs ?? 0) + (peer.distance?.jitterMs ?? 0);
+  return time[clock] - contact[clock] >= ms + (peer.distance?.leaderMs ?? 0) + (peer.distance?.jitterMs ?? 0);
 }

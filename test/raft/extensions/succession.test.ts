@@ -1,5 +1,6 @@
 /** Ranked successors: how the leader assigns ranks, and what a rank does and does not affect. */
 import test from 'ava';
+import { mayTakeOver } from '../../../src/raft/extensions/succession.js';
 import type { Message } from '../../../src/raft/messages.js';
 import { candidate, follower, followerOf, leader, type TestNode } from '../harness.js';
 import type { Outcome } from '../outcome.js';
@@ -273,4 +274,17 @@ test('the slot grows only while all recent round trips are long', (t) => {
   t.is(lastWaitMs(), 3 * (slot + 8), 'long and steady links add only the delay of one request');
   beatsOf(1);
   t.is(lastWaitMs(), 3 * slot);
+});
+
+test('a stall of the leader silences its peers on the shared clock, but not on the running clock', (t) => {
+  const node = leader();
+  // n3 has never replied, so its silence counts from the election.
+  receiveReplies(node, 'n2');
+  const judge = (clock: 'nowMs' | 'runningMs'): boolean[] | undefined =>
+    node.state.leadership?.peers.map((peer) => mayTakeOver(node.state, node.time, peer, clock));
+  node.advance(2 * T, 1);
+  t.deepEqual(judge('nowMs'), [false, false]);
+  t.deepEqual(judge('runningMs'), [true, true]);
+  const later = { nowMs: node.time.nowMs + T, runningMs: node.time.runningMs + T };
+  t.false(node.state.leadership?.peers.some((peer) => mayTakeOver(node.state, later, peer, 'runningMs')));
 });
