@@ -172,21 +172,21 @@ function withStarts(known: Identity, starts: Starts): Pick<Identity, 'starts'> {
  * @throws {ElectorateError} `storeForeign` or `dataDirUnusable`
  */
 export function recordReplica(path: string, store: string, change: Partial<ReplicaRecord>): ReplicaRecord {
-  checkOwnFolder(path, store);
-  return usable(path, () => changeIdentity(path, (known) => changeRecord(known, change))).replica;
+  const read = (): Identity => readOwnIdentity(path, store);
+  return usable(path, () => changeIdentity(path, (known) => changeRecord(known, change), read)).replica;
 }
 
 /**
  * Like {@link recordReplica}, but in the thread pool. Calls must not overlap. Resolves with false if a
- * synchronous update has cancelled this one, and rejects with the error of {@link checkOwnFolder} or of the file system.
+ * synchronous update has cancelled this one, and rejects with the error of {@link readOwnIdentity} or of the file system.
  */
 export async function recordReplicaInPool(
   path: string,
   store: string,
   change: Partial<ReplicaRecord>,
 ): Promise<boolean> {
-  const checkFolder = (): void => checkOwnFolder(path, store);
-  return await changeIdentityInPool(path, (known) => changeRecord(known, change), checkFolder);
+  const read = (): Identity => readOwnIdentity(path, store);
+  return await changeIdentityInPool(path, (known) => changeRecord(known, change), read);
 }
 
 function changeRecord({ replica }: Identity, change: Partial<ReplicaRecord>): { replica: ReplicaRecord } {
@@ -194,13 +194,14 @@ function changeRecord({ replica }: Identity, change: Partial<ReplicaRecord>): { 
 }
 
 /**
- * Refuses a folder that has lost the identity `store`. A replica would create an empty log in it, or overwrite the record of another store.
+ * Reads a replica's identity, and refuses a folder that has lost it. The replica would create an empty log there, or
+ * overwrite the record of another store.
  *
  * @throws {ElectorateError} `storeForeign` or `dataDirUnusable`
  */
-export function checkOwnFolder(path: string, store: string): void {
-  if (!isAbsent(join(path, identityFileName)) && usable(path, () => readIdentity(path)).group === store)
-    return;
+export function readOwnIdentity(path: string, store: string): Identity {
+  const identity = isAbsent(join(path, identityFileName)) ? null : usable(path, () => readIdentity(path));
+  if (identity?.group === store) return identity;
   throw new ElectorateError(
     'storeForeign',
     `${path} was emptied or replaced after the replica had begun to start. Mount its volume first, and start the replica again`,
