@@ -22,8 +22,8 @@ export default class Machine {
     return command === 'timer' ? setTimeout(5 * Math.random(), length) : Promise.resolve(length);
   }
 
-  query(): string[] {
-    return this.#values;
+  query(query?: 'never'): string[] | Promise<string[]> {
+    return query === 'never' ? new Promise(() => {}) : this.#values;
   }
 
   async snapshot(): Promise<string[]> {

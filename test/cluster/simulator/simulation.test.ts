@@ -166,6 +166,30 @@ test.serial(
   },
 );
 
+test.serial('a stuck leader that pauses keep from transferring leadership rejects a proposal', async (t) => {
+  collectWarnings(t);
+  const cluster = await start(t, { stateMachine, stateMachineTimeoutMs: 100, electionTimeoutMs: 1_000 });
+  const { term } = await cluster.settle();
+  const pause = async (): Promise<void> => {
+    await Promise.all(cluster.nodeIds.map((id) => cluster.hang(id)));
+    await cluster.sleep(1_200);
+    await Promise.all(cluster.nodeIds.map((id) => cluster.resume(id)));
+    await cluster.sleep(20);
+  };
+  const stuck = cluster.waitFor('machineStuck');
+  cluster.read('never').catch(() => {});
+  await cluster.sleep(95);
+  await pause();
+  await stuck;
+  let outcome = 'waiting';
+  cluster.propose('a').then(
+    () => (outcome = 'committed'),
+    ({ code }) => (outcome = code),
+  );
+  for (let round = 0; round < 5; round += 1) await pause();
+  t.deepEqual([outcome, (await cluster.node('n1').status()).term], ['mailboxFull', term]);
+});
+
 test.serial('a warning about a node names the seed', async (t) => {
   const warnings = collectWarnings(t);
   const cluster = await start(t, { nodes: 1, stateMachine, stateMachineTimeoutMs: 100 });
