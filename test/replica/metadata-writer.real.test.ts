@@ -5,7 +5,12 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { recordReplica, recordReplicaInPool, openDataDir } from '../../src/runtime/data-dir/data-dir.js';
+import {
+  recordLaunch,
+  recordReplica,
+  recordReplicaInPool,
+  openDataDir,
+} from '../../src/runtime/data-dir/data-dir.js';
 import { findIdentity } from '../../src/runtime/data-dir/identity.js';
 import { MetadataWriter } from '../../src/replica/metadata-writer.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
@@ -74,6 +79,7 @@ test('no update reaches the folder of another store', async (t) => {
   await using folder = await temporaryFolder();
   const { path, identity } = await openDataDir(folder.path, members);
   await t.throwsAsync(recordReplicaInPool(path, 'another', { lives: 1 }), { code: 'storeForeign' });
+  t.throws(() => recordLaunch(path, 'another', 1), { code: 'storeForeign' });
   const notes = new MetadataWriter(path, 'another');
   notes.addLater({ lives: 1 });
   notes.close();

@@ -10,7 +10,7 @@ import type { Network } from '../../runtime/network/network.js';
 import { asLogIndex, asTerm } from '../../raft/brands.js';
 import type { Configuration } from '../../raft/configuration.js';
 import type { ConfigurationInForce } from '../../raft/log.js';
-import { isFounded, markFounded, recordReplica, storePathOf } from '../../runtime/data-dir/data-dir.js';
+import { isFounded, recordLaunch, recordReplica, storePathOf } from '../../runtime/data-dir/data-dir.js';
 import type { NodeSupervisor } from '../../runtime/supervision/node-supervisor.js';
 import type { NodeSettings } from '../../runtime/actor/node-ports.js';
 import { isDiskFull, isPassing } from '../../runtime/supervision/passing-failure.js';
@@ -129,8 +129,7 @@ export class Bootstrap {
     this.#hadStore = true;
     // Write the incarnation again under the store's lock. If a failed launch has released that lock, another
     // process may have written the file.
-    await attempt(() => recordReplica(options.dataDir, store, { lives: node.status.incarnation }));
-    await attempt(() => markFounded(options.dataDir));
+    await attempt(() => recordLaunch(options.dataDir, store, node.status.incarnation));
     const takePart = (): void => {
       signal.throwIfAborted();
       this.#waitsFor = null;

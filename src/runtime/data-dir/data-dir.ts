@@ -176,6 +176,14 @@ export function recordReplica(path: string, store: string, change: Partial<Repli
   return usable(path, () => changeIdentity(path, (known) => changeRecord(known, change), read)).replica;
 }
 
+/** Like {@link recordReplica} for the node's incarnation, and also records that its store exists. */
+export function recordLaunch(path: string, store: string, lives: number): void {
+  const read = (): Identity => readOwnIdentity(path, store);
+  usable(path, () =>
+    changeIdentity(path, (known) => ({ ...changeRecord(known, { lives }), founded: true }), read),
+  );
+}
+
 /**
  * Like {@link recordReplica}, but in the thread pool. Calls must not overlap. Resolves with false if a
  * synchronous update has cancelled this one, and rejects with the error of {@link readOwnIdentity} or of the file system.
