@@ -41,7 +41,7 @@ test.serial(
 test.serial(
   'a write without a quorum may be committed, and its error is no failure of the job',
   async (t) => {
-    await using group = await Group.create({ ...steady, electionTimeoutMs: 1_000 });
+    await using group = await Group.create(steady);
     const replicas = await group.startAll();
     const { replica } = await settledMandate(replicas);
     const failed = Promise.withResolvers<{ error: unknown; mandate: Mandate }>();
