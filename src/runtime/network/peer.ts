@@ -31,7 +31,7 @@ type ConnectionName = 'control' | 'bulk';
 /** The bits of a frame's `acks`. */
 const ackBits = { control: 1, bulk: 2 } as const;
 
-interface PeerListener extends Pick<ConnectionListener, 'isStarved' | 'isDispensable'> {
+interface PeerListener extends Pick<ConnectionListener, 'isStarved'> {
   /** Returns why the server's hello is refused, or null if it is the expected peer. */
   validate(hello: Hello): Refusal | null;
   /** Called with the peer's hello whenever one of the two connections opens. */
@@ -101,7 +101,6 @@ export class Peer {
           onLost: (why) => this.#lose(name, why, listener),
           onFailed: () => this.#tryNextAddress(name),
           isStarved: listener.isStarved,
-          isDispensable: listener.isDispensable,
           onRefused: (refusal, isByPeer = false) => {
             if (name === 'bulk') return;
             this.#search.noteProblem(refusal.detail);
