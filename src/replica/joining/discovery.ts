@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runningTimeout } from '../../base/time/ticker.js';
 import { onAbort } from '../../base/pending-calls.js';
-import { maxRedialMs } from '../../base/limits.js';
+import { handshakeMs, maxRedialMs, refusedRedialMs, tickMs } from '../../base/limits.js';
 import { fetchPeerInfo } from '../../runtime/network/peer-info.js';
 import { explainFailure, refusalIn } from '../../runtime/network/failure.js';
 import type { Hello } from '../../runtime/network/hello.js';
@@ -19,10 +19,16 @@ import type { ResolvedReplicaOptions } from '../options.js';
 export const retryMs = 100;
 
 /**
- * How long a replica that lists only itself listens for an existing group, in ms. It exceeds the longest
- * reconnect backoff.
+ * The longest time between two connection attempts of a peer, in ms. The previous process at this address may have
+ * refused the last attempt, or its machine may have left that attempt to time out.
  */
-const listenMs = 1.5 * maxRedialMs;
+const redialGapMs = Math.max(refusedRedialMs, handshakeMs + tickMs + maxRedialMs);
+
+/**
+ * How long a replica that lists only itself listens for an existing group, in ms. It leaves a peer's next attempt the
+ * time for its handshake.
+ */
+const listenMs = redialGapMs + handshakeMs;
 
 /**
  * Polls the other members until it is clear which group this node belongs to. Resolves with the node's

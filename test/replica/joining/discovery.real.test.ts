@@ -2,6 +2,8 @@
  * An emptied founder that lists only itself must listen until its former peers dial again. All of them share this thread,
  * so a stall delays the founder's timeout as much as the peers.
  */
+import { once } from 'node:events';
+import { createServer } from 'node:net';
 import test, { type ExecutionContext } from 'ava';
 import { asNodeId } from '../../../src/raft/brands.js';
 import type { Configuration } from '../../../src/raft/configuration.js';
@@ -55,5 +57,37 @@ test('regression: an emptied founder with starved peers waits to be added', asyn
       [former, ...peers].every(({ network }) => network.links.every(({ connected }) => connected)),
     );
   }
+  t.deepEqual(await startEmptiedFounder(ports.a), outsider);
+});
+
+test('regression: an emptied founder whose former process has refused its peers waits to be added', async (t) => {
+  const ports = await reservePorts();
+  {
+    await using former = new End('a', ports.a, membersOf(ports));
+    await former.network.listen({ host, port: ports.a });
+    const networks = (await startStarvedPeers(t, ports)).map(({ network }) => network);
+    await eventually(async () =>
+      networks.every((network) =>
+        network.links.some(({ problem }) => problem?.includes('not accepting peers')),
+      ),
+    );
+  }
+  t.deepEqual(await startEmptiedFounder(ports.a), outsider);
+});
+
+test('regression: an emptied founder whose peers still wait for its silent machine waits to be added', async (t) => {
+  const ports = await reservePorts();
+  const attempts: unknown[] = [];
+  const allWait = Promise.withResolvers<void>();
+  const silent = createServer((socket) => {
+    socket.on('error', () => {});
+    t.teardown(() => void socket.destroy());
+    // Two peers open two connections each, and their backoff is at its longest after the third attempt.
+    if (attempts.push(socket) === 12) allWait.resolve();
+  });
+  await once(silent.listen(ports.a, host), 'listening');
+  await startStarvedPeers(t, ports);
+  await allWait.promise;
+  silent.close();
   t.deepEqual(await startEmptiedFounder(ports.a), outsider);
 });

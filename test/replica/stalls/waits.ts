@@ -61,7 +61,7 @@ const settings = {
 
 export const waits: Readonly<Record<string, Wait>> = {
   'an existing group': {
-    timeoutMs: 480,
+    timeoutMs: 1_500,
     conclusion: /voters: \[ 'a' \]/u,
     run({ alone }) {
       const self = { id: a, group: 'test', store: 'store', members: [a], founding: null };
