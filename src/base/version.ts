@@ -3,7 +3,7 @@
  * build. They are repeated here because an application's bundle cannot find that file. A test keeps them equal.
  */
 export const manifest: { readonly version: string; readonly description: string } = {
-  version: '3.0.0',
+  version: '4.0.0',
   description:
     'Raft on Node.js worker threads: benchmark election latency, spawn a local cluster from a script, and stress-test it under CPU contention.',
 };

@@ -17,9 +17,4 @@ export interface AcceptedBreak {
 }
 
 // The check of declarations names a type by the first path that reaches it, so a pattern matches only a path's end.
-export const acceptedBreaks: readonly AcceptedBreak[] = [
-  {
-    changelog: 'The type `Mandate` has the method `propose`',
-    declarations: [/(?:Mandate|\(mandate\))\.propose is new and required$/u],
-  },
-];
+export const acceptedBreaks: readonly AcceptedBreak[] = [];
