@@ -5,7 +5,7 @@
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { removePath, replaceFile } from '../../src/base/files/files.js';
-import { packagePath } from '../support/packages.js';
+import { linkPackages, packagePath } from '../support/packages.js';
 import { release } from './release.js';
 import { extract } from './sources.js';
 
@@ -37,6 +37,8 @@ await withLock(async (staging: string) => {
 
 async function build(folder: string): Promise<void> {
   await extract(paths, folder);
+  // The release's bundler names a file by its path in `node_modules`.
+  linkPackages(folder);
   const unneeded = ['--declaration', '--isolatedDeclarations', '--sourceMap'].flatMap((flag) => [
     flag,
     'false',
@@ -45,6 +47,7 @@ async function build(folder: string): Promise<void> {
   for (const args of steps)
     if ((await runNode(args, 'SIGKILL', { cwd: folder, env: { GOGC: '300', ...process.env } })) !== 0)
       throw new Error(`The build of release ${release.version} failed`);
+  removePath(`${folder}/node_modules`);
 }
 
 /** Covers the output too, so that a damaged or partly removed build is not reused. */
