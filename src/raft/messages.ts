@@ -224,7 +224,7 @@ export interface AppendEntriesReply extends Envelope {
  */
 export type Comparison = { readonly asked: readonly [firstIndex: number, lastIndex: number] | null } & (
   | { readonly told: null; readonly values?: never }
-  /** 2.0.0 rejects a message without the third number, which nobody reads. */
+  /** 3.0.0 rejects a message without the third number, which nobody reads. */
   | {
       readonly told: readonly [firstIndex: number, lastIndex: number, unused: number];
       readonly values: number;

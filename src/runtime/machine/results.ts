@@ -14,8 +14,8 @@ import type { MachineResult, Thrown } from './state-machine.js';
 const extendedMark = ' ';
 
 /**
- * The result of a command on a replica without a state machine. It reads as undefined, also in 2.0.0, but
- * `writeResult` never returns this text.
+ * The result of a command on a replica without a state machine. It reads as undefined, but `writeResult` never
+ * returns this text.
  */
 export const absentResult: string = `${extendedMark}{"$type":"undefined"}`;
 

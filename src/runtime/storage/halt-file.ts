@@ -1,7 +1,6 @@
 /**
  * The file `wal/halted`, which keeps a diverged node halted through restarts. Its existence alone counts, so an empty
- * or damaged file halts the node too. It is in `wal`, because 2.0.0 refuses a store with an unknown file beside that
- * folder.
+ * or damaged file halts the node too.
  */
 import { closeSync, fsyncSync, lstatSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -22,7 +22,7 @@ export interface Divergence {
   readonly leader: string;
   readonly firstIndex: number;
   readonly lastIndex: number;
-  /** The differences that make up the range, oldest first. 2.0.0 writes none, and ignores them. */
+  /** The differences that make up the range, oldest first. A file from 2.0.0 has none. */
   readonly refutations?: readonly Refutation[];
 }
 

@@ -111,7 +111,7 @@ test('values that differ in more than the order of their keys are told apart', (
   t.is(new Set(hashes).size, values.length);
 });
 
-test('the hash of a result is the one that 2.0.0 computes', (t) => {
+test('the hash of a result is the one that 3.0.0 computes', (t) => {
   const extended = writeResult({ at: 1n });
   const results = ['{"a":1}', `"${'abcdefg'.repeat(100)}"`, extended, { error: 'no' }, null];
   t.deepEqual(
