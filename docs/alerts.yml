@@ -62,7 +62,7 @@ groups:
           summary: 'No replica of {{ $labels.replica_group }} reaches a majority'
           description: 'Start the missing replicas, or fix the network between them.'
 
-      # The job is broken on some replica, and the leader does not make up for it.
+      # The job is broken on some replica, and the leader neither makes up for it nor waits for a former leader's lease.
       - alert: ElectorateJobNotRunning
         expr: |
           group by (job, namespace, replica_group) (
@@ -73,6 +73,7 @@ groups:
             electorate_info
             and on (job, instance) electorate_leading == 1
             and on (job, instance) electorate_work_state{state!~"running|returned"} == 1
+            unless on (job, instance) electorate_claim_wait_seconds > 0
           )
         for: 3m
         labels: { severity: critical }

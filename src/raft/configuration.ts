@@ -39,6 +39,20 @@ export interface Generation {
   readonly leftOut: readonly ExcludedMember[];
 }
 
+/** A leader's notice to all later leaders that its job may act. They wait before they start their own. */
+export interface Claim {
+  /** The leader that made the claim. */
+  readonly id: NodeId;
+  /** The random ID of that leader's store. */
+  readonly store?: string;
+  /** The incarnation in which it led. */
+  readonly incarnation: number;
+  /** The term in which it led. */
+  readonly term: Term;
+  /** The length of its leader lease, in ms. A later leader waits this long, unless it learns that the job has stopped. */
+  readonly leaseMs: number;
+}
+
 /** The members of a Raft group, as stored in a configuration entry of the log. */
 export interface Configuration {
   /**
@@ -59,6 +73,8 @@ export interface Configuration {
   readonly firstTerm?: Term;
   /** The latest recovery from a lost majority. Present only in a group that was recovered. */
   readonly generation?: Generation;
+  /** The newest claim to the leader lease. Present only in a group of replicas that has no member of 3.0.0. */
+  readonly claim?: Claim;
 }
 
 /** The target of a membership change: a configuration that is not joint. */

@@ -9,6 +9,7 @@ import type { RoundLossReason } from './events.js';
 import { recordHeartbeatGap } from './replication/follower.js';
 import type { Input, WaitingContact } from './inputs.js';
 import { backdatingOf, dateContact, heardAtMs } from './extensions/backdating.js';
+import { recordExit } from './extensions/claim.js';
 import { dropFollowerLease, extendFollowerLease, followerLeaseLeftMs } from './extensions/follower-lease.js';
 import { configurationInForce, lastPositionOf } from './log.js';
 import type { PreVoteReply, VoteReply } from './messages.js';
@@ -265,7 +266,9 @@ export function handlePeerExited(turn: Turn, notice: Extract<Input, { type: 'pee
   if (peer !== undefined) peer.hasExited = true;
   // An exit does not show that the node is unfit to lead.
   if (state.preferredTransfers?.to === notice.node) state.preferredTransfers = null;
-  if (!state.options.rules.exitNotice || state.role !== 'follower') return;
+  if (!state.options.rules.exitNotice) return;
+  recordExit(state, notice.node, notice.fromStore, notice.incarnation);
+  if (state.role !== 'follower') return;
   if (notice.node !== state.termLeader) {
     // The dead node may rank before this one. Halving every wait saves most of its slot, and keeps the order.
     if (state.successorWaitMs !== null) state.successorWaitMs /= 2;

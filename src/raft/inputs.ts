@@ -24,8 +24,12 @@ export interface Service {
    * keeps leadership until it is asked to transfer it.
    */
   readonly will: 'willing' | 'unwilling' | 'shuttingDown';
-  /** The service no longer acts as leader in this term or any earlier one. */
+  /** The leader lease has ended for this term and all earlier ones. */
   readonly endedTerm: number;
+  /** The service has also aborted its signal for this term and all earlier ones, or their leases have expired. */
+  readonly stoppedTerm: number;
+  /** The length of the leader lease that the node claims when it leads, or null if it must claim none. */
+  readonly leaseMs: number | null;
 }
 
 /** When a message reached this node, on its own clocks. */

@@ -57,6 +57,8 @@ export function handleChangeMembers(turn: Turn, request: Extract<Input, { type: 
   if (!leadership.ready || !isLeaderConfirmed(state, time))
     return reply(turn, requestId, { type: 'leaderUnconfirmed' });
   if (leadership.change !== null) return reply(turn, requestId, { type: 'changeInProgress' });
+  // The entry of a claim is no membership change, so the client only has to retry.
+  if (leadership.claimIndex !== null) return reply(turn, requestId, { type: 'leaderUnconfirmed' });
   const { configuration } = configurationInForce(state.log);
   // A removed leader that has not transferred leadership yet could assign its own name to a new store, and
   // then count itself as that store.
@@ -185,7 +187,7 @@ function advanceCatchUp(
   const isSame = isSameSet(target.voters, configuration.voters);
   if (isSame || hasLiveQuorum(turn, leadership, catchUp)) {
     leadership.change = { ...change, catchUp: null };
-    // Copy the old configuration first, so that `firstTerm` and `generation` survive every change.
+    // Copy the old configuration first, so that `firstTerm`, `generation` and `claim` survive every change.
     appendConfiguration(turn, {
       ...configuration,
       ...withOutgoingPlaces(target, configuration),

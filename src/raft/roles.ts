@@ -5,6 +5,7 @@ import { createBallot, hasVoted, isWon, recordVote } from './ballot.js';
 import { isSoleVoter, otherMembers, storeOf } from './configuration.js';
 import type { Phase, RoundLossReason, StepDownReason } from './events.js';
 import { recordGapOnDeposal, recordQuorumLoss, recordVoteGap } from './extensions/gaps.js';
+import { recordToken, withClaim } from './extensions/claim.js';
 import { invariant } from './invariant.js';
 import { followerLeaseLeftMs } from './extensions/follower-lease.js';
 import { appendToLog, configurationInForce, lastIndexOf, lastPositionOf } from './log.js';
@@ -76,6 +77,7 @@ export function becomeCandidate(turn: Turn, token: TransferToken | null = null):
   clearTimer(turn, 'preVote');
   state.round = null;
   state.leaderId = null;
+  if (token !== null) recordToken(state, token.term);
   // A node outside the configuration may be asked to vote, but must not campaign.
   if (!isVotingMember(state)) return;
 
@@ -143,6 +145,7 @@ export function becomeLeader(turn: Turn): void {
     firstIndex,
     replied: [state.id],
     ready: false,
+    claimIndex: null,
     stuck: null,
     pending: [],
     commitMs: 0,
@@ -163,7 +166,7 @@ export function becomeLeader(turn: Turn): void {
   const entry = {
     index: firstIndex,
     term: state.currentTerm,
-    payload: { type: 'configuration', configuration },
+    payload: { type: 'configuration', configuration: withClaim(turn, state.leadership, configuration) },
   } as const;
   appendToLog(state.log, [entry]);
   const proposed = appendProposals(turn, state.leadership, state.waiting);

@@ -153,6 +153,8 @@ export interface Leadership {
   /** The nodes that have replied to an AppendEntries of this term, or null once a quorum has. */
   replied: NodeId[] | null;
   ready: boolean;
+  /** The index of this leader's entry that has changed the claim, until that entry is committed. */
+  claimIndex: LogIndex | null;
   /**
    * Detects stalled replication. `held` grows whenever a peer gets closer to the next commit, and has been
    * unchanged from `since` on. Null if, at the last quorum check, nothing was uncommitted or a peer was
@@ -162,7 +164,7 @@ export interface Leadership {
   readonly pending: PendingProposal[];
   /** How long the latest commit of a proposal took. */
   commitMs: number;
-  /** A replica's latest batch of proposals (`entry-stream.ts`), on the `now` clock. */
+  /** A replica's latest batch of proposals (`replaced-heartbeats.ts`), on the `now` clock. */
   lastAppend: { readonly atMs: number; readonly isInStream: boolean } | null;
   /** When this leader began to refuse proposals as unconfirmed, on the `now` clock, or infinity. */
   refusedMs: number;
@@ -413,6 +415,8 @@ export interface RaftState {
     durableMs: number;
   };
   service: Service;
+  /** Until when, on the `now` clock, the job of the claim with this term may still act (`claim.ts`). */
+  claimWait: { readonly term: Term; readonly untilMs: number } | null;
   /** The time on the `now` clock at which the state machine halted, or null if it is running. */
   haltedMs: number | null;
   /** The number of entries that wait for the state machine if it is far behind (`apply-lag.ts`), and otherwise 0. */
@@ -527,7 +531,8 @@ export function createState(init: StateInit): RaftState {
     unfit: null,
     followerLeaseUntilMs: Number.NEGATIVE_INFINITY,
     storedLease: { writtenMs: promiseMs, durableMs: 0 },
-    service: { will: 'willing', endedTerm: 0 },
+    service: { will: 'willing', endedTerm: 0, stoppedTerm: 0, leaseMs: null },
+    claimWait: null,
     haltedMs: null,
     unapplied: 0,
     missedIndex: 0,

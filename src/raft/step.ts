@@ -64,6 +64,7 @@
  * identities (`configuration.ts`).
  */
 import { isSameStore } from './configuration.js';
+import { advanceClaim } from './extensions/claim.js';
 import { recordWriteLatency, writeMsOf, heartbeatWhileWritingLimitMs } from './extensions/disks.js';
 import { recordLongStall } from './extensions/failure-detection.js';
 import type { Effect } from './effects.js';
@@ -133,6 +134,7 @@ export function step(state: RaftState, input: Input, time: Time): Effect[] {
     if (state.transfer !== null) continueTransfer(turn, state.transfer);
     const hasLeaderLeaseEnded = state.currentTerm <= state.service.endedTerm;
     if (hasLeaderLeaseEnded) stepDownAfterLeaderLease(turn);
+    if (state.isReplica) advanceClaim(turn);
     const mayReleaseProposals = state.waiting.length > 0 && !mustHold(state) && !collectsProposals(state);
     if (mayReleaseProposals) releaseProposals(turn);
     const isResending = state.timers.resend.armed || state.timeoutNow !== null;
@@ -189,7 +191,7 @@ export function stepWhileWriting(
 function dispatchWhileWriting(turn: Turn, input: Input, writingMs: number): boolean {
   const { state } = turn;
   if (input.type === 'timer')
-    return input.timer === 'heartbeat' && isDue(state, input) && sendHeartbeatsWhileWriting(turn, writingMs);
+    return input.timer === 'heartbeat' && isDue(state, input) && sendHeartbeatsWhileWriting(turn);
   if (input.type !== 'message') return false;
   const { message } = input;
   if (message.type === 'appendEntries') return handleHeartbeatWhileWriting(turn, message, input);

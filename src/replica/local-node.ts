@@ -18,6 +18,7 @@ import type { Starvation } from '../base/time/starvation.js';
 import { learnTimerResolution } from '../base/time/timer-resolution.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import { invariant } from '../raft/invariant.js';
+import type { ConfigurationInForce } from '../raft/log.js';
 import { Actor } from '../runtime/actor/actor.js';
 import type { EventSink, NodeHost } from '../runtime/actor/host.js';
 import type { Delivery, NodeInput, NodeSettings } from '../runtime/actor/node-ports.js';
@@ -94,6 +95,11 @@ export class LocalNode extends Incarnation {
     // Prevent an unhandled rejection if the start fails before the supervisor awaits it.
     this.opened.catch(() => undefined);
     this.exited = this.#live();
+  }
+
+  /** The newest configuration in the node's log, which may not be durable yet. Null until the store is open. */
+  get members(): ConfigurationInForce | null {
+    return this.#actor?.members ?? null;
   }
 
   /** Sets the receivers of the node's replies and events. */

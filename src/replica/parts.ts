@@ -4,7 +4,7 @@ import { Starvation } from '../base/time/starvation.js';
 import { threadTicker } from '../base/time/ticker.js';
 import type { NodeEvents } from '../runtime/actor/node-events.js';
 import type { Delivery, NodeSettings } from '../runtime/actor/node-ports.js';
-import { hasStore, recordReplica, storePathOf } from '../runtime/data-dir/data-dir.js';
+import { hasStore, recordClaim, recordReplica, storePathOf } from '../runtime/data-dir/data-dir.js';
 import type { ReplicaRecord } from '../runtime/data-dir/identity.js';
 import { measuresWarmNodes } from '../runtime/supervision/warm-up/measured.js';
 import { NodeSupervisor } from '../runtime/supervision/node-supervisor.js';
@@ -21,7 +21,8 @@ import { nodeOptions } from '../base/options/node-options.js';
 import type { Term } from '../raft/brands.js';
 import type { Configuration } from '../raft/configuration.js';
 import type { ConfigurationInForce } from '../raft/log.js';
-import { LeaseManager } from '../runtime/lease/lease-manager.js';
+import { isLeaseEvent, LeaseManager } from '../runtime/lease/lease-manager.js';
+import { PreviousReleaseGate } from '../runtime/lease/previous-release/gate.js';
 import { machineClocks } from '../runtime/lease/suspension.js';
 import { beforeAllEntries, Bootstrap } from './joining/bootstrap.js';
 import type { EventPort } from './event-port.js';
@@ -59,6 +60,7 @@ export class ReplicaParts {
   readonly keyring: Keyring | null;
   readonly condition: ReplicaCondition = new ReplicaCondition(this);
   readonly #router: ReplicaRouter;
+  readonly #previousRelease: PreviousReleaseGate;
   readonly #peerFailures: PeerFailures;
   readonly #metadata: MetadataWriter;
   readonly #oldCopy: OldCopyGuard;
@@ -84,6 +86,13 @@ export class ReplicaParts {
     this.#router = new ReplicaRouter(id, (from, reason, detail) =>
       events.emit({ type: 'messageRejected', reason, detail }, { node: from }),
     );
+    this.#previousRelease = new PreviousReleaseGate({
+      id,
+      allowRollback: options.allowRollback,
+      helloOf: (peer) => this.network.helloOf(peer),
+      disconnect: (isChosen, why) => this.network.disconnectPeers(isChosen, why),
+      markFolder: (hasClaim) => recordClaim(options.dataDir, init.store, hasClaim),
+    });
     this.leaseManager = this.#createLeaseManager();
     this.ports = new Ports({
       isMonitored: options.monitorAt !== null,
@@ -172,6 +181,7 @@ export class ReplicaParts {
       hostPatienceMs: options.hostPatienceMs,
       loop: nodeEventLoop,
       lease: new SharedLease(lease),
+      leaseMs: () => (this.#previousRelease.mayClaim ? options.leaseMs : null),
       isHalted: () => (this.condition.haltReason() ?? this.condition.stuckCall()) !== null,
       notify: (service) => this.#newestIncarnation?.setService(service),
       begin: (term, offsets) => this.events.post({ type: 'leaseBegan', term, offsets }),
@@ -244,6 +254,7 @@ export class ReplicaParts {
         },
         validateGeneration: (hello, refusal) =>
           this.otherGroup.refusing(hello, this.generations.validate(hello, refusal)),
+        validateVersion: (hello) => this.#previousRelease.refuse(hello),
         onOldCopy: (by, detail) =>
           this.bootstrap.inBackground(this.#oldCopy.refuse(waits.newestFolder(by, detail))),
         onRefused: (refusal, by, times) => {
@@ -285,6 +296,7 @@ export class ReplicaParts {
       router: {
         connect: (local, term) => {
           this.#activeIncarnation = local;
+          this.leaseManager.started(term);
           this.#router.connectNode(local);
           this.network.join(local.incarnation, term);
         },
@@ -293,6 +305,8 @@ export class ReplicaParts {
           return this.#router.disconnect(self, incarnation);
         },
         route: (_from, _incarnation, messages, sentMs) => {
+          const members = this.#activeIncarnation?.members ?? null;
+          if (members !== null) this.#previousRelease.beforeSend(members);
           const leaving = this.leaseManager.filterOutgoing(messages as readonly FlatMessage[], sentMs);
           this.#router.send(leaving, sentMs);
         },
@@ -303,6 +317,7 @@ export class ReplicaParts {
         (this.#newestIncarnation = new LocalNode(settings, listener, this.starvation)),
       settingsOf: (incarnation) => this.#settingsOf(incarnation),
       learnMembers: (known) => {
+        this.#previousRelease.afterWrite(known);
         this.leaseManager.setConfiguration(known.configuration);
         this.#learnMembers(known);
       },
@@ -375,8 +390,7 @@ export class ReplicaParts {
     this.#monitor?.observe(batch);
     for (const event of batch) {
       this.condition.observe(event);
-      if (event.type === 'ready' || event.type === 'transferPlanned' || event.type === 'steppedDown')
-        this.leaseManager.observe(event);
+      if (isLeaseEvent(event)) this.leaseManager.observe(event);
     }
   }
 }

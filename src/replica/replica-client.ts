@@ -26,6 +26,7 @@ import { LeaderWork } from './leader-work.js';
 import { resolveReplicaOptions, type ReplicaOptions, type ResolvedReplicaOptions } from './options.js';
 import type { FromReplica, ReplicaInit } from './supervisor-messages.js';
 import { noteNewStart, watchAfterSignal, type SignalledReplica } from './signal-reports.js';
+import { lockService } from './service-lock.js';
 import { stopOnSignal } from './signals.js';
 import { checkCertificate, CertificateRenewal, withFirstCertificate } from './renewal.js';
 import type { ReplicaSupervisor } from './supervisor.js';
@@ -56,6 +57,7 @@ export class ReplicaClient {
   /** Keeps other replicas of this process away from the ports and the folder. */
   readonly #claim: DisposableStack;
   readonly #cancelWait: Int32Array = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  #serviceLock: Disposable | null = null;
   #forgetSignals: (() => void) | null = null;
   #renewal: CertificateRenewal | null = null;
   #stopped: Promise<void> | null = null;
@@ -131,7 +133,7 @@ export class ReplicaClient {
     const forgetSignal = onAbort(signal, endWait);
     if (signalled.signal.aborted || signal?.aborted) endWait();
     try {
-      await client.thread.call((supervisor) => supervisor.start(certificate?.endMs ?? null));
+      await client.#startSupervisor(certificate?.endMs ?? null);
       signal?.throwIfAborted();
       client.#renewal =
         certificate &&
@@ -154,6 +156,12 @@ export class ReplicaClient {
     } finally {
       forgetSignal();
     }
+  }
+
+  async #startSupervisor(certificateEndMs: number | null): Promise<void> {
+    if (!(await this.thread.call((supervisor) => supervisor.hasReservations()))) return;
+    this.#serviceLock = lockService(this.options.dataDir);
+    await this.thread.call((supervisor) => supervisor.start(certificateEndMs));
   }
 
   /** Returns the one mandate that all jobs get for a lease. */
@@ -331,6 +339,8 @@ export class ReplicaClient {
   #end(error: ElectorateError): void {
     this.#renewal?.close();
     this.work.close();
+    // The signal has aborted, and no job can follow.
+    this.#serviceLock?.[Symbol.dispose]();
     this.nodes.end(error);
   }
 }

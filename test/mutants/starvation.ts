@@ -13,18 +13,20 @@ export const starvation: MutantsByFile = {
       'leadership === null || leadership.pending',
     ],
     ['starvation: a batch grows without a limit', 'waiting.length >= maxCollected', 'false'],
-    ['starvation: an idle leader skips heartbeats', 'const skips = isBusy &&', 'const skips ='],
-    ['starvation: entries replace every heartbeat', ' && peer.skippedHeartbeats < maxSkipped', ''],
     ['starvation: entries are resent early', 'isStarved ? 2 * timeoutMs : 0', '0'],
+    ['starvation: a leader steps down as early', 'isStarved ? (service.leaseMs ?? 0) : 0', '0'],
+    ['starvation: a follower suspects as early', 'starvedTimeouts = 2', 'starvedTimeouts = 1'],
+    ['starvation: a follower waits without a stall', 'stalledMs <= clockGrainMs', 'false'],
   ],
-  'raft/extensions/entry-stream.ts': [
+  'raft/extensions/replaced-heartbeats.ts': [
+    ['starvation: an idle leader skips heartbeats', 'leadership.pending.length > 0', 'true'],
     ['a stream of entries starts with one batch', 'time.nowMs - lastMs < heartbeatMsOf(state)', 'true'],
     ['a stream of entries replaces every heartbeat', 'maxIntervals = 5', 'maxIntervals = 50'],
-    ['a stream of entries leaves long links unmeasured', ' || distance !== null', ''],
+    ['a stream of entries leaves long links unmeasured', 'peer.distance !== null || ', ''],
     [
       'a stream of entries delays the next message',
-      'contact.nowMs + heartbeatMs,',
-      'contact.nowMs + 2 * heartbeatMs,',
+      'isInStream ? heartbeatMs : 0',
+      'isInStream ? 2 * heartbeatMs : 0',
     ],
   ],
 };

@@ -5,6 +5,7 @@ import type { Configuration } from '../../src/raft/configuration.js';
 import type { JsonValue } from '../../src/base/json-value.js';
 import type { Entry, LogBase, LogPosition, Snapshot } from '../../src/raft/log.js';
 import { standardRules, type CoreOptions, type Rules } from '../../src/raft/options.js';
+import type { Service } from '../../src/raft/inputs.js';
 import { createState, type RaftState } from '../../src/raft/state.js';
 
 export const T = 100;
@@ -107,4 +108,10 @@ export function deepFreeze<Value>(value: Value): Value {
   Object.freeze(value);
   for (const part of Object.values(value)) deepFreeze(part);
   return value;
+}
+
+/** A willing service that claims no lease, and has noticed the end of every ended one. */
+export function serviceOf(changes: Partial<Service> = {}): Service {
+  const { endedTerm = 0 } = changes;
+  return { will: 'willing', endedTerm, stoppedTerm: endedTerm, leaseMs: null, ...changes };
 }

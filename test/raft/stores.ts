@@ -6,9 +6,10 @@ import assert from 'node:assert/strict';
 import { asNodeId, asTerm } from '../../src/raft/brands.js';
 import type { Configuration } from '../../src/raft/configuration.js';
 import type { Effect, HardState, Outcome } from '../../src/raft/effects.js';
+import type { CoreEvent } from '../../src/raft/events.js';
 import type { Input, TimerName } from '../../src/raft/inputs.js';
 import { brokenInvariants } from '../../src/checks/oracles/node-invariants.js';
-import { configurationInForce, type Entry } from '../../src/raft/log.js';
+import { configurationInForce, type Entry, type Snapshot } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';
 import { createState, type RaftState } from '../../src/raft/state.js';
 import { step } from '../../src/raft/step.js';
@@ -28,6 +29,7 @@ export class Stores {
   /** The messages in flight, each stamped with the store that sent it. */
   inFlight: Message[] = [];
   readonly outcomes: Outcome['type'][] = [];
+  readonly events: (CoreEvent & { readonly store: string })[] = [];
   readonly #states = new Map<string, RaftState>();
   #nowMs = 0;
 
@@ -59,6 +61,15 @@ export class Stores {
     return state;
   }
 
+  /** Starts the next incarnation of a store whose whole log a snapshot has replaced. */
+  restartFrom(store: string, snapshot: Snapshot): void {
+    const { id, storeName, group, incarnation, options, currentTerm, votedFor } = this.state(store);
+    const stored = { hardState: { currentTerm, votedFor }, base: snapshot, entries: [], snapshot };
+    const init = { id, storeName, group, options, seed: 1, isReplica: true, configuration: members([]) };
+    this.#states.set(store, createState({ ...init, ...stored, incarnation: incarnation + 1 }));
+    this.step(store, { type: 'start' });
+  }
+
   state(store: string): RaftState {
     return this.#states.get(store) ?? assert.fail(`${store} was not started`);
   }
@@ -73,6 +84,7 @@ export class Stores {
     assert.deepEqual(brokenInvariants(this.state(store)), []);
     for (const effect of effects) {
       if (effect.type === 'send') this.inFlight.push({ ...effect.message, fromStore: store });
+      if (effect.type === 'observe') this.events.push({ ...effect.event, store });
       if (effect.type === 'reply') this.outcomes.push(effect.outcome.type);
     }
     return effects;

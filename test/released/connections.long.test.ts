@@ -22,7 +22,7 @@ for (const counts of [false, true])
       await using links = await SlowLinks.open(Processes.ids, {});
       await using processes = await Processes.create({ electionTimeoutMs: 1_000, counts }, links.places);
       await Promise.all(processes.ids.map((id) => processes.start(id, released)));
-      for (const version of [{}, released]) {
+      for (const version of [{ allowRollback: true }, released]) {
         await processes.leading();
         // Each version leads once beside the other: the first replacement is a follower, and the second the leader.
         const [first = '', last = ''] = processes.followers;

@@ -27,7 +27,13 @@ interface Run {
 buildRelease();
 
 /** Starts a process that opens the folder with this build, counts its run there, and keeps the folder open. */
-async function run(t: ExecutionContext, build: string, kind: Kind, dataDir: string): Promise<Run> {
+async function run(
+  t: ExecutionContext,
+  build: string,
+  kind: Kind,
+  dataDir: string,
+  allowRollback = true,
+): Promise<Run> {
   const url = (path: string): string => pathToFileURL(join(build, 'dist/src', path)).href;
   // Each replica has its own port, so that only the store can refuse it.
   const [port] = await freePorts(1);
@@ -36,6 +42,7 @@ async function run(t: ExecutionContext, build: string, kind: Kind, dataDir: stri
     dataDir,
     stateMachine: url('machine/map.js'),
     ...(kind === 'Replica' ? replica : { nodes: 1 }),
+    ...(kind === 'Replica' && build === packageRoot && { allowRollback }),
   };
   const script = `import { ${kind} } from ${JSON.stringify(url('index.js'))};
     // An idle cluster or replica would let its process exit.
@@ -76,6 +83,21 @@ for (const kind of ['Cluster', 'Replica'] as const)
         await holder.kill();
       }
     });
+
+test('the release opens a folder with a claim only after a start with `allowRollback`', async (t) => {
+  t.timeout(300_000);
+  const dataDir = join(freshFolder(t), 'data');
+  for (const [build, allowRollback, outcome] of [
+    [packageRoot, false, '1'],
+    [releaseFolder, false, 'storeForeign'],
+    [packageRoot, true, '2'],
+    [releaseFolder, false, '3'],
+  ] as const) {
+    const holder = await run(t, build, 'Replica', dataDir, allowRollback);
+    t.is(holder.outcome, outcome);
+    await holder.kill();
+  }
+});
 
 test('the release opens a folder of 0.1.0 that this version has migrated', async (t) => {
   t.timeout(300_000);

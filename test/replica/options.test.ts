@@ -37,6 +37,18 @@ test('by default, a service may be blocked for as long as the election timeout t
   t.is(patienceWith({ electionTimeoutMs: 25_000, hostPatienceMs: 300 }), 300);
 });
 
+const leaseWith = (more: object): number => resolveReplicaOptions({ ...good, ...more }).leaseMs;
+
+test('the lease lasts 4 s by default, and at least the longest election timeout', (t) => {
+  t.is(leaseWith({}), 4_000);
+  t.is(leaseWith({ electionTimeoutMs: 25_000 }), 25_000);
+  t.is(leaseWith({ electionTimeoutMs: 'adaptive', adaptiveTimeout: { maxMs: 9_000 } }), 9_000);
+  t.is(leaseWith({ leaseMs: 500 }), 500);
+  t.throws(() => leaseWith({ leaseMs: 499 }), {
+    message: 'Expected `leaseMs` to be at least `electionTimeoutMs` (500), got 499',
+  });
+});
+
 test('each invalid option is named in its error', (t) => {
   for (const [option, options] of [
     ['id', { id: 'd' }],
@@ -57,6 +69,10 @@ test('each invalid option is named in its error', (t) => {
     ['hostPatienceMs', { hostPatienceMs: 0 }],
     ['exitSocket', { exitSocket: 'unix' }],
     ['exitSocket', { exitSocket: 'tcp' }],
+    ['leaseMs', { leaseMs: 0 }],
+    ['leaseMs', { leaseMs: Infinity }],
+    ['leaseMs', { leaseMs: 4_000, allowRollback: true }],
+    ['leaseMs', { leaseMs: 500, electionTimeoutMs: 'adaptive', adaptiveTimeout: { maxMs: 900 } }],
     ['windUpMs', { windUpMs: -1 }],
     ['tls.ca', { tls: { cert: '', key: '' } }],
   ] as const)

@@ -10,6 +10,7 @@ import type { Term } from '../../raft/brands.js';
 import type { Service } from '../../raft/inputs.js';
 import { configurationInForce, type ConfigurationInForce } from '../../raft/log.js';
 import type { Message } from '../../raft/messages.js';
+import { longestTimeout } from '../../raft/options.js';
 import { clockGrainMs } from '../../raft/time.js';
 import type { Scheduler } from './scheduler.js';
 import { timeAt, type SimulatedNode } from '../../lab/core-simulator/node.js';
@@ -17,6 +18,9 @@ import type { World } from '../../lab/core-simulator/world.js';
 
 /** The `hostPatienceMs` of a simulated replica, in election timeouts. */
 const hostPatience = 20;
+
+/** The values of `leaseMs`, in election timeouts, which the processes of a node take in turns. */
+const leaseTimeouts = [8, 1, 4, 8, null, 2, 1] as const;
 
 export class SimulatedProcess {
   readonly node: SimulatedNode;
@@ -34,6 +38,9 @@ export class SimulatedProcess {
   aheadMs = 0;
   /** The machine's total suspend time when the current leader lease started. */
   sleptNs = 0;
+  /** The length that the node claims, or null for a process with `allowRollback`. */
+  readonly leaseMs: number | null;
+  readonly #lease: SharedLease;
   readonly #world: World;
   #members: ConfigurationInForce | null = null;
 
@@ -46,12 +53,16 @@ export class SimulatedProcess {
     const timeoutMs = node.state.options.electionTimeoutMs;
     // Half of the processes end their job at once, and the rest outlast a follower lease.
     this.jobEndMs = (node.index + node.epoch) % 2 === 1 ? 0 : 2 * timeoutMs;
+    const timeouts =
+      leaseTimeouts[(node.index + 3 * node.epoch + world.options.seed) % leaseTimeouts.length] ?? null;
+    this.leaseMs = timeouts === null ? null : timeouts * longestTimeout(node.state.options);
     const uptimeMs = (): number => world.nowMs * node.clockRate;
     const shared = {
       lease: new SharedLease(SharedLease.allocate()),
       hostPatienceMs: hostPatience * timeoutMs,
       clocks: { uptimeMs, calendarMs: () => uptimeMs() + this.aheadMs },
     };
+    this.#lease = shared.lease;
     this.serviceLease = new ServiceLease({
       ...shared,
       loop: service,
@@ -70,6 +81,7 @@ export class SimulatedProcess {
           if (this.serviceLease.current?.term === term) onBegun(this.serviceLease.current);
         }),
       end: (term, reason) => service.soon(() => this.serviceLease.end(term, reason)),
+      leaseMs: () => this.leaseMs,
       isHalted: () => node.state.haltedMs !== null,
       windUp: (term) => service.soon(() => this.#endForTransfer(term)),
       notify: (update) => supervisor.soon(() => world.updateService(node.id, update)),
@@ -78,6 +90,7 @@ export class SimulatedProcess {
       },
     });
     this.leaseManager.setWill(this.will);
+    this.leaseManager.started(node.disk.hardState.currentTerm);
   }
 
   get will(): Service['will'] {
@@ -91,6 +104,15 @@ export class SimulatedProcess {
   /** Whether the service is acting as leader: it holds the leader lease and its thread is running. */
   get acts(): boolean {
     return this.isAlive && !this.service.isStalled && this.serviceLease.current !== null;
+  }
+
+  /** Whether `isCurrent()` would return true if the service ran at this instant, even if its process is frozen. */
+  get mayAct(): boolean {
+    const { current } = this.serviceLease;
+    // `isCurrent()` notices a suspend.
+    if (!this.isAlive || current === null || this.node.sleeps || this.node.sleptNs !== this.sleptNs)
+      return false;
+    return this.#lease.untilMsOf(current.term) > this.service.nowMs();
   }
 
   /**

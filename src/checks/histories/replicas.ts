@@ -18,7 +18,7 @@ const checkIntervalMs = 20;
 
 /**
  * Once a quorum is healthy, a service must act within this multiple of the longest lease plus the election
- * jitter.
+ * jitter, and the wait for the longest claim.
  */
 const livenessFactor = 6;
 
@@ -28,6 +28,7 @@ export class Replicas extends Services {
   readonly #countedMs = new Map<Configuration, number>();
   #lastActedMs = 0;
   #longestPromiseMs = 0;
+  #longestClaimMs = 0;
   /** The last time at which each node was unhealthy. `#cutMs` holds the same for each link. */
   readonly #unhealthyMs: number[] = [];
   readonly #cutMs: number[][] = [];
@@ -68,12 +69,14 @@ export class Replicas extends Services {
         node.state.timeoutMs,
         node.disk.hardState.promiseMs ?? 0,
       );
+      this.#longestClaimMs = Math.max(this.#longestClaimMs, node.state.service.leaseMs ?? 0);
       if (!this.#isHealthy(node)) this.#unhealthyMs[node.index] = nowMs;
       const cuts = (this.#cutMs[node.index] ??= []);
       for (const peer of nodes)
         if (peer !== node && !this.#world.isGood(node, peer)) cuts[peer.index] = nowMs;
     }
-    const sinceMs = nowMs - livenessFactor * (this.#longestPromiseMs + options.core.electionJitterMs);
+    const electionsMs = livenessFactor * (this.#longestPromiseMs + options.core.electionJitterMs);
+    const sinceMs = nowMs - electionsMs - this.#longestClaimMs;
     if (this.#lastActedMs > sinceMs) return;
     const healthy = this.#quorumHealthySince(sinceMs);
     if (healthy === null) return;

@@ -3,6 +3,7 @@
  * services never act as leader at the same time, that their terms only increase, and that their
  * writes enter the log only in their own terms.
  */
+import { isLeaseEvent } from '../../runtime/lease/lease-manager.js';
 import type { Lease } from '../../runtime/lease/service-lease.js';
 import type { ObserveEffect, PersistEffect } from '../../raft/effects.js';
 import type { Input } from '../../raft/inputs.js';
@@ -69,8 +70,7 @@ export abstract class Services implements Interceptor {
 
   observed(node: SimulatedNode, { event }: ObserveEffect): void {
     const { leaseManager, supervisor } = this.processOf(node);
-    if (event.type === 'ready' || event.type === 'transferPlanned' || event.type === 'steppedDown')
-      supervisor.soon(() => leaseManager.observe(event));
+    if (isLeaseEvent(event)) supervisor.soon(() => leaseManager.observe(event));
     if (
       event.type === 'handedOver' &&
       !configurationInForce(node.state.log).configuration.voters.includes(event.to)
@@ -163,15 +163,16 @@ export abstract class Services implements Interceptor {
     this.#jobTerms.set(process, term);
   }
 
-  /** Checks that no service is acting in an earlier term than the latest one that has started. */
+  /** Checks that no service acts, or could act if it ran, in an earlier term than the latest one that has started. */
   #checkSingleLeader(): void {
     for (const {
       acts,
+      mayAct,
       serviceLease: { current },
       node,
       sleptNs,
     } of this.processes) {
-      if (!acts || current === null || current.term === this.#lastTerm) continue;
+      if (!(acts || mayAct) || current === null || current.term === this.#lastTerm) continue;
       // After a suspend, a service learns that its leader lease has ended only when it calls `isCurrent`.
       if (node.sleptNs !== sleptNs && !current.isCurrent()) continue;
       throw new SafetyViolation(

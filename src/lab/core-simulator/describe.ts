@@ -18,6 +18,8 @@ export function describeEvent(event: CoreEvent): string {
       return `times out on ${event.leaderId ?? 'the leader'} after ${describeSilence(event)}`;
     case 'exitNoticed':
       return `is notified that ${event.leaderId} exited`;
+    case 'claimCommitted':
+      return `has committed its claim to a lease of ${inMs(event.leaseMs)}`;
     case 'transferPlanned':
       return `waits for its job before a leadership transfer to ${event.to}`;
     case 'transferBegun':

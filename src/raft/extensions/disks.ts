@@ -120,7 +120,9 @@ export function heartbeatWhileWritingLimitMs(state: RaftState, time: Time): numb
  */
 export function fitLeaderLimitMs(state: RaftState): number {
   const slowQuorumMs = slowQuorumMargin * timeoutOf(state, () => 0);
-  return Math.min(Math.max(state.timeoutMs, slowQuorumMs), maxTimeouts * state.timeoutMs);
+  // The writer of a starved leader may merely lack CPU time.
+  const ownMs = state.isStarved ? hungDiskTimeouts * state.timeoutMs : state.timeoutMs;
+  return Math.min(Math.max(ownMs, slowQuorumMs), maxTimeouts * state.timeoutMs);
 }
 
 function neededNodeLimitMs({ timeoutMs }: RaftState, usualWriteMs: number): number {

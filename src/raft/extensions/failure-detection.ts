@@ -4,6 +4,7 @@
  */
 import { detectionTimeout } from './slots.js';
 import { heardAtMs } from './backdating.js';
+import { starvedTimeoutLeftMs } from './starvation.js';
 import { clockGrainMs } from '../time.js';
 import { armTimerAt, type Turn } from '../turn.js';
 import type { RaftState } from '../state.js';
@@ -39,10 +40,15 @@ export function isTimerRepeating({ options, leaderId }: RaftState): boolean {
  * during a stall, and a CPU quota or a paused machine stops all nodes at once. The node must therefore also
  * have run for `stallGraceMs` since the last heartbeat, or for its whole timeout if that is shorter. If it
  * has not, this arms the timer for the remainder and returns true. A retry backoff uses the running clock and
- * needs no grace period.
+ * needs no grace period. A starved replica first waits for its longer timeout.
  */
 export function deferAfterOwnStall(turn: Turn): boolean {
   const { delayMs } = turn.state.timers.election;
+  const starvedMs = starvedTimeoutLeftMs(turn.state, turn.time);
+  if (starvedMs > 0) {
+    armTimerAt(turn, 'election', turn.time.nowMs + starvedMs, delayMs, 'now');
+    return true;
+  }
   const leftMs = stallGraceLeftMs(turn, delayMs);
   if (leftMs > 0) armTimerAt(turn, 'election', turn.time.runningMs + leftMs, delayMs, 'running');
   return leftMs > 0;

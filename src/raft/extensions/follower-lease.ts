@@ -1,7 +1,7 @@
 /**
  * Follower leases. After each heartbeat, a follower refuses for one election timeout to vote for any other
  * node, including itself. The core uses them only for elections, never for reads. "Lease" in this folder means a
- * follower lease. A replica's right to lead, the leader lease, rests on those of a quorum (`src/runtime/lease`).
+ * follower lease. A replica's right to run its job, the leader lease, rests on a claim instead (`claim.ts`).
  */
 import type { NodeId } from '../brands.js';
 import { quorumValue } from '../ballot.js';
@@ -107,7 +107,7 @@ function quorumTimeMs(state: RaftState, time: Time, clock: keyof Time, of: 'cont
 }
 
 /**
- * Whether the leader still holds leases from a quorum, or is within the extra wait of an unfit node. It
+ * Whether the leader still holds leases from a quorum, or is within the extra wait of an unfit or starved node. It
  * refuses candidates meanwhile. Uses the running clock.
  */
 export function isLeaderActive(state: RaftState, time: Time): boolean {

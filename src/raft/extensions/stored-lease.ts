@@ -1,6 +1,6 @@
 /**
- * Persists the lease length of a replica. The leader's service acts for as long as it holds leases from a
- * quorum, and replicas may have different election timeouts. Each reply therefore states its lease length,
+ * Persists the lease length of a replica. A leader without a claim lets its service act for as long as it holds leases
+ * from a quorum, and replicas may have different election timeouts. Each reply therefore states its lease length,
  * which never exceeds the length on disk. After a restart, the replica honors that lease whatever its new
  * timeout is. The nodes of a `Cluster` share their options, so they neither report nor persist lease lengths.
  */

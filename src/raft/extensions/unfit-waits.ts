@@ -8,6 +8,7 @@ import { termAt } from '../log.js';
 import type { RaftState, UnfitRecord } from '../state.js';
 import type { Time } from '../time.js';
 import { failuresInARow, isUnfit } from './fitness.js';
+import { starvedQuorumWaitMs } from './starvation.js';
 
 /** A leader's longest extra wait, in election timeouts. It covers a round trip and a stall; more would delay failovers. */
 const maxLeaderTimeouts = 3;
@@ -39,10 +40,10 @@ export function takeHoldBackMs(state: RaftState, time: Time): number {
   );
 }
 
-/** Returns how much longer than usual this leader waits for its quorum's replies. */
+/** Returns how much longer than usual this leader waits for its quorum's replies, because it is unfit or starved. */
 export function extraQuorumWaitMs(state: RaftState, time: Time): number {
-  if (state.unfit === null) return 0;
-  return extraWaitMs(state, time, maxLeaderTimeouts);
+  const unfitMs = state.unfit === null ? 0 : extraWaitMs(state, time, maxLeaderTimeouts);
+  return unfitMs + starvedQuorumWaitMs(state);
 }
 
 /**

@@ -301,6 +301,8 @@ function sendAppendEntriesReply(
   if (isReplica)
     reply.promiseMs = state.leaderId === message.from ? Math.min(timeoutMs, storedLease.durableMs) : 0;
   if (isReplica) reply.isWilling = service.will === 'willing';
+  if (isReplica && configurationInForce(state.log).configuration.claim?.id === state.id)
+    reply.stoppedTerm = service.stoppedTerm;
   if (state.haltedMs !== null) [reply.isHalted, reply.isWilling] = [true, false];
   send(turn, message.fromStore, reply);
 }

@@ -4,8 +4,9 @@
  */
 import { adaptTimeout, recordGapReport } from '../extensions/adaptive-timeout.js';
 import { asLogIndex, type LogIndex } from '../brands.js';
+import { recordStoppedService } from '../extensions/claim.js';
 import { quorumWriteTimeoutMs } from '../extensions/disks.js';
-import { heartbeatsReplacedUntilMs, recordAppend } from '../extensions/entry-stream.js';
+import { heartbeatsReplacedUntilMs, recordAppend } from '../extensions/replaced-heartbeats.js';
 import { recordQuorumGap, recordLateReply } from '../extensions/gaps.js';
 import type { ProposalOutcome } from '../effects.js';
 import type { ProposalRequest } from '../inputs.js';
@@ -33,7 +34,6 @@ import { isInstalling } from './snapshots.js';
 import type { Leadership, RaftState } from '../state.js';
 import { rankSuccessors } from '../extensions/succession.js';
 import { heartbeatSamples, sampleRoundTrip } from '../extensions/round-trips.js';
-import { skipsHeartbeat } from '../extensions/starvation.js';
 import { advanceSurvey, recordSurvey } from '../extensions/survey.js';
 import { laterOf } from '../time.js';
 import { armTimerAt, reply, type Turn } from '../turn.js';
@@ -58,22 +58,21 @@ function reviewRound(turn: Turn): void {
   if (turn.state.unfit !== null) fadeRecord(turn, turn.state.unfit);
 }
 
-function sendHeartbeats(turn: Turn, commitIndex: LogIndex, writingMs = 0): void {
+function sendHeartbeats(turn: Turn, commitIndex: LogIndex): void {
   const survey = advanceSurvey(turn.state);
-  for (const peer of turn.state.leadership?.peers ?? [])
-    if (!skipsHeartbeat(turn, peer, writingMs)) sendHeartbeat(turn, peer, commitIndex, survey);
+  for (const peer of turn.state.leadership?.peers ?? []) sendHeartbeat(turn, peer, commitIndex, survey);
 }
 
 /**
  * Sends heartbeats while a write is pending. They carry no commit index, because the latest one may count the
  * leader's own unflushed copy.
  */
-export function sendHeartbeatsWhileWriting(turn: Turn, writingMs: number): boolean {
+export function sendHeartbeatsWhileWriting(turn: Turn): boolean {
   const isDue = armNextHeartbeat(turn);
   // A busy leader is nearly always writing, and its ranks would otherwise go stale.
   rankSuccessors(turn.state, turn.time);
   reviewRound(turn);
-  if (isDue) sendHeartbeats(turn, asLogIndex(0), writingMs);
+  if (isDue) sendHeartbeats(turn, asLogIndex(0));
   return true;
 }
 
@@ -101,7 +100,7 @@ function isOutdated({ added }: Progress, { sent }: AppendEntriesReply): boolean 
 
 /**
  * Schedules the next heartbeat at a fixed rate. If this one is more than a full interval late, the schedule
- * restarts from now. Returns whether this one is due, which it is not if entries have taken its place.
+ * restarts from now. Returns whether this one is due, which it is not if recent messages take its place.
  */
 function armNextHeartbeat(turn: Turn): boolean {
   const { state, time } = turn;
@@ -288,6 +287,8 @@ function recordPeerContact({ state, time }: Turn, peer: Progress, message: Appen
   if (peer.contact !== null && sent.nowMs < peer.contact.nowMs) return;
   peer.contact = peer.contact === null ? sent : laterOf(peer.contact, sent);
   peer.hasExited = false;
+  if (message.stoppedTerm !== undefined)
+    recordStoppedService(state, peer.id, message.fromStore, message.stoppedTerm);
   peer.isWilling = isWilling;
   peer.isHalted = message.isHalted ?? false;
   peer.isUnfit = message.isUnfit ?? false;

@@ -61,10 +61,8 @@ export interface Progress {
   receipt: Receipt | null;
   /** The round-trip time of the last acknowledged batch, or 0 before the first. */
   repliedInMs: number;
-  /** When the leader last sent the peer a heartbeat while it was starved, or null if it never has. */
-  starvedHeartbeatMs: number | null;
-  /** The number of consecutive rounds in which a starved leader has sent the peer no heartbeat. */
-  skippedHeartbeats: number;
+  /** Replicas only: when the leader last sent the peer a heartbeat, or null if it has sent none. */
+  heartbeatSentMs: number | null;
   /** Extra time allowed for a slow link: twice the backlog reported in the peer's last heartbeat reply. */
   linkPatienceMs: number;
   /**
@@ -140,8 +138,7 @@ export function createProgress(id: NodeId, lastIndex: LogIndex, store?: string):
     isResending: false,
     receipt: null,
     repliedInMs: 0,
-    starvedHeartbeatMs: null,
-    skippedHeartbeats: 0,
+    heartbeatSentMs: null,
     linkPatienceMs: 0,
     contact: null,
     lastReply: null,

@@ -247,7 +247,7 @@ function sendAppendEntries(
   survey: readonly NodeId[] | null = null,
 ): void {
   const { state, time } = turn;
-  if (state.isStarved && entries.length === 0) peer.starvedHeartbeatMs = time.nowMs;
+  if (state.isReplica && entries.length === 0) peer.heartbeatSentMs = time.nowMs;
   const prevLogIndex = asLogIndex(prevIndex);
   const message: AppendEntries = {
     type: 'appendEntries',

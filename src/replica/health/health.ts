@@ -59,6 +59,8 @@ export interface ReplicaHealth {
     readonly isBehind?: boolean | undefined;
     /** Present while the node is unfit to lead. {@link isReplicaHealth} does not validate it. */
     readonly unfit?: NodeStatus['unfit'];
+    /** Present while the leader waits for an earlier claim. {@link isReplicaHealth} does not validate it. */
+    readonly claimWait?: NodeStatus['claimWait'];
   } | null;
   /** All members, including this replica. Before the group has formed, those in the `members` option. */
   readonly members: readonly {
@@ -129,6 +131,7 @@ export async function gatherHealth(sources: Sources): Promise<ReplicaHealth> {
       applyLagMs: node.applyLagMs,
       isBehind: node.isBehind,
       unfit: node.unfit,
+      claimWait: node.claimWait,
     },
     members: [...new Set([...voters, ...learners])].map((id) => {
       const link = links.find((other) => other.id === id);

@@ -86,6 +86,15 @@ export interface NodeStatus {
     /** The time until the node is fit again at the latest, in ms, unless it fails once more. */
     readonly remainingMs: number;
   };
+  /** Replicas only: present while this leader serves writes, but waits for an earlier leader's claim before its job starts. */
+  readonly claimWait?: {
+    /** The leader whose job may still act. */
+    readonly id: NodeId;
+    /** The term in which it led. */
+    readonly term: Term;
+    /** The rest of the wait, in ms. It ends sooner if this node learns that the job has stopped. */
+    readonly remainingMs: number;
+  };
   /** The leader's replication progress for each peer. It is empty if the node is not the leader. */
   readonly peers: readonly {
     /** The id of the peer. */

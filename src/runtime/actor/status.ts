@@ -4,6 +4,7 @@
  */
 import { asLogIndex } from '../../raft/brands.js';
 import { isSoleVoter, isVoter } from '../../raft/configuration.js';
+import { claimWaitOf } from '../../raft/extensions/claim.js';
 import { unfitnessOf } from '../../raft/extensions/fitness.js';
 import { quorumLeaseEndMs } from '../../raft/extensions/follower-lease.js';
 import {
@@ -84,6 +85,7 @@ export function statusAt(
   const { leadership, members, lastLog } = lastTurn;
   const leads = leadership !== null && leadership === state.leadership;
   const unfit = unfitnessOf(state, time);
+  const claimWait = claimWaitOf(state, time);
   return {
     id: state.id,
     incarnation: state.incarnation,
@@ -111,5 +113,6 @@ export function statusAt(
     // Before this incarnation's first contact with a leader, the only possible follower lease is the restart wait.
     restartWaitMs: contact === null ? Math.max(0, followerLeaseUntilMs - time.nowMs) : 0,
     ...(unfit === null ? {} : { unfit }),
+    ...(claimWait === null ? {} : { claimWait }),
   };
 }

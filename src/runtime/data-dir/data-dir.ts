@@ -17,6 +17,7 @@ import {
   changeIdentityOnThread,
   claim,
   findIdentity,
+  formats,
   identityFileName,
   readIdentity,
   type Identity,
@@ -182,6 +183,20 @@ export function recordLaunch(path: string, store: string, lives: number): void {
   usable(path, () =>
     changeIdentity(path, (known) => ({ ...changeRecord(known, { lives }), founded: true }), read),
   );
+}
+
+/** Like {@link recordReplica}, for whether the newest configuration in the replica's log has a claim. */
+export function recordClaim(path: string, store: string, hasClaim: boolean): void {
+  const format = hasClaim ? formats.withClaim : formats.plain;
+  const known = readOwnIdentity(path, store);
+  if (known.format !== format)
+    usable(path, () =>
+      changeIdentity(
+        path,
+        () => ({ format }),
+        () => known,
+      ),
+    );
 }
 
 /**

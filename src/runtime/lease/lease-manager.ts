@@ -1,12 +1,11 @@
 /**
- * Decides how long a replica's service may act as leader, and ensures that no other replica can lead before
- * it has stopped. The lease manager runs in the supervisor thread and sees every message to and from the
- * node, so neither the node nor a busy service can break that rule.
+ * Decides how long a replica's service may act as leader, and ensures that no other job starts before it has stopped.
+ * The lease manager runs in the supervisor thread and sees every message to and from the node, so neither the node nor a
+ * busy service can break that rule.
  *
- * Each reply of a follower grants a follower lease, during which that follower votes for no other node. The leader
- * lease, which is the service's right to act, lasts as long as the follower leases of a quorum. A message that would
- * release the followers (a vote for another node, or TimeoutNow) is held back until the service confirms that it was
- * told to stop, or until the leader lease expires.
+ * The leader lease begins when the node's claim is committed (`raft/extensions/claim.ts`). It lasts for the claimed
+ * length from the sending of the newest message that a quorum has answered. Whatever ends a successor's wait for the claim
+ * is held back until the service confirms that it was told to stop, or until the lease has expired.
  */
 import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
 import type { FlatMessage } from '../../base/flat-entries.js';
@@ -16,27 +15,24 @@ import { isSoleVoter, isVoter, matchesStore, type Configuration } from '../../ra
 import type { CoreEvent } from '../../raft/events.js';
 import type { Service } from '../../raft/inputs.js';
 import type { Message } from '../../raft/messages.js';
-import { isPromiseMs } from '../storage/parse-stored.js';
+import { FollowerLeases } from './previous-release/follower-leases.js';
 import { readOffsets, type ClockOffsets, type MachineClocks } from './suspension.js';
-import type { EndReason, SharedLease } from './shared-lease.js';
-
-/**
- * The fraction of each follower lease that the leader relies on. The rest is a margin for clocks that run faster while
- * they are being corrected.
- */
-const trustedShare = 0.8;
-
-/**
- * After a lapse, the follower leases must be renewed without a gap for this many election timeouts before the node
- * campaigns for a leader lease that its service does not want.
- */
-const steadyTimeouts = 5;
+import { trustedShare, type EndReason, type SharedLease } from './shared-lease.js';
 
 /**
  * A replica that is elected while halted gets no leader lease for this many election timeouts. Its node plans a transfer
  * within that time, unless no peer can take over.
  */
 const haltedTimeouts = 2;
+
+/** The types of the node's events that the lease manager must observe. */
+const leaseEventTypes = ['ready', 'claimCommitted', 'transferPlanned', 'steppedDown'] as const;
+type LeaseEvent = Extract<CoreEvent, { type: (typeof leaseEventTypes)[number] }>;
+
+/** Whether the lease manager must observe this event of the node. */
+export function isLeaseEvent<E extends { readonly type: string }>(event: E): event is E & LeaseEvent {
+  return (leaseEventTypes as readonly string[]).includes(event.type);
+}
 
 /** A Raft message with its entries in either the object or the flat encoding. */
 type AnyMessage = Message | FlatMessage;
@@ -52,6 +48,8 @@ interface LeaseManagerDeps<M extends AnyMessage> {
   readonly clocks: MachineClocks;
   /** The leader lease, in memory shared with the service thread. */
   readonly lease: SharedLease;
+  /** Returns the length of the lease that the node claims when it leads, or null if it must claim none now. */
+  leaseMs(): number | null;
   /** Whether the node's state machine has halted or is stuck. */
   isHalted(): boolean;
   /** Tells the service that it may now act as leader of this term. */
@@ -66,30 +64,21 @@ interface LeaseManagerDeps<M extends AnyMessage> {
   send(messages: readonly M[], sentMs: number): void;
 }
 
-interface FollowerLease {
-  /** The end of the part that the leader relies on. */
-  readonly untilMs: number;
-  /** The full length, which messages and stores call `promiseMs`. */
-  readonly lengthMs: number;
-  readonly store: string | undefined;
-}
-
 /** The latest term in which this node is or was the leader. */
 interface LedTerm {
   readonly term: Term;
   /** When the term's leadership began. */
   readonly sinceMs: number;
   readonly offsets: ClockOffsets;
-  /** The latest-expiring follower lease of each peer. */
-  readonly followerLeases: Map<NodeId, FollowerLease>;
+  /** For each peer, the send time of the newest message that it has answered, and the store that answered. */
+  readonly answered: Map<NodeId, { readonly sentMs: number; readonly store: string | undefined }>;
+  readonly followerLeases: FollowerLeases;
+  /** The length in this term's claim, or null until that is committed. */
+  claimedMs: number | null;
   /** Whether the first entry of the term is committed. */
   isReady: boolean;
   /** Whether the node waits for the service to end the term, and will then transfer leadership. */
   isTransferPlanned: boolean;
-  /** When the quorum's follower leases expire, as of the last evaluation. 0 until a quorum has granted them. */
-  quorumUntilMs: number;
-  /** The last time at which the quorum's follower leases were found expired. */
-  lapsedMs: number;
 }
 
 /** Grants, extends and ends the leader lease of one replica. */
@@ -100,16 +89,16 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
   #led: LedTerm | null = null;
   /** The term in which the service is acting as leader, or null if it is not. */
   #acting: Term | null = null;
-  /** The service no longer acts as leader in this term or any earlier one. */
+  /** The leader lease has ended for this term and all earlier ones. */
   #endedTerm = 0;
   #will: Service['will'] = 'unwilling';
   /** The service state last reported to the node, or null if there was none since the node started. */
   #reported: Service | null = null;
   /**
    * Set while the service has been told to stop but has not confirmed it. The wait ends at `untilMs`, when
-   * the leader lease expires anyway.
+   * the leader lease has expired anyway.
    */
-  #ending: { readonly term: Term; readonly untilMs: number } | null = null;
+  #ending: { readonly term: Term; readonly untilMs: number; readonly isClaimed: boolean } | null = null;
   /** Messages and exit notices that are held back until the service has stopped. */
   #held: (() => void)[] = [];
   #nextCheck: { readonly atMs: number; readonly cancel: Cancel } | null = null;
@@ -124,11 +113,22 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
    */
   setConfiguration(configuration: Configuration): void {
     this.#configuration = configuration;
-    // A follower lease binds only the store that granted it, and not a later store with the same member name.
-    for (const [id, { store }] of this.#led?.followerLeases ?? []) {
+    // A reply counts only for the store that sent it, and not for a later store with the same member name.
+    for (const [id, { store }] of this.#led?.answered ?? []) {
       const isMember = isVoter(configuration, id) || configuration.learners.includes(id);
-      if (!isMember || !matchesStore(configuration, id, store)) this.#led?.followerLeases.delete(id);
+      if (isMember && matchesStore(configuration, id, store)) continue;
+      this.#led?.answered.delete(id);
+      this.#led?.followerLeases.delete(id);
     }
+    this.#evaluate();
+  }
+
+  /**
+   * Handles the start of the node, which never leads its stored term again. The caller must know that no service of an
+   * earlier process can still act for this store.
+   */
+  started(storedTerm: Term): void {
+    this.#endedTerm = Math.max(this.#endedTerm, storedTerm);
     this.#evaluate();
   }
 
@@ -137,35 +137,39 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     return messages.filter((message) => this.#maySend(message, sentMs));
   }
 
-  /** Inspects a peer's messages for follower leases, before the node receives them. */
+  /** Inspects a peer's messages for replies that extend the lease, before the node receives them. */
   observeIncoming(from: NodeId, messages: readonly { readonly message: M }[]): void {
     if (this.#led === null) return;
-    const { followerLeases, quorumUntilMs, term } = this.#led;
-    const before = followerLeases.get(from);
+    const { answered, claimedMs, followerLeases, term } = this.#led;
+    const { lease, loop, timeoutMs } = this.#deps;
+    let mayExtend = false;
     for (const { message } of messages) {
       if (message.type !== 'appendEntriesReply' || message.requestTerm !== term || message.term !== term)
         continue;
-      const { promiseMs: lengthMs = this.#deps.timeoutMs, fromStore: store } = message;
+      const { promiseMs = timeoutMs, fromStore: store } = message;
       if (this.#configuration !== null && !matchesStore(this.#configuration, from, store)) continue;
-      if (!Number.isFinite(message.sent?.nowMs) || !isPromiseMs(lengthMs) || lengthMs === 0) continue;
+      if (!Number.isFinite(message.sent?.nowMs)) continue;
       // The reply echoes this process's own send time, so a time in the future is invalid and is clamped.
-      const untilMs = Math.min(message.sent.nowMs, this.#deps.loop.nowMs()) + trustedShare * lengthMs;
-      if (untilMs > (followerLeases.get(from)?.untilMs ?? 0))
-        followerLeases.set(from, { untilMs, lengthMs, store });
+      const sentMs = Math.min(message.sent.nowMs, loop.nowMs());
+      if (sentMs > (answered.get(from)?.sentMs ?? -Infinity)) answered.set(from, { sentMs, store });
+      if (claimedMs === null) followerLeases.add(from, sentMs, promiseMs);
+      // Shared memory holds whole microseconds.
+      mayExtend ||= claimedMs === null || sentMs + trustedShare * claimedMs > lease.untilMsOf(term) + 0.001;
     }
-    // A follower lease that ends no later than the quorum's cannot extend the leader lease.
-    const granted = followerLeases.get(from);
-    if (granted !== before && (granted?.untilMs ?? 0) > quorumUntilMs) this.#evaluate();
+    if (mayExtend) this.#evaluate();
   }
 
   /**
    * Handles the events that show whether the node is the leader. The node posts them in batches, so they are
    * unordered relative to the node's messages and configuration updates.
    */
-  observe(event: Extract<CoreEvent, { type: 'ready' | 'transferPlanned' | 'steppedDown' }>): void {
+  observe(event: LeaseEvent): void {
     if (event.type === 'ready') {
       this.#lead(event.term);
       if (this.#led?.term === event.term) this.#led.isReady = true;
+    } else if (event.type === 'claimCommitted') {
+      this.#lead(event.term);
+      if (this.#led?.term === event.term) this.#led.claimedMs = event.leaseMs;
     } else if (event.type === 'transferPlanned') {
       this.#lead(event.term);
       if (this.#led?.term !== event.term) return;
@@ -221,6 +225,8 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     // End the term even if the service has not started acting yet, so that a late reply cannot start it.
     if (this.#led !== null) this.#end(this.#led.term, isHandingOver ? 'handedOver' : 'deposed');
     if (this.#ending === null) return true;
+    // A later leader waits for the claim, so its election need not wait for the service.
+    if (this.#ending.isClaimed && !isHandingOver) return true;
     this.#held.push(() => this.#deps.send([message], sentMs));
     return false;
   }
@@ -234,11 +240,11 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
       term,
       sinceMs: loop.nowMs(),
       offsets: readOffsets(clocks, () => loop.nowMs()),
-      followerLeases: new Map(),
+      answered: new Map(),
+      followerLeases: new FollowerLeases(),
+      claimedMs: null,
       isReady: false,
       isTransferPlanned: false,
-      quorumUntilMs: 0,
-      lapsedMs: Number.NEGATIVE_INFINITY,
     };
   }
 
@@ -250,7 +256,6 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     const { hostPatienceMs, loop, lease, timeoutMs } = this.#deps;
     const nowMs = loop.nowMs();
     const isHostSilent = lease.hostBlockedMs(nowMs) > hostPatienceMs;
-    this.#trackQuorum(nowMs);
     // Never extend the leader lease of a service whose event loop is blocked, whatever the peers reply.
     if (!isHostSilent) this.#grant(nowMs);
     else if (this.#acting !== null) this.#end(this.#acting, 'hostSilent');
@@ -259,67 +264,61 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     if (this.#ending !== null && this.#ending.untilMs <= nowMs) this.#release();
     if (this.#ending !== null) this.#scheduleCheck(this.#ending.untilMs);
     if (this.#configuration === null) return;
-    const will = isHostSilent ? 'unwilling' : this.#will;
-    const endedTerm = isHostSilent ? this.#endedTerm : this.#endedTermToReport(nowMs);
-    if (this.#reported?.will !== will || this.#reported.endedTerm !== endedTerm) {
-      this.#reported = { will, endedTerm };
-      this.#deps.notify(this.#reported);
-    }
+    this.#report(isHostSilent ? 'unwilling' : this.#will);
     this.#scheduleCheck(nowMs + timeoutMs);
   }
 
-  #trackQuorum(nowMs: number): void {
-    const { id, storeName } = this.#deps;
-    const configuration = this.#configuration;
-    const led = this.#led;
-    if (configuration === null || led === null) return;
-    if (led.quorumUntilMs > 0 && led.quorumUntilMs <= nowMs) led.lapsedMs = nowMs;
-    const ownMs = matchesStore(configuration, id, storeName) ? Number.POSITIVE_INFINITY : 0;
-    led.quorumUntilMs = quorumValue(configuration, (voter) =>
-      voter === id ? ownMs : (led.followerLeases.get(voter)?.untilMs ?? 0),
-    );
+  /** Tells the node the state of the service, if it has changed. */
+  #report(will: Service['will']): void {
+    const endedTerm = this.#endedTerm;
+    const stoppedTerm = this.#ending === null ? endedTerm : this.#ending.term - 1;
+    const leaseMs = this.#deps.leaseMs();
+    const last = this.#reported;
+    const hasSameTerms = last?.endedTerm === endedTerm && last.stoppedTerm === stoppedTerm;
+    if (hasSameTerms && last.will === will && last.leaseMs === leaseMs) return;
+    this.#reported = { will, endedTerm, stoppedTerm, leaseMs };
+    this.#deps.notify(this.#reported);
   }
 
-  /**
-   * The node steps down and campaigns when it learns that the leader lease of its term has ended. On a starved
-   * machine that election stops all writes for seconds, and the next leader lease lapses again. If the service
-   * does not want to lead, the election therefore waits until the follower leases are steady. The leader lease stays
-   * ended meanwhile.
-   */
-  #endedTermToReport(nowMs: number): number {
-    const led = this.#led;
-    if (led === null || this.#will !== 'unwilling') return this.#endedTerm;
-    if (nowMs - led.lapsedMs >= steadyTimeouts * this.#deps.timeoutMs) return this.#endedTerm;
-    return this.#reported?.endedTerm ?? this.#endedTerm;
-  }
-
-  /**
-   * Sets the leader lease to what a quorum of the current voters has granted, which may be longer or
-   * shorter than before.
-   */
+  /** Sets the leader lease to what a quorum of the current voters allows, which may be longer or shorter than before. */
   #grant(nowMs: number): void {
-    const { begin, id, storeName, lease, timeoutMs } = this.#deps;
+    const { begin, lease, timeoutMs } = this.#deps;
     const configuration = this.#configuration;
-    if (configuration === null || this.#led === null || this.#led.term <= this.#endedTerm) return;
-    const { isReady, offsets, followerLeases, quorumUntilMs: untilMs, term } = this.#led;
-    // A sole voter needs no follower leases, but must wait until the configuration that makes it the sole voter is
-    // committed.
-    if (isSoleVoter(configuration, id, storeName) && !isReady && this.#acting === null) return;
+    const led = this.#led;
+    if (configuration === null || led === null || led.term <= this.#endedTerm) return;
+    if (this.#acting === null && !this.#mayBegin(configuration, led, nowMs)) return;
+    const { answered, claimedMs, followerLeases, offsets, term } = led;
+    const untilMs = this.#quorumMs(configuration, (voter) =>
+      claimedMs === null
+        ? followerLeases.untilMsOf(voter)
+        : (answered.get(voter)?.sentMs ?? -Infinity) + trustedShare * claimedMs,
+    );
     if (untilMs <= nowMs) {
       if (this.#acting !== null) this.#end(term, 'unconfirmed');
       return;
     }
-    if (this.#acting === null && this.#will === 'shuttingDown') return;
-    const isNewLeader = nowMs - this.#led.sinceMs < haltedTimeouts * timeoutMs;
-    if (this.#acting === null && isNewLeader && this.#deps.isHalted()) return;
-    const counted = [...followerLeases].filter(
-      ([voter, granted]) => isVoter(configuration, voter) && granted.untilMs >= untilMs,
-    );
-    const lengthsMs = counted.map(([, { lengthMs }]) => lengthMs);
-    lease.grant(term, untilMs, counted.length === 0 ? timeoutMs : Math.min(...lengthsMs));
+    lease.grant(term, untilMs, claimedMs ?? followerLeases.shortestMs(configuration, untilMs) ?? timeoutMs);
     if (this.#acting === null) begin(term, offsets);
     this.#acting = term;
     this.#scheduleCheck(Math.min(untilMs, nowMs + timeoutMs));
+  }
+
+  #mayBegin(configuration: Configuration, led: LedTerm, nowMs: number): boolean {
+    const { id, storeName, timeoutMs } = this.#deps;
+    if (this.#will === 'shuttingDown') return false;
+    const isNewLeader = nowMs - led.sinceMs < haltedTimeouts * timeoutMs;
+    if (isNewLeader && this.#deps.isHalted()) return false;
+    if (led.claimedMs !== null) return true;
+    if (configuration.claim !== undefined || this.#deps.leaseMs() !== null) return false;
+    // A sole voter needs no follower leases, but the configuration that makes it the sole voter must be committed.
+    return led.isReady || !isSoleVoter(configuration, id, storeName);
+  }
+
+  /** Returns the latest time that a quorum of the voters has reached. This node has reached every time. */
+  #quorumMs(configuration: Configuration, timeOf: (voter: NodeId) => number): number {
+    const { id, storeName } = this.#deps;
+    const ownMs = matchesStore(configuration, id, storeName) ? Infinity : -Infinity;
+    return quorumValue(configuration, (voter) => (voter === id ? ownMs : timeOf(voter)));
   }
 
   #scheduleCheck(atMs: number): void {
@@ -338,9 +337,10 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     if (this.#acting !== term) return;
     const { end, loop, lease } = this.#deps;
     this.#acting = null;
-    // A sole voter's leader lease never expires and its service may hang forever, so limit the wait.
-    const untilMs = Number.isFinite(lease.untilMs) ? lease.untilMs : loop.nowMs() + lease.lengthMs;
-    this.#ending = { term, untilMs };
+    // The service's own timer is due at the expiry, so leave it the margin too. A sole voter's lease never expires.
+    const marginMs = (1 - trustedShare) * lease.lengthMs;
+    const untilMs = Math.min(lease.untilMs + marginMs, loop.nowMs() + lease.lengthMs);
+    this.#ending = { term, untilMs, isClaimed: (this.#led?.claimedMs ?? null) !== null };
     lease.end(reason);
     end(term, reason);
   }

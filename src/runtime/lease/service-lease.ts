@@ -13,7 +13,7 @@ export interface Lease {
    */
   readonly term: Term;
   /**
-   * Aborts when the lease ends, before another replica can become leader. The abort reason is an
+   * Aborts when the lease ends, before another replica's job starts. The abort reason is an
    * `ElectorateError` with the code `leadershipLost`.
    */
   readonly signal: AbortSignal;
@@ -60,7 +60,7 @@ export class ServiceLease {
 
   /**
    * Starts the leader lease of a term, and creates its `Lease`.
-   * @param offsets the clock offsets from before the first follower lease of the term was requested
+   * @param offsets the clock offsets from before the first message of the term was sent
    */
   begin(term: Term, offsets: ClockOffsets): void {
     if (term <= this.#endedTerm) return;

@@ -4,6 +4,12 @@
  */
 import type { Term } from '../../raft/brands.js';
 
+/**
+ * The fraction of its lease in which a leader's job may act. The rest is a margin for clocks that run faster while they are
+ * being corrected.
+ */
+export const trustedShare = 0.8;
+
 /** The reasons why a leader lease ends, with the text used in the `leadershipLost` error. */
 export const endReasons = {
   unconfirmed: 'no quorum renewed the leader lease in time',
@@ -55,7 +61,7 @@ export class SharedLease {
     return reasons[Number(Atomics.load(this.#cells, 3)) - 1] ?? null;
   }
 
-  /** The length of the shortest follower lease in the quorum. Safety margins are fractions of it. */
+  /** The full length of the lease. Safety margins are fractions of it. */
   get lengthMs(): number {
     return Number(Atomics.load(this.#cells, 4)) / 1_000;
   }

@@ -130,7 +130,19 @@ export function isConfiguration(value: unknown): value is Configuration {
     isIdList(value['learners']) &&
     (!('places' in value) || isPlaces(value['places'])) &&
     (!('firstTerm' in value) || isCount(value['firstTerm'])) &&
-    (!('generation' in value) || isGeneration(value['generation']))
+    (!('generation' in value) || isGeneration(value['generation'])) &&
+    (!('claim' in value) || isClaim(value['claim']))
+  );
+}
+
+function isClaim(value: unknown): boolean {
+  return (
+    isRecord(value) &&
+    typeof value['id'] === 'string' &&
+    (!('store' in value) || typeof value['store'] === 'string') &&
+    isCount(value['incarnation']) &&
+    isCount(value['term']) &&
+    isPromiseMs(value['leaseMs'])
   );
 }
 

@@ -218,6 +218,7 @@ export const eventClasses: {
   timerFired: 'routine',
   transferBegun: 'routine',
   transferFailed: 'routine',
+  claimCommitted: 'routine',
   transferPlanned: 'routine',
   turn: 'routine',
   unfitWait: 'routine',

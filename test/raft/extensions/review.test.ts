@@ -7,7 +7,7 @@ import type { RaftState } from '../../../src/raft/state.js';
 import { stepWhileWriting } from '../../../src/raft/step.js';
 import { followerOf, leader, type TestNode } from '../harness.js';
 import { Outcome } from '../outcome.js';
-import { commands, T, type Setup } from '../setup.js';
+import { serviceOf, commands, T, type Setup } from '../setup.js';
 import { unfitRecord } from './unfit-record.js';
 
 /** What a peer adds to its replies. With `storesNothing` it replies only to heartbeats, and with `isMute` never. */
@@ -70,7 +70,11 @@ function run(situation: Situation, node = start(situation), timeouts = 22): stri
 
 /** Reports that the service has ended its leader lease, and by default that its job has ended too. */
 function endJob(node: TestNode, will: Service['will'] = 'willing'): Outcome {
-  return node.step({ type: 'service', id: 0, service: { will, endedTerm: node.state.currentTerm } });
+  return node.step({
+    type: 'service',
+    id: 0,
+    service: serviceOf({ will, endedTerm: node.state.currentTerm }),
+  });
 }
 
 const both = (report: Report): Situation => ({ n2: report, n3: report });
@@ -84,7 +88,7 @@ const slow = { setup: { isReplica: true, rules: { slowLeaderHandover: true } }, 
 const slowCluster = { ...slow, setup: { rules: slow.setup.rules } };
 const unwilling = {
   setup: { isReplica: true },
-  state: { service: { will: 'unwilling', endedTerm: 0 } },
+  state: { service: serviceOf({ will: 'unwilling', endedTerm: 0 }) },
 } as const;
 const hungMachine = { setup: slow.setup, state: { unapplied: 1, yieldsLeadership: false }, isIdle: true };
 const slowPriority = { setup: { ...slow.setup, ...priority.setup } };
@@ -102,7 +106,7 @@ const situations: readonly [title: string, situation: Situation, transfer: strin
   ['a halted leader with one unfit peer', { ...halted, n2: { isUnfit: true } }, 'halted to n3 after 1 T'],
   [
     'a halted leader that shuts down',
-    { ...halted, state: { service: { will: 'shuttingDown', endedTerm: 0 } } },
+    { ...halted, state: { service: serviceOf({ will: 'shuttingDown', endedTerm: 0 }) } },
     'none',
   ],
   [

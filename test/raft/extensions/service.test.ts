@@ -1,6 +1,6 @@
 /** What a leader does when the leader lease of its service has ended. */
 import test from 'ava';
-import { h, T } from '../setup.js';
+import { serviceOf, h, T } from '../setup.js';
 import { Stores } from '../stores.js';
 
 for (const [will, othersGoFirst] of [
@@ -11,12 +11,12 @@ for (const [will, othersGoFirst] of [
     const all = ['a1', 'b1', 'c1'];
     const stores = Stores.found(...all);
     for (const store of all)
-      stores.step(store, { type: 'service', service: { will: 'willing', endedTerm: 0 } });
+      stores.step(store, { type: 'service', service: serviceOf({ will: 'willing', endedTerm: 0 }) });
     stores.advance(h);
     stores.fire('a1', 'heartbeat');
     stores.exchange(all);
     const state = stores.state('a1');
-    stores.step('a1', { type: 'service', service: { will, endedTerm: state.currentTerm } });
+    stores.step('a1', { type: 'service', service: serviceOf({ will, endedTerm: state.currentTerm }) });
     t.is(state.role, 'follower');
     t.is(state.timers.election.delayMs >= 2 * T, othersGoFirst);
   });

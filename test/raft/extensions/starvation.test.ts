@@ -1,10 +1,10 @@
-/** What a starved leader leaves out, beside a leader with enough CPU time. */
+/** What a starved node leaves out and waits for, beside a node with enough CPU time. */
 import test from 'ava';
 import { maxBatchBytes } from '../../../src/raft/log.js';
 import { stepWhileWriting } from '../../../src/raft/step.js';
-import { leader, type TestNode } from '../harness.js';
+import { followerOf, leader, type TestNode } from '../harness.js';
 import { Outcome } from '../outcome.js';
-import { h, T, type Setup } from '../setup.js';
+import { h, serviceOf, T, type Setup } from '../setup.js';
 
 /** A ready leader of three, whose followers have answered everything. */
 function settled(isStarved: boolean, setup: Setup = {}): TestNode {
@@ -97,27 +97,55 @@ for (const [who, isStarved, isAnswered, hasBatch, expected] of [
     );
   });
 
-test('a starved leader skips no heartbeat if the next one would come too close to the timeout', (t) => {
+test('a starved leader delays no heartbeat until it comes close to the timeout', (t) => {
   const node = settled(true, { options: { heartbeatMs: 0.4 * T } });
-  t.deepEqual(
-    rounds(node, 3, () => {}),
-    [1, 1, 1],
-  );
+  const sentMs: number[] = [];
+  rounds(node, 3, (round) => round.all('appendEntries').length > 0 && sentMs.push(node.nowMs));
+  t.is(Math.round((sentMs[1] ?? Infinity) - (sentMs[0] ?? 0)), 0.7 * T);
 });
 
-test('a starved leader skips no heartbeat once its write has taken half a timeout', (t) => {
-  const sent = [T / 2 - 1, T / 2].map((writingMs) => {
-    const node = settled(true);
-    answer(node, node.fire('heartbeat'));
-    node.propose(0);
-    node.advance(node.remainingMs('heartbeat'));
-    const { generation } = node.timer('heartbeat');
-    const beat = { type: 'timer', id: 0, timer: 'heartbeat', generation, waitingContact: null } as const;
-    return new Outcome(stepWhileWriting(node.state, beat, node.time, writingMs) ?? []).all('appendEntries')
-      .length;
+for (const [isStarved, timeouts] of [
+  [false, 1],
+  [true, 10],
+] as const)
+  test(`a ${isStarved ? 'starved' : 'healthy'} leader sends heartbeats until its write has taken ${timeouts} T`, (t) => {
+    const isHandled = [timeouts * T - 1, timeouts * T].map((writingMs) => {
+      const node = settled(isStarved);
+      node.propose(0);
+      node.advance(node.remainingMs('heartbeat'));
+      const { generation } = node.timer('heartbeat');
+      const beat = { type: 'timer', id: 0, timer: 'heartbeat', generation, waitingContact: null } as const;
+      return stepWhileWriting(node.state, beat, node.time, writingMs) !== null;
+    });
+    t.deepEqual(isHandled, [true, false]);
   });
-  t.deepEqual(sent, [0, 2]);
+
+test('a starved leader without replies steps down later than a healthy one, by the length of its lease', (t) => {
+  const [healthyMs = 0, starvedMs = 0] = [false, true].map((isStarved) => {
+    const node = settled(isStarved);
+    node.step({ type: 'service', id: 0, service: serviceOf({ leaseMs: 8 * T }) });
+    const sinceMs = node.nowMs;
+    while (node.state.role === 'leader') node.fire('quorumCheck');
+    return node.nowMs - sinceMs;
+  });
+  t.is(starvedMs - healthyMs, 8 * T);
 });
+
+for (const [who, isStarved, stalledMs, timeouts] of [
+  ['a healthy follower that has stalled', false, h, 1],
+  ['a starved follower that has not stalled since the last heartbeat', true, 0, 1],
+  ['a starved follower that has stalled', true, h, 2],
+] as const)
+  test(`${who} suspects its leader after ${timeouts} T`, (t) => {
+    const node = followerOf('n2', { isReplica: true });
+    node.state.isStarved = isStarved;
+    node.advance(T, 0);
+    node.peer('n2').appends({ term: 1, rank: 0 });
+    const sinceMs = node.nowMs;
+    node.advance(stalledMs, 0);
+    while (node.state.leaderId !== null) node.fire('election');
+    t.is(Math.round((node.nowMs - sinceMs) / T), timeouts);
+  });
 
 for (const isStarved of [false, true])
   test(`a ${isStarved ? 'starved' : 'healthy'} leader renews its lease while its followers' disks stall`, (t) => {

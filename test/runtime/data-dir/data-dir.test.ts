@@ -80,7 +80,7 @@ for (const [content, message] of [
   ['{', /JSON/u],
   ['null', /expected a JSON object/u],
   ['{"format":1}', /expected `group` to be a string, got undefined/u],
-  [{ ...ours, format: 2 }, /expected `format` to be 1, got 2/u],
+  [{ ...ours, format: 3 }, /expected `format` to be 1 or 2, got 3/u],
   [{ ...ours, voters: ['n1', 'n1'] }, /expected `voters` to be a list of unique node ids/u],
   [{ ...ours, nodes: ['n1', '../n2'] }, /expected `nodes` to be .*, got \["n1","\.\.\/n2"\]/u],
   [{ ...ours, replica: { lives: -1, founding: null } }, /expected `replica` to be/u],

@@ -23,6 +23,8 @@ class Scene {
   nowMs = 1_000;
   told: Service | null = null;
   isHalted = false;
+  /** Without a claim, the leader lease rests on follower leases. */
+  leaseMs: number | null = null;
   readonly begun: Term[] = [];
   readonly ended: [Term, EndReason][] = [];
   readonly woundUp: Term[] = [];
@@ -44,6 +46,7 @@ class Scene {
       lease: this.lease,
       begin: (term) => this.begun.push(term),
       end: (term, reason) => this.ended.push([term, reason]),
+      leaseMs: () => this.leaseMs,
       isHalted: () => this.isHalted,
       windUp: (term) => this.woundUp.push(term),
       send: (messages) => this.sent.push(...messages.map(({ type }) => type)),
@@ -60,6 +63,12 @@ class Scene {
   /** Reports that the first entry of the term is committed. */
   ready(term: number): void {
     this.manager.observe({ type: 'ready', term: asTerm(term), index: asLogIndex(1) });
+  }
+
+  /** Reports that the claim of the term is committed. */
+  claims(term: number, leaseMs = 1_000): void {
+    this.leaseMs = leaseMs;
+    this.manager.observe({ type: 'claimCommitted', term: asTerm(term), leaseMs });
   }
 
   /** Sends a message and returns whether it was let through. */
@@ -102,7 +111,7 @@ test('a planned transfer leaves the end of the term to the service, unless that 
   t.is(scene.told?.endedTerm, 0);
   scene.nowMs += 20_000;
   scene.fireTimers();
-  t.deepEqual(scene.told, { will: 'unwilling', endedTerm: 3 });
+  t.like(scene.told, { will: 'unwilling', endedTerm: 3 });
 });
 
 test('a replica that is elected while halted acts only if it still leads after two election timeouts', (t) => {
@@ -167,7 +176,7 @@ test('a resigned service holds back no message, and its node leads until it has 
   scene.leads();
   scene.manager.setWill('shuttingDown');
   scene.manager.confirm(asTerm(3));
-  t.deepEqual(scene.told, { will: 'shuttingDown', endedTerm: 3 });
+  t.like(scene.told, { will: 'shuttingDown', endedTerm: 3 });
   t.true(scene.lets('appendEntries', 3));
   scene.replies(b, 3, 1_000);
   t.deepEqual(scene.begun, [3]);
@@ -179,7 +188,7 @@ test('a service that does not confirm stopping blocks other replicas only until 
   using scene = new Scene();
   scene.leads();
   t.false(scene.lets('voteReply', 4, { granted: true }));
-  scene.nowMs = 1_080;
+  scene.nowMs = 1_100;
   let hasEnded = false;
   scene.manager.ended(() => (hasEnded = true));
   scene.fireTimers();
@@ -192,52 +201,12 @@ test('a service is notified when its leader lease ends, and acts again only in a
   scene.leads();
   // The service noticed the expiry first, on its own clock.
   scene.manager.confirm(asTerm(3));
-  t.deepEqual(scene.told, { will: 'willing', endedTerm: 3 });
+  t.like(scene.told, { will: 'willing', endedTerm: 3 });
   scene.replies(b, 3, 1_000);
   t.deepEqual(scene.begun, [3]);
   t.true(scene.lets('appendEntries', 5));
   scene.replies(b, 5, 1_000);
   t.deepEqual(scene.begun, [3, 5]);
-});
-
-/** Lets the lease of term 3 lapse: the next reply arrives after the lease has expired. */
-function lapse(scene: Scene): void {
-  scene.nowMs += 200;
-  scene.replies(b, 3, scene.nowMs - 150);
-  scene.manager.confirm(asTerm(3));
-}
-
-function renewFor(scene: Scene, ms: number): void {
-  for (const endMs = scene.nowMs + ms; scene.nowMs < endMs;) {
-    scene.nowMs += 20;
-    scene.replies(b, 3, scene.nowMs);
-  }
-}
-
-test('a lapsed lease that the service does not use causes an election only once leases are steady', (t) => {
-  using scene = new Scene();
-  scene.manager.setWill('unwilling');
-  scene.leads();
-  for (let lapses = 0; lapses < 3; lapses += 1) {
-    lapse(scene);
-    renewFor(scene, 400);
-    t.deepEqual(scene.told, { will: 'unwilling', endedTerm: 0 });
-    t.false(scene.manager.isActing);
-  }
-  t.deepEqual(scene.begun, [3]);
-  renewFor(scene, 200);
-  t.deepEqual(scene.told, { will: 'unwilling', endedTerm: 3 });
-  lapse(scene);
-  t.is(scene.told?.endedTerm, 3);
-});
-
-test('a lapsed lease causes an election as soon as the service wants to lead', (t) => {
-  using scene = new Scene();
-  scene.manager.setWill('unwilling');
-  scene.leads();
-  lapse(scene);
-  scene.manager.setWill('willing');
-  t.deepEqual(scene.told, { will: 'willing', endedTerm: 3 });
 });
 
 test('a service that hangs loses its leadership, and is unwilling until it runs again', (t) => {
@@ -246,7 +215,7 @@ test('a service that hangs loses its leadership, and is unwilling until it runs 
   scene.nowMs = 11_001;
   scene.replies(b, 3, 11_000);
   t.deepEqual(scene.ended, [[asTerm(3), 'hostSilent']]);
-  t.deepEqual(scene.told, { will: 'unwilling', endedTerm: 3 });
+  t.like(scene.told, { will: 'unwilling', endedTerm: 3 });
   // Its log may be the only one that is new enough.
   t.true(scene.lets('preVoteRequest', 4));
   scene.lease.recordHostAlive(scene.nowMs);
@@ -367,4 +336,80 @@ test('rule 2: a replica does not count itself for another store of its name', (t
   scene.manager.setConfiguration(configurationOf(['a2']));
   scene.ready(3);
   t.deepEqual(scene.begun, []);
+});
+
+test('with a claim, a leader acts from its commit until four fifths of its length after a quorum’s newest reply', (t) => {
+  using scene = new Scene([a, b, c, asNodeId('d'), asNodeId('e')]);
+  scene.leaseMs = 1_000;
+  scene.leads();
+  scene.nowMs = 1_010;
+  // The followers promise nothing.
+  scene.replies(c, 3, 1_005, 0);
+  t.deepEqual(scene.begun, []);
+  scene.claims(3);
+  t.deepEqual(scene.begun, [3]);
+  t.is(scene.told?.leaseMs, 1_000);
+  t.like(scene.lease, { untilMs: 1_800, lengthMs: 1_000 });
+  scene.replies(b, 3, 1_009, 0);
+  scene.replies(c, 3, 990, 0);
+  t.is(scene.lease.untilMs, 1_805);
+  scene.nowMs = 1_805;
+  scene.fireTimers();
+  t.deepEqual(scene.ended, [[asTerm(3), 'unconfirmed']]);
+});
+
+test('a leader that makes no claim does not act while an earlier claim is in its log', (t) => {
+  using scene = new Scene();
+  const members = { voters: [a, b, c], oldVoters: null, learners: [] };
+  const claim = { id: b, incarnation: 1, term: asTerm(2), leaseMs: 1_000 };
+  scene.manager.setConfiguration({ ...members, claim });
+  scene.leads();
+  t.deepEqual(scene.begun, []);
+  scene.manager.setConfiguration(members);
+  t.deepEqual(scene.begun, [3]);
+});
+
+test('a job that began without a claim goes on, and gets the longer lease once the claim is committed', (t) => {
+  using scene = new Scene();
+  scene.leads();
+  scene.leaseMs = 1_000;
+  scene.replies(b, 3, 1_000);
+  t.is(scene.lease.untilMs, 1_080);
+  scene.claims(3);
+  t.is(scene.lease.untilMs, 1_800);
+  t.deepEqual([scene.begun, scene.ended], [[3], []]);
+});
+
+for (const [until, end] of [
+  ['it confirms', (scene) => scene.manager.confirm(asTerm(3))],
+  [
+    'the whole length has passed',
+    (scene) => {
+      scene.nowMs = 2_000;
+      scene.manager.setWill('willing');
+    },
+  ],
+] satisfies [string, (scene: Scene) => void][])
+  test(`a claimant votes at once, but nothing says that its service has stopped until ${until}`, (t) => {
+    using scene = new Scene();
+    scene.leads();
+    scene.claims(3);
+    t.false(scene.lets('timeoutNow', 3));
+    t.true(scene.lets('voteReply', 4, { granted: true }));
+    // The node restarts, while the service is blocked.
+    scene.manager.ended(() => scene.sent.push('goodbye'));
+    scene.manager.setConfiguration({ voters: [a, b, c], oldVoters: null, learners: [] });
+    scene.nowMs = 1_999;
+    scene.manager.started(asTerm(4));
+    t.like(scene.told, { endedTerm: 4, stoppedTerm: 2 });
+    t.deepEqual(scene.sent, []);
+    end(scene);
+    t.like(scene.told, { endedTerm: 4, stoppedTerm: 4 });
+    t.deepEqual(scene.sent, ['timeoutNow', 'goodbye']);
+  });
+
+test('a new process says at once that the jobs of its stored term have stopped', (t) => {
+  using scene = new Scene();
+  scene.manager.started(asTerm(7));
+  t.is(scene.told?.stoppedTerm, 7);
 });

@@ -37,7 +37,7 @@ export function pack(sent: Sent): Sent | readonly unknown[] {
       return [appendReply, sentMs, m.term, m.fromStore, m.toStore, m.writeMs, m.outcomes, m.dropped,
         m.sent.nowMs, m.sent.runningMs, m.requestTerm, m.prevLogIndex, m.entryCount, m.success, m.hint, m.report,
         m.backlogMs, m.promiseMs, m.isWilling, m.isHalted, m.unapplied, m.roundTrips, m.isUnfit, m.delayMs,
-        m.wasSlow];
+        m.wasSlow, m.stoppedTerm];
     case 'preVoteRequest':
     case 'voteRequest':
       return [request, sentMs, m.term, m.fromStore, m.toStore, m.writeMs, m.outcomes, m.dropped,
@@ -73,7 +73,7 @@ export function unpack(list: unknown, { group, from, to, incarnation }: Envelope
         sent: { nowMs: list[8], runningMs: list[9] }, requestTerm: list[10], prevLogIndex: list[11],
         entryCount: list[12], success: list[13], hint: list[14], report: list[15], backlogMs: list[16],
         promiseMs: list[17], isWilling: list[18], isHalted: list[19], unapplied: list[20], roundTrips: list[21],
-        isUnfit: list[22], delayMs: list[23], wasSlow: list[24],
+        isUnfit: list[22], delayMs: list[23], wasSlow: list[24], stoppedTerm: list[25],
       } satisfies Complete<'appendEntriesReply'> };
     case request:
       return { sentMs, message: {

@@ -152,6 +152,7 @@ const checksByType: Readonly<Record<Message['type'], Check>> = {
     if (backlogMs !== undefined && !isTimeout(backlogMs)) return 'backlogMs';
     if (promiseMs !== undefined && !isPromiseMs(promiseMs)) return 'promiseMs';
     if (isWilling !== undefined && !isBoolean(isWilling)) return 'isWilling';
+    if (message['stoppedTerm'] !== undefined && !isCount(message['stoppedTerm'])) return 'stoppedTerm';
     if (message['isUnfit'] !== undefined && !isBoolean(message['isUnfit'])) return 'isUnfit';
     if (message['wasSlow'] !== undefined && !isBoolean(message['wasSlow'])) return 'wasSlow';
     if (message['delayMs'] !== undefined && !isSpan(message['delayMs'])) return 'delayMs';

@@ -34,6 +34,7 @@ const expectations = {
   report: 'null or a report of heartbeat gaps',
   backlogMs: 'a positive duration in ms, within the timer limit',
   promiseMs: '0 or a positive duration in ms, within the timer limit',
+  stoppedTerm: 'a whole number',
   isWilling: 'true or false',
   isProvisional: 'true or false',
   isStaged: 'true or false',

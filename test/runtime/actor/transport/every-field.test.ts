@@ -69,6 +69,7 @@ const fieldsByType: { [Each in Message as Each['type']]: WithEveryField<Omit<Eac
     report: { electionTimeoutMs: 1, heard: gap, answered: gap },
     backlogMs: 1,
     promiseMs: 1,
+    stoppedTerm: 26,
     isWilling: true,
     isHalted: true,
     isUnfit: true,
