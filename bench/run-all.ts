@@ -33,6 +33,7 @@ const alone = new Set([
   'campaign-latency.js',
   'client-cross-check.js',
   'designs.js',
+  'killed-leader.js',
   'load-cross-check.js',
   'overload.js',
   'pause-cross-check.js',

@@ -2,13 +2,16 @@
  * Measures three replica processes that each have a CPU limit, in turns with other built checkouts. It needs permission
  * to create cgroups.
  *
- *     node dist/bench/replicas/cpu-limit.js [--only SECTION,...] [--limits MILLICORES,...] [--runs 3] [FOLDER...]
+ *     node dist/bench/replicas/cpu-limit.js [--only SECTION,...] [--limits MILLICORES,...] [FLAG...] [FOLDER...]
  *
  * - `leader`: the throughput of callers on the leader, each of which awaits one write or read after another.
  * - `followers`: the same with half of the callers on each follower.
  * - `link`: both placements of the callers, with a round trip of 10 ms between the replicas.
  * - `schedule`: the job restarts and failed writes while each replica writes on a schedule.
  * - `timeouts`: the same for three settings of the election timeout, and the failover after the leader hangs.
+ *
+ * `--tls` connects the replicas with TLS, `--rate` sets the scheduled writes per second (100, or 60 for `timeouts`), and
+ * `--runs` the number of runs (3). A job that has ended counts as a restart, even if none has followed it.
  *
  * Each run starts a new group for each build. A throughput is the median of the runs, and a count is listed for each run.
  */
@@ -30,6 +33,8 @@ const { values, positionals } = parseArgs({
   options: {
     only: { type: 'string' },
     limits: { type: 'string' },
+    tls: { type: 'boolean', default: false },
+    rate: { type: 'string' },
     runs: { type: 'string', default: String(size(3, 1)) },
     smoke: { type: 'boolean' },
   },
@@ -38,6 +43,7 @@ const { values, positionals } = parseArgs({
 const builds = [ownBuild, ...positionals.map((folder) => resolve(folder))];
 const runs = Number(values.runs);
 const givenLimits = values.limits?.split(',').map(Number) ?? (isSmoke ? [450] : null);
+const givenRate = values.rate === undefined ? null : Number(values.rate);
 const caseMs = size(3_000, 50);
 const scheduleMs = size(20_000, 200);
 const timeouts: Readonly<Record<string, Setup['options']>> = {
@@ -65,10 +71,15 @@ expect(
 );
 expect(Number.isInteger(runs) && runs > 0, '--runs to be a positive integer', values.runs);
 expect(givenLimits?.every((limit) => limit >= 10) ?? true, '--limits to list numbers from 10', values.limits);
+expect(
+  givenRate === null || (givenRate > 0 && givenRate <= 10_000),
+  '--rate to be above 0 and at most 10000',
+  values.rate,
+);
 for (const build of builds)
   expect(existsSync(join(build, 'dist/src/index.js')), 'FOLDER to be a built checkout', build);
 
-printHeader('Three replicas, each with its own CPU limit');
+printHeader(`Three replicas${values.tls ? ' with TLS' : ''}, each with its own CPU limit`);
 const refusal = await refusalOf('cpu', (cgroup) => cgroup.limit(10, 100));
 if (refusal === null) {
   await using watchdog = await Watchdog.start();
@@ -131,7 +142,7 @@ async function throughputOf(
 async function compareRestarts(watchdog: Watchdog): Promise<void> {
   for (const millicores of givenLimits ?? [100]) {
     const setups = builds.map((build) => ({ build, millicores, roundTripMs: 0, options: {} }));
-    await compareSchedules(builds.map(nameOf), setups, 100, watchdog);
+    await compareSchedules(builds.map(nameOf), setups, givenRate ?? 100, watchdog);
   }
 }
 
@@ -143,7 +154,7 @@ async function compareTimeouts(watchdog: Watchdog): Promise<void> {
       roundTripMs: 0,
       options,
     }));
-    await compareSchedules(Object.keys(timeouts), setups, 60, watchdog);
+    await compareSchedules(Object.keys(timeouts), setups, givenRate ?? 60, watchdog);
   }
 }
 
@@ -171,11 +182,11 @@ async function compareSchedules(
 
 /** Returns the job restarts, the failed writes, and the time from a hang of the leader until the next job begins. */
 async function runSchedule(group: ServiceGroup, perSecond: number): Promise<number[]> {
-  const { replicas, jobs } = group;
+  const { replicas, endedJobs } = group;
   const failed = await Promise.all(
     ids.map((id) => replicas.process(id).call('writeOnSchedule', perSecond / ids.length, scheduleMs)),
   );
-  const restarts = group.jobs - jobs;
+  const restarts = group.endedJobs - endedJobs;
   const hungMs = sharedNowMs();
   replicas.process(replicas.leader).signal('SIGSTOP');
   const limit = new Promise<number>((end) => setTimeout(end, 60_000, Infinity).unref());
@@ -187,7 +198,7 @@ async function withGroups(
   watchdog: Watchdog,
   use: (groups: readonly ServiceGroup[]) => Promise<void>,
 ): Promise<void> {
-  const starts = setups.map((setup) => startLimitedGroup(setup, watchdog));
+  const starts = setups.map((setup) => startLimitedGroup({ ...setup, hasTls: values.tls }, watchdog));
   try {
     await use(await Promise.all(starts));
   } finally {

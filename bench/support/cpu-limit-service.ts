@@ -45,6 +45,7 @@ serveCalls({
     void replica.lead(async ({ signal }) => {
       sendReport<JobReport>({ type: 'leads', atMs: sharedNowMs() });
       if (!signal.aborted) await once(signal, 'abort');
+      sendReport<JobReport>({ type: 'ended', atMs: sharedNowMs() });
     });
     await replica.propose({ set: 'started', to: true }, { timeoutMs: 180_000 });
   },

@@ -6,6 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Machine } from '../../src/lab/result/format/machine.js';
 import type { Result } from '../../src/lab/result/format/result.js';
 import { describeMachine } from '../../src/lab/run/observe-machine.js';
+import { median } from '../../src/lab/result/statistics/statistics.js';
 import { reportOf } from '../../src/report/report.js';
 import { renderText } from '../../src/report/render/text.js';
 
@@ -64,6 +65,17 @@ export function figure(value: number): string {
   const magnitude = Math.abs(value);
   if (magnitude >= 1000) return Math.round(value).toLocaleString('en-US');
   return magnitude >= 100 || magnitude === 0 ? value.toFixed(0) : value.toPrecision(3);
+}
+
+/** Formats the median of these samples with their range. */
+export function spreadOf(samples: readonly number[]): string {
+  if (samples.length === 0) return '';
+  if (samples.length === 1) return text(median(samples));
+  return `${text(median(samples))} (${text(Math.min(...samples))} to ${text(Math.max(...samples))})`;
+}
+
+function text(value: number): string {
+  return Number.isInteger(value) && value < 1000 ? String(value) : figure(value);
 }
 
 /** Prints a measurement next to its target. A missed target is reported but does not fail the benchmark. */

@@ -4,6 +4,8 @@ import type { Watchdog } from '../../src/cluster/watchdog.js';
 import { holdInCgroup, type HeldGroup } from '../../src/lab/contention/cgroup/hold-in-cgroup.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { Loopback } from '../../src/lab/systems/loopback.js';
+import { makeAuthority, makeCredentials } from '../../src/runtime/network/tls/certificates.js';
+import type { Credentials } from '../../src/runtime/network/tls/credentials.js';
 import type { Calls } from './cpu-limit-service.js';
 import { libraryOf } from './harness.js';
 import { LinkProxy } from './link-proxy.js';
@@ -16,6 +18,7 @@ interface ServiceSetup {
   /** The round trip that a proxy adds between any two replicas. With 0, there is no proxy. */
   readonly roundTripMs: number;
   readonly options: Partial<ReplicaOptions>;
+  readonly hasTls?: boolean;
 }
 
 export interface Setup extends ServiceSetup {
@@ -25,8 +28,8 @@ export interface Setup extends ServiceSetup {
 export interface ServiceGroup extends AsyncDisposable {
   readonly replicas: ReplicaGroup<Calls>;
   readonly proxies: readonly LinkProxy[];
-  /** The number of jobs that have begun. */
-  readonly jobs: number;
+  /** The number of jobs that have ended. */
+  readonly endedJobs: number;
 }
 
 export const ids: readonly string[] = ['a', 'b', 'c'];
@@ -54,6 +57,12 @@ export async function startServiceGroup(
   using loopback = new Loopback();
   const hiddenPorts = await Promise.all(ids.map(() => loopback.freePort()));
   const stateMachine = fileURLToPath(libraryOf(build, 'electorate/map'));
+  const credentials = new Map<string, Credentials>();
+  if (setup.hasTls === true) {
+    const authority = await makeAuthority('bench', 365);
+    for (const id of ids)
+      credentials.set(id, await makeCredentials(authority, { group: 'bench', id, days: 365 }));
+  }
   const proxies: LinkProxy[] = [];
   const replicas = await ReplicaGroup.start<Calls>(ids, (given) => {
     const options = { ...given, stateMachine, ...setup.options };
@@ -62,13 +71,16 @@ export async function startServiceGroup(
       proxies.push(new LinkProxy(given.members[given.id] ?? '', port, roundTripMs / 2));
       options.listen = `127.0.0.1:${port}`;
     }
-    return new ForkedReplica(service, [libraryOf(build), JSON.stringify(options)]);
+    return new ForkedReplica(service, [
+      libraryOf(build),
+      JSON.stringify({ ...options, tls: credentials.get(given.id) }),
+    ]);
   });
   const cgroups: HeldGroup[] = [];
   const group = {
     replicas,
     proxies,
-    jobs: 0,
+    endedJobs: 0,
     async [Symbol.asyncDispose](): Promise<void> {
       for (const cgroup of cgroups) cgroup.group.lift();
       await replicas[Symbol.asyncDispose]();
@@ -79,7 +91,7 @@ export async function startServiceGroup(
   try {
     for (const id of ids) {
       if (limit !== undefined) cgroups.push(await limit(await replicas.process(id).call('pid')));
-      replicas.process(id).onReport(() => (group.jobs += 1));
+      replicas.process(id).onReport(({ type }) => (group.endedJobs += Number(type === 'ended')));
     }
     await Promise.all(ids.map((id) => replicas.process(id).call('start')));
     await replicas.firstJob();

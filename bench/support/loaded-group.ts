@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../src/base/errors.js';
 import { exactCpuMsOfTree } from '../../src/base/process/process-tree.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
 import { electorateFor } from '../../src/lab/systems/electorate.js';
+import { etcd } from '../../src/lab/systems/etcd.js';
 import { GroupObserver } from '../../src/lab/systems/group-observer.js';
 import { Loopback } from '../../src/lab/systems/loopback.js';
 import { Processes } from '../../src/lab/systems/processes.js';
@@ -19,14 +21,20 @@ export interface Write {
   readonly term: number;
 }
 
+/** How many jobs a group of replicas has begun, and whether one of them runs. */
+export interface Jobs {
+  readonly begun: number;
+  readonly isRunning: boolean;
+}
+
 /**
  * The client writes through the members in turn, at a fixed rate. Writes overlap, because one that etcd has
  * forwarded to a dead leader hangs until its timeout.
  */
-export const client = { everyMs: 50, timeoutMs: 5_000 } as const;
+export const client = { everyMs: 25, timeoutMs: 5_000 } as const;
 
 /**
- * Returns the replicas of a built checkout as a system.
+ * Returns the replicas of a built checkout as a system. They keep the default rules, which the adapter changes.
  *
  * @param isDeployed Whether they use TLS and run a job, and warm up only as a service does.
  */
@@ -38,16 +46,27 @@ export function replicasOf(build: string, name: string, isDeployed: boolean): Sy
     ...system,
     name,
     async start(settings, tools) {
-      const authority = isDeployed ? await makeAuthority('bench', 1) : null;
+      const authority = isDeployed ? await makeAuthority('bench', 365) : null;
       const run: typeof tools.run = async (id, program, args) => {
         const [port = '', options = '', command = ''] = args.slice(-3);
-        const tls = authority && (await makeCredentials(authority, { group: 'bench', id, days: 1 }));
-        const changed = { ...JSON.parse(options), stateMachine, tls: tls ?? undefined };
+        const tls = authority && (await makeCredentials(authority, { group: 'bench', id, days: 365 }));
+        const changed = { ...JSON.parse(options), stateMachine, rules: undefined, tls: tls ?? undefined };
         await tools.run(id, program, [member, port, JSON.stringify(changed), command]);
       };
       return await system.start(settings, { ...tools, run });
     },
   };
+}
+
+/** Whether etcd can be measured. If not, this prints the reason. */
+export async function hasEtcd(settings: SystemSettings): Promise<boolean> {
+  try {
+    await etcd.describe(settings);
+    return true;
+  } catch (error) {
+    console.log(`Measuring without etcd: ${messageOf(error)}.`);
+    return false;
+  }
 }
 
 export class LoadedGroup implements AsyncDisposable {
@@ -61,6 +80,10 @@ export class LoadedGroup implements AsyncDisposable {
     this.system = system;
     this.#settings = settings;
     this.#processes = new Processes(system.name, new AbortController().signal);
+  }
+
+  get ids(): readonly string[] {
+    return this.#settings.ids;
   }
 
   /** Resolves when the helper process is up, so that its start is not measured. */
@@ -92,13 +115,15 @@ export class LoadedGroup implements AsyncDisposable {
     return ids[(await Promise.all(ids.map(leads))).indexOf(true)] ?? null;
   }
 
-  /** Returns the number of jobs or terms that have begun, or NaN if a member does not reply. */
-  async leaderships(): Promise<number> {
-    const count = await this.#call(
-      this.#processes.signal,
-      async (members, signal) => await members.leaderships?.(signal),
-    );
-    return Number(count ?? Number.NaN);
+  /** Returns null unless every member replies in time. */
+  async jobs(limitMs: number): Promise<Jobs | null> {
+    const ask = async (members: SystemGroup, signal: AbortSignal) => {
+      // A job that begins between the two polls must be counted.
+      const leads = await Promise.all(this.#settings.ids.map(async (id) => await members.leads(id, signal)));
+      return { begun: Number(await members.leaderships?.(signal)), isRunning: leads.includes(true) };
+    };
+    const members = this.#members as SystemGroup;
+    return await scoped(this.#processes.signal, (signal) => ask(members, signal), limitMs).catch(() => null);
   }
 
   /** Returns the CPU time that a member has used so far, in ms. */
@@ -107,8 +132,14 @@ export class LoadedGroup implements AsyncDisposable {
     return (pid === null ? null : exactCpuMsOfTree(pid)) ?? Number.NaN;
   }
 
-  async kill(id: string): Promise<void> {
-    await this.#processes.send(id, 'SIGKILL');
+  /** Suspends a member, and returns the time until another has committed a write, in ms, or at most `limitMs`. */
+  async failOver(leader: string, limitMs: number): Promise<number> {
+    const hungMs = await this.#processes.send(leader, 'SIGSTOP');
+    // On a busy machine, the helper that sends the signal replies late.
+    const lateMs = sharedNowMs() - hungMs;
+    const survivors = this.#settings.ids.filter((id) => id !== leader);
+    const [first] = await this.write(survivors, limitMs, 1);
+    return Math.min(limitMs, lateMs + (first?.atMs ?? limitMs));
   }
 
   /** Writes through these members for `forMs`, or until `count` writes are committed. */

@@ -70,8 +70,8 @@ export class ReplicaGroup<Calls extends Callable<Calls>> implements AsyncDisposa
   }
 
   /** Resolves with the time at which the next job begins. */
-  async nextJob(): Promise<number> {
-    return (await once(this.#events, 'leads'))[0] as number;
+  async nextJob(signal?: AbortSignal): Promise<number> {
+    return (await once(this.#events, 'leads', { signal }))[0] as number;
   }
 
   /** Resolves when the first job has begun. */
