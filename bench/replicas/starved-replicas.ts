@@ -19,9 +19,10 @@
  * - `--runs` (5) and `--election-timeout` (500). Each figure is the median of the runs, and so is each ratio.
  *
  * Linux shares the CPU between sessions first if autogroups are on, and then between their threads. Every
- * member and every loop therefore gets a session of its own, from `setsid`. Loops in one session would count as one.
+ * member and every loop therefore gets a session of its own, from `setsid`. Loops in one session would count as one. The
+ * client needs about as much CPU time as such a share, so it runs at real-time priority if it may, as root.
  */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
@@ -95,6 +96,10 @@ const builds = [
   replicasOf(ownBuild, 'electorate', values.deployed),
   ...values.build.map((build) => replicasOf(resolve(build), basename(build), values.deployed)),
 ];
+if (spawnSync('chrt', ['--reset-on-fork', '--rr', '--pid', '1', String(process.pid)]).status !== 0)
+  console.log(
+    'The client has no real-time priority. Beside many loops, it may send fewer writes than it should.',
+  );
 const peers = (await hasEtcd(settingsOf(3))) ? [etcd] : [];
 for (const members of sizes)
   for (const loops of loads) {
