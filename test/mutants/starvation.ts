@@ -16,12 +16,15 @@ export const starvation: MutantsByFile = {
     ['starvation: entries are resent early', 'isStarved ? 2 * timeoutMs : 0', '0'],
     ['starvation: a leader steps down as early', 'isStarved ? (service.leaseMs ?? 0) : 0', '0'],
     ['starvation: a follower suspects as early', 'starvedTimeouts = 2', 'starvedTimeouts = 1'],
-    ['starvation: a follower waits without a stall', 'stalledMs <= clockGrainMs', 'false'],
+    ['starvation: a follower waits without a stall', 'isStarved ? clockGrainMs :', 'isStarved ? -1 :'],
+    ['starvation: a sudden load deposes the leader', 'stalledShare = 0.3', 'stalledShare = 3'],
   ],
   'raft/extensions/replaced-heartbeats.ts': [
     ['starvation: an idle leader skips heartbeats', 'leadership.pending.length > 0', 'true'],
     ['a stream of entries starts with one batch', 'time.nowMs - lastMs < heartbeatMsOf(state)', 'true'],
-    ['a stream of entries replaces every heartbeat', 'maxIntervals = 5', 'maxIntervals = 50'],
+    ['a stream of entries replaces every heartbeat', 'healthy: 5', 'healthy: 50'],
+    ['starvation: entries replace every heartbeat', 'starved: 20', 'starved: 200'],
+    ['starvation: a slow disk ends a short lease', 'leaseShare = 0.25', 'leaseShare = 1'],
     ['a stream of entries leaves long links unmeasured', 'peer.distance !== null || ', ''],
     [
       'a stream of entries delays the next message',

@@ -1,15 +1,13 @@
-/**
- * Saves a replica's CPU time: a round of heartbeats waits while every peer has had a recent message. That is a heartbeat,
- * or entries that the peer has acknowledged. Other entries do not count, because their reply waits for the peer's disk.
- */
+/** Saves a replica's CPU time: a round of heartbeats waits while every peer has had a recent message. */
 import type { Progress } from '../replication/progress.js';
 import type { Leadership, RaftState } from '../state.js';
 import type { Turn } from '../turn.js';
 import { heartbeatSamples } from './round-trips.js';
+import { starvedQuorumWaitMs } from './starvation.js';
 import { heartbeatMsOf } from './stored-lease.js';
 
 /** Only heartbeats measure the links and carry the checksums of results, so a round is due after this many intervals. */
-const maxIntervals = 5;
+const maxIntervals = { healthy: 5, starved: 20 };
 
 /**
  * For how many intervals a starved leader's message is recent, while it has yet to commit a batch or to read the reply
@@ -17,6 +15,9 @@ const maxIntervals = 5;
  */
 const whileCommitting = { intervals: 2, timeoutShare: 0.5 };
 const whileUnanswered = { intervals: 3, timeoutShare: 0.7 };
+
+/** The reply to entries waits for the peer's disk, so unanswered ones replace heartbeats only for this share of the lease. */
+const leaseShare = 0.25;
 
 /** Records that the leader appends proposals. A single batch is no stream, because its commit must be announced soon. */
 export function recordAppend({ state, time }: Turn, leadership: Leadership): void {
@@ -31,15 +32,23 @@ export function heartbeatsReplacedUntilMs(state: RaftState, nowMs: number): numb
   if (!isReplica || leadership === null || leadership.peers.length === 0) return null;
   const heartbeatMs = heartbeatMsOf(state);
   let untilMs = nowMs + heartbeatMs;
-  for (const peer of leadership.peers) {
-    const { contact, heartbeatSentMs } = peer;
-    if (heartbeatSentMs === null) return null;
-    const lastMessageMs = Math.max(contact?.nowMs ?? -Infinity, heartbeatSentMs);
-    const dueMs = lastMessageMs + recentForMs(state, leadership, peer, heartbeatSentMs);
-    untilMs = Math.min(untilMs, dueMs, heartbeatSentMs + maxIntervals * heartbeatMs);
-  }
+  for (const peer of leadership.peers) untilMs = Math.min(untilMs, heartbeatDueMs(state, leadership, peer));
   // A shorter delay would save less than its timer costs.
   return untilMs - nowMs >= heartbeatMs / 4 ? untilMs : null;
+}
+
+function heartbeatDueMs(state: RaftState, leadership: Leadership, peer: Progress): number {
+  const { contact, heartbeatSentMs, inFlight } = peer;
+  if (heartbeatSentMs === null) return -Infinity;
+  const recentMs = recentForMs(state, leadership, peer, heartbeatSentMs);
+  const renewedMs = Math.max(contact?.nowMs ?? -Infinity, heartbeatSentMs);
+  const sentMs = Math.max(renewedMs, inFlight.at(-1)?.sentMs ?? -Infinity);
+  const intervals = state.isStarved ? maxIntervals.starved : maxIntervals.healthy;
+  return Math.min(
+    sentMs + recentMs,
+    renewedMs + Math.max(recentMs, leaseShare * starvedQuorumWaitMs(state)),
+    heartbeatSentMs + intervals * heartbeatMsOf(state),
+  );
 }
 
 /** Returns for how long the last message to this peer replaces a heartbeat. An idle leader needs every heartbeat. */

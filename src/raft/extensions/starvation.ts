@@ -10,6 +10,8 @@ import { clockGrainMs, type Time } from '../time.js';
 
 /** A starved follower suspects its leader only after this many election timeouts. */
 const starvedTimeouts = 2;
+/** Stalls of this share of the election timeout show that a follower has just become starved. */
+const stalledShare = 0.3;
 /** A batch of this many proposals is sent without waiting, because a larger one would save little. */
 const maxCollected = 64;
 
@@ -33,15 +35,16 @@ export function starvedQuorumWaitMs({ isStarved, service }: RaftState): number {
 }
 
 /**
- * Returns how much longer a starved follower waits before it suspects its leader, which may share its machine and needs
- * more CPU time. The signal of starvation outlasts the load, so the follower must also have stalled since its last contact.
+ * Returns how much longer a replica waits before it suspects its leader, if it has itself stalled since their last contact.
+ * The leader may share its machine, and needs more CPU time. `isStarved` alone would not do: it outlasts the load, and a
+ * sudden load can silence the leader before it is set. It only makes a shorter stall count.
  */
 export function starvedTimeoutLeftMs(state: RaftState, time: Time): number {
-  const { contact, isStarved, leaderId, successorWaitMs, timeoutMs } = state;
-  if (!isStarved || contact === null || leaderId === null) return 0;
+  const { contact, isReplica, isStarved, leaderId, successorWaitMs, timeoutMs } = state;
+  if (!isReplica || contact === null || leaderId === null) return 0;
   const silentMs = time.nowMs - contact.nowMs;
   const stalledMs = silentMs - (time.runningMs - contact.runningMs);
-  if (stalledMs <= clockGrainMs) return 0;
+  if (stalledMs <= (isStarved ? clockGrainMs : stalledShare * timeoutMs)) return 0;
   const leftMs = starvedTimeouts * timeoutMs + (successorWaitMs ?? 0) - silentMs;
   return leftMs > clockGrainMs ? leftMs : 0;
 }

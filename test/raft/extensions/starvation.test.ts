@@ -132,7 +132,8 @@ test('a starved leader without replies steps down later than a healthy one, by t
 });
 
 for (const [who, isStarved, stalledMs, timeouts] of [
-  ['a healthy follower that has stalled', false, h, 1],
+  ['a healthy follower that has stalled briefly', false, h, 1],
+  ['a follower that meets a sudden load', false, 2 * h, 2],
   ['a starved follower that has not stalled since the last heartbeat', true, 0, 1],
   ['a starved follower that has stalled', true, h, 2],
 ] as const)
@@ -170,18 +171,38 @@ for (const isStarved of [false, true])
       }
   });
 
-test('a stream of entries leaves every fifth heartbeat, which carries the checksums', (t) => {
+test('a starved leader’s stream of entries leaves every twentieth heartbeat, which carries the checksums', (t) => {
   const node = settled(true);
   answer(node, node.fire('heartbeat'));
   let batch = node.propose(0);
-  const sent = rounds(node, 10, (round) => {
+  const sent = rounds(node, 40, (round) => {
     answer(node, round);
     answer(node, batch);
     answer(node, node.propose(0));
     batch = node.propose(0);
   });
-  t.deepEqual(sent, [0, 0, 0, 0, 1, 0, 0, 0, 0, 1]);
+  t.deepEqual(
+    sent.flatMap((count, at) => (count > 0 ? [at + 1] : [])),
+    [20, 40],
+  );
 });
+
+for (const [lease, leaseMs, expected] of [
+  ['a long lease', 8 * T, [0, 0, 1]],
+  ['the shortest lease', T, [0, 1, 0]],
+] as const)
+  test(`with ${lease}, a starved leader sends the heartbeats ${expected.join(', ')} around unacknowledged entries`, (t) => {
+    const node = settled(false);
+    answer(node, node.step({ type: 'service', id: 0, service: serviceOf({ leaseMs }) }));
+    answer(node, node.fire('heartbeat'));
+    node.state.isStarved = true;
+    node.advance(0.9 * h);
+    node.propose(0);
+    t.deepEqual<unknown, unknown>(
+      rounds(node, 3, () => {}),
+      expected,
+    );
+  });
 
 for (const isStarved of [false, true])
   test(`a ${isStarved ? 'starved' : 'healthy'} leader resends lost entries ${isStarved ? 'after two timeouts' : 'at the next heartbeat'}`, (t) => {
