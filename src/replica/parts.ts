@@ -96,6 +96,8 @@ export class ReplicaParts {
     this.leaseManager = this.#createLeaseManager();
     this.ports = new Ports({
       isMonitored: options.monitorAt !== null,
+      isStarved: () => this.starvation.isStarved,
+      timeoutMs: options.node.electionTimeoutMs,
       laneSize: options.node.mailbox.data,
       ask: (other, frame) => this.network.sendRequest(other, frame),
       post: (message, ports) => this.events.post(message, ports),

@@ -3,15 +3,19 @@
  * local or remote, and the services of other replicas reach the local node through their connections.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import { nodeEventLoop } from '../base/time/clock.js';
 import type { NodeEvents } from '../runtime/actor/node-events.js';
 import { eventSinkOf } from '../runtime/actor/port-host.js';
 import type { NodeStatus } from '../runtime/actor/node-status.js';
+import type { Requests } from '../runtime/actor/node-requests.js';
+import { drain } from '../runtime/supervision/drain.js';
 import { leaderEvents } from '../runtime/supervision/leader-view.js';
 import type { InboundConnection } from '../runtime/network/peer-server.js';
 import type { Frame, PortName } from '../runtime/network/frames.js';
 import type { NodeId } from '../raft/brands.js';
 import { checkReply, checkRequest } from './foreign-data.js';
 import type { LocalNode } from './local-node.js';
+import { RequestForwarder } from './request-forwarder.js';
 import type { FromReplica } from './supervisor-messages.js';
 import { RequestMultiplexer, type Client } from './request-multiplexer.js';
 
@@ -22,12 +26,21 @@ interface PortsDeps {
   readonly isMonitored: boolean;
   /** The capacity of the data lane in the node's mailbox. */
   readonly laneSize: number;
+  /** The election timeout, for which a starved replica may hold proposals back. */
+  readonly timeoutMs: number;
+  isStarved(): boolean;
   /** Sends a frame to a peer. Returns false if the peer is not connected. */
   ask(id: NodeId, frame: PortFrame): boolean;
   /** Posts to the service's thread. */
   post(message: FromReplica, ports: MessagePort[]): void;
   /** Receives the local node's events before they are forwarded to peers. */
   observe(batch: NodeEvents): void;
+}
+
+/** The local ports that stand in for a remote node. The main thread holds their other ends. */
+interface Bridge {
+  readonly ports: Readonly<Record<PortName, MessagePort>>;
+  readonly forwarder: RequestForwarder;
 }
 
 export class Ports {
@@ -37,8 +50,7 @@ export class Ports {
   readonly #remoteClients = new Map<InboundConnection, Client>();
   /** The events that made this node the leader, for processes that connect later. */
   #leading: NodeEvents = [];
-  /** The local ports that stand in for each remote node. The main thread holds their other ends. */
-  readonly #bridges = new Map<NodeId, Readonly<Record<PortName, MessagePort>>>();
+  readonly #bridges = new Map<NodeId, Bridge>();
 
   constructor(deps: PortsDeps) {
     this.#deps = deps;
@@ -92,7 +104,9 @@ export class Ports {
    */
   reply(from: NodeId, { port, data }: PortFrame): void {
     checkReply(from, port, data);
-    this.#bridges.get(from)?.[port].postMessage(data);
+    const bridge = this.#bridges.get(from);
+    bridge?.ports[port].postMessage(data);
+    if (port === 'requests') bridge?.forwarder.flush();
   }
 
   /** Forwards a peer's request to the local node. Throws if the request is malformed. */
@@ -111,21 +125,31 @@ export class Ports {
     const requests = new MessageChannel();
     const events = new MessageChannel();
     const ports = { control: control.port2, requests: requests.port2, events: events.port2 };
-    for (const port of ['control', 'requests'] as const) {
-      ports[port].on('message', (data: unknown) => {
-        if (!this.#deps.ask(id, { type: 'port', port, data })) this.unbridge(id);
-      });
-    }
-    this.#bridges.set(id, ports);
+    const forward = (port: PortName, data: unknown): void => {
+      // A reply on a later connection could match the id of a new request.
+      if (this.#bridges.get(id)?.ports !== ports) return;
+      if (!this.#deps.ask(id, { type: 'port', port, data })) this.unbridge(id);
+    };
+    const { isStarved, timeoutMs: maxHoldMs } = this.#deps;
+    const send = (batch: Requests): void => forward('requests', batch);
+    const forwarder = new RequestForwarder({ loop: nodeEventLoop, maxHoldMs, isStarved, send });
+    ports.control.on('message', (data: unknown) => forward('control', data));
+    ports.requests.on('message', (first: Requests) => {
+      const batches = [first];
+      drain(ports.requests, (next: Requests) => batches.push(next));
+      forwarder.forward(batches);
+    });
+    this.#bridges.set(id, { ports, forwarder });
     this.#deps.ask(id, { type: 'port', port: 'events', data: null });
     this.#postPorts(id, incarnation, [control.port1, requests.port1, events.port1]);
   }
 
   /** Closes the ports to a remote node, which fails the pending calls to it. */
   unbridge(id: NodeId): void {
-    const ports = this.#bridges.get(id);
+    const bridge = this.#bridges.get(id);
     this.#bridges.delete(id);
-    for (const port of Object.values(ports ?? {})) port.close();
+    bridge?.forwarder.discard();
+    for (const port of Object.values(bridge?.ports ?? {})) port.close();
   }
 
   close(): void {

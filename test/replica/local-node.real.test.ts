@@ -191,6 +191,32 @@ for (const isStarved of [false, true])
     t.is(n1.replies.length, 1);
   });
 
+test('a starved leader replies to a proposal before its event loop goes on', async (t) => {
+  const voters = ['n1', 'n2'].map(asNodeId);
+  const configuration = { voters, oldVoters: null, learners: [] };
+  const settings = { roster: voters, configuration, options: slow, isReplica: false };
+  const nodes = await Promise.all(voters.map((id) => start(t, { ...settings, id }, true)));
+  const [n1, n2] = nodes as [Started, Started];
+  const pass = (message: FlatMessage): void =>
+    void setImmediate(() => nodes[voters.indexOf(message.to)]?.deliver(structuredClone(message)));
+  for (const { hooks } of nodes) hooks.onSend = (messages) => messages.forEach(pass);
+  await Promise.all(
+    nodes.map((each) => each.until(() => each.events.some(({ type }) => type === 'started'))),
+  );
+  await wrap<NodeControl>(n1.node.controlPort as never).campaign();
+  await n1.until(() => n1.events.some(({ type }) => type === 'ready'));
+
+  n2.hooks.onSend = () => {};
+  const writes = (): number => n1.events.filter(({ type }) => type === 'written').length;
+  const earlierWrites = writes();
+  n1.node.request({ type: 'propose', rows: [7, '1', 0, 0, 0] });
+  const findAck = (): FlatMessage | undefined => n2.sent.find((message) => acknowledgedBy(message) === 2);
+  await Promise.all([n1.until(() => writes() > earlierWrites), n2.until(() => findAck() !== undefined)]);
+  const nextPhase = new Promise((resolve) => setImmediate(() => resolve(n1.replies.length)));
+  n1.deliver(findAck() as FlatMessage);
+  t.is(await nextPhase, 1);
+});
+
 test('an election timer that expires in a stall comes after the heartbeat that a socket holds', async (t) => {
   const timeoutMs = 300;
   const rules = { ...slow.rules, runningClock: false };

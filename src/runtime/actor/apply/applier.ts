@@ -34,6 +34,8 @@ interface ApplierDeps extends SnapshotDeps {
   /** Whether this node is the leader and has a peer to transfer leadership to. */
   hasSuccessor(): boolean;
   reply(requestId: number, reply: Reply): void;
+  /** Called after the last reply to the proposals of one applied batch. */
+  replied?(): void;
 }
 
 /**
@@ -358,6 +360,7 @@ export class Applier {
     // Replace the map when it is empty. A long-lived map leaves its garbage in V8's old generation, which is
     // expensive to collect.
     if (awaited !== noneAwaited && this.#proposals.size === 0) this.#proposals = new Map();
+    if (awaited !== noneAwaited) this.#deps.replied?.();
     this.#lag.applied(this.#appliedIndex);
     if (this.#submittedIndex < this.#commitIndex) this.#submitLater();
   }
