@@ -202,11 +202,8 @@ export interface AppendEntriesReply extends Envelope {
    * leader assumes its own election timeout.
    */
   readonly promiseMs?: number;
-  /**
-   * Replicas only: the sender's service will never act in this term or an earlier one. Omitted unless the newest claim in
-   * the sender's log is its own.
-   */
-  readonly stoppedTerm?: number;
+  /** Replicas only: the term of the newest claim in the sender's log, if the sender knows that its job has stopped. */
+  readonly stoppedTerm?: Term;
   /** Replicas only: whether the sender's service wants to lead. Defaults to true. */
   readonly isWilling?: boolean;
   /** Whether the sender's state machine has halted. Defaults to false. */

@@ -5,7 +5,7 @@ import { createBallot, hasVoted, isWon, recordVote } from './ballot.js';
 import { isSoleVoter, otherMembers, storeOf } from './configuration.js';
 import type { Phase, RoundLossReason, StepDownReason } from './events.js';
 import { recordGapOnDeposal, recordQuorumLoss, recordVoteGap } from './extensions/gaps.js';
-import { recordToken, withClaim } from './extensions/claim.js';
+import { recordStoppedJob, withClaim } from './extensions/claim.js';
 import { invariant } from './invariant.js';
 import { followerLeaseLeftMs } from './extensions/follower-lease.js';
 import { appendToLog, configurationInForce, lastIndexOf, lastPositionOf } from './log.js';
@@ -77,7 +77,7 @@ export function becomeCandidate(turn: Turn, token: TransferToken | null = null):
   clearTimer(turn, 'preVote');
   state.round = null;
   state.leaderId = null;
-  if (token !== null) recordToken(state, token.term);
+  if (token !== null) recordStoppedJob(state, token.term);
   // A node outside the configuration may be asked to vote, but must not campaign.
   if (!isVotingMember(state)) return;
 
@@ -142,6 +142,7 @@ export function becomeLeader(turn: Turn): void {
     }),
     surveyAge: 0,
     durableIndex: lastIndex,
+    writeBegan: time,
     firstIndex,
     replied: [state.id],
     ready: false,

@@ -148,6 +148,8 @@ export interface Leadership {
   surveyAge: number;
   /** The leader counts its own log towards a commit only up to this index. */
   durableIndex: LogIndex;
+  /** When the leader began its latest write of entries. */
+  writeBegan: Time;
   /** The index of the first entry of this term. The leader is ready once that entry is committed. */
   readonly firstIndex: LogIndex;
   /** The nodes that have replied to an AppendEntries of this term, or null once a quorum has. */

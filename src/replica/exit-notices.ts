@@ -51,7 +51,7 @@ export class ExitNotices {
             request: (peer, request) => network.requestExitSocket(peer, request),
             onIndirect: ({ id }) =>
               events.warn(
-                `The exit socket from ${id} passes through a proxy or NAT and cannot be used. If ${id} dies, ${options.id} waits for the election timeout`,
+                `The exit socket from ${id} passes through a proxy or NAT and cannot be used. If ${id} dies, ${options.id} waits for the election timeout, and its job for the lease`,
               ),
             onExit: (peer) => deps.onExit(peer),
           });

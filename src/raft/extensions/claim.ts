@@ -16,7 +16,7 @@ import { observe, type Turn } from '../turn.js';
 export function advanceClaim(turn: Turn): void {
   const { state } = turn;
   const { leadership, currentTerm: term, log } = state;
-  if (leadership === null) return beginWait(turn);
+  if (leadership === null) return updateWait(turn);
   const { configuration: before } = configurationInForce(log);
   // A transfer waits until the whole log is committed, and its leader will not act any more.
   const configuration = state.transfer === null ? withClaim(turn, leadership, before) : before;
@@ -43,8 +43,7 @@ export function withClaim(turn: Turn, leadership: Leadership, configuration: Con
   const { leaseMs } = service;
   if (configuration.claim === undefined ? leaseMs === null : configuration.claim.term === term)
     return configuration;
-  beginWait(turn);
-  recordStoppedService(state, id, store, service.stoppedTerm);
+  updateWait(turn);
   if (claimWaitOf(state, time) !== null) return configuration;
   leadership.claimIndex = asLogIndex(lastIndexOf(state.log) + 1);
   const { claim: _, ...members } = configuration;
@@ -65,15 +64,12 @@ export function claimWaitOf(
   return remainingMs > 0 ? { id: claim.id, term: claim.term, remainingMs } : null;
 }
 
-/** Takes a member's word that its service will never act in `stoppedTerm` or an earlier term. */
-export function recordStoppedService(
-  state: RaftState,
-  id: NodeId,
-  store: string | undefined,
-  stoppedTerm: number,
-): void {
-  const claim = newestClaim(state);
-  if (isClaimant(claim, id, store) && stoppedTerm >= claim.term) endWait(state, claim);
+/** Returns the term of the newest claim if this node knows that its job has stopped, so that it can tell the leader. */
+export function stoppedClaimOf(state: RaftState): Term | null {
+  const { claimWait } = state;
+  const hasStopped =
+    claimWait?.untilMs === Number.NEGATIVE_INFINITY && claimWait.term === newestClaim(state)?.term;
+  return hasStopped ? claimWait.term : null;
 }
 
 /** Takes an exit notice, which a replica sends only once the service of that incarnation and all earlier ones has stopped. */
@@ -87,21 +83,28 @@ export function recordExit(
   if (isClaimant(claim, id, store) && incarnation >= claim.incarnation) endWait(state, claim);
 }
 
-/** Takes a transfer token. It speaks only for the leader of its own term, which may itself have waited for the claim. */
-export function recordToken(state: RaftState, tokenTerm: Term): void {
+/**
+ * Takes a transfer token, or a follower's word that the job of this term has stopped. Neither says anything of an earlier
+ * claim, for which the leader of that term may itself have waited.
+ */
+export function recordStoppedJob(state: RaftState, term: Term): void {
   const claim = newestClaim(state);
-  if (claim?.term === tokenTerm) endWait(state, claim);
+  if (claim?.term === term) endWait(state, claim);
 }
 
 /**
- * Starts the wait when this node first knows of a later leader than the claimant, so that further elections do not
- * restart it. Its last heartbeat from the claimant would be too early, because a quorum without it may have answered since.
+ * Ends the wait for this node's own claim once its service has stopped. The wait for any claim begins when this node first
+ * knows of a later leader, so that further elections do not restart it. Its last heartbeat from the claimant would be too
+ * early, because a quorum without this node may have answered since.
  */
-function beginWait({ state, time }: Turn): void {
+function updateWait({ state, time }: Turn): void {
   const claim = newestClaim(state);
-  if (claim === undefined || state.claimWait?.term === claim.term) return;
+  if (claim === undefined) return;
+  if (state.service.stoppedTerm >= claim.term && isClaimant(claim, state.id, state.storeName))
+    return endWait(state, claim);
   const knowsLaterLeader = state.termLeader !== null && state.currentTerm > claim.term;
-  if (knowsLaterLeader) state.claimWait = { term: claim.term, untilMs: time.nowMs + claim.leaseMs };
+  if (knowsLaterLeader && state.claimWait?.term !== claim.term)
+    state.claimWait = { term: claim.term, untilMs: time.nowMs + claim.leaseMs };
 }
 
 function endWait(state: RaftState, { term }: Claim): void {

@@ -9,6 +9,7 @@ import { configurationInForce, lastPositionOf } from '../log.js';
 import type { Message } from '../messages.js';
 import type { RaftState } from '../state.js';
 import type { Time } from '../time.js';
+import { isStarvedSince } from './starvation.js';
 import { waitsForOwnDisk, withWrite } from './unfit-waits.js';
 
 /**
@@ -109,7 +110,9 @@ export function heartbeatWhileWritingLimitMs(state: RaftState, time: Time): numb
   // A follower goes on, because the quorum may need it. A leader whose disk is slow too may share that disk.
   if (state.role !== 'leader')
     return neededNodeLimitMs(state, Math.max(state.flushMs, writeMsOf(state, state.leaderId ?? state.id)));
-  if (!waitsForOwnDisk(state, time)) return fitLeaderLimitMs(state);
+  // The writer of a starved leader may merely lack CPU time.
+  const isStarved = isStarvedSince(state, time, state.leadership?.writeBegan ?? time);
+  if (!isStarved && !waitsForOwnDisk(state, time)) return fitLeaderLimitMs(state);
   return Math.max(fitLeaderLimitMs(state), neededNodeLimitMs(state, state.flushMs));
 }
 
@@ -120,9 +123,7 @@ export function heartbeatWhileWritingLimitMs(state: RaftState, time: Time): numb
  */
 export function fitLeaderLimitMs(state: RaftState): number {
   const slowQuorumMs = slowQuorumMargin * timeoutOf(state, () => 0);
-  // The writer of a starved leader may merely lack CPU time.
-  const ownMs = state.isStarved ? hungDiskTimeouts * state.timeoutMs : state.timeoutMs;
-  return Math.min(Math.max(ownMs, slowQuorumMs), maxTimeouts * state.timeoutMs);
+  return Math.min(Math.max(state.timeoutMs, slowQuorumMs), maxTimeouts * state.timeoutMs);
 }
 
 function neededNodeLimitMs({ timeoutMs }: RaftState, usualWriteMs: number): number {

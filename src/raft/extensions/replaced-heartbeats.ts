@@ -3,7 +3,6 @@ import type { Progress } from '../replication/progress.js';
 import type { Leadership, RaftState } from '../state.js';
 import type { Turn } from '../turn.js';
 import { heartbeatSamples } from './round-trips.js';
-import { starvedQuorumWaitMs } from './starvation.js';
 import { heartbeatMsOf } from './stored-lease.js';
 
 /** Only heartbeats measure the links and carry the checksums of results, so a round is due after this many intervals. */
@@ -44,9 +43,10 @@ function heartbeatDueMs(state: RaftState, leadership: Leadership, peer: Progress
   const renewedMs = Math.max(contact?.nowMs ?? -Infinity, heartbeatSentMs);
   const sentMs = Math.max(renewedMs, inFlight.at(-1)?.sentMs ?? -Infinity);
   const intervals = state.isStarved ? maxIntervals.starved : maxIntervals.healthy;
+  const leaseMs = state.isStarved ? (state.service.leaseMs ?? 0) : 0;
   return Math.min(
     sentMs + recentMs,
-    renewedMs + Math.max(recentMs, leaseShare * starvedQuorumWaitMs(state)),
+    renewedMs + Math.max(recentMs, leaseShare * leaseMs),
     heartbeatSentMs + intervals * heartbeatMsOf(state),
   );
 }

@@ -7,10 +7,13 @@
 import { bytesOf, maxBatchBytes } from '../log.js';
 import type { RaftState } from '../state.js';
 import { clockGrainMs, type Time } from '../time.js';
+import { quorumContactMs } from './follower-lease.js';
 
 /** A starved follower suspects its leader only after this many election timeouts. */
-const starvedTimeouts = 2;
-/** Stalls of this share of the election timeout show that a follower has just become starved. */
+const followerTimeouts = 2;
+/** A starved leader waits this many election timeouts longer for its quorum. The default lease ends within that time. */
+const leaderTimeouts = 8;
+/** Stalls of this share of the election timeout show a sudden load, before the driver has set `isStarved`. */
 const stalledShare = 0.3;
 /** A batch of this many proposals is sent without waiting, because a larger one would save little. */
 const maxCollected = 64;
@@ -29,22 +32,31 @@ export function extraResendWaitMs({ isStarved, timeoutMs }: RaftState): number {
   return isStarved ? 2 * timeoutMs : 0;
 }
 
-/** Returns how much longer a starved leader waits for its quorum's replies. Its leader lease ends within this wait anyway. */
-export function starvedQuorumWaitMs({ isStarved, service }: RaftState): number {
-  return isStarved ? (service.leaseMs ?? 0) : 0;
+/**
+ * Whether a replica's wait that began at `since` may be due to starvation. `isStarved` alone cannot tell, because it
+ * begins late and outlasts the load. The replica must therefore have stalled during this very wait.
+ */
+export function isStarvedSince(
+  { isReplica, isStarved, timeoutMs }: RaftState,
+  time: Time,
+  since: Time,
+): boolean {
+  const stalledMs = time.nowMs - since.nowMs - (time.runningMs - since.runningMs);
+  return isReplica && stalledMs > (isStarved ? clockGrainMs : stalledShare * timeoutMs);
 }
 
-/**
- * Returns how much longer a replica waits before it suspects its leader, if it has itself stalled since their last contact.
- * The leader may share its machine, and needs more CPU time. `isStarved` alone would not do: it outlasts the load, and a
- * sudden load can silence the leader before it is set. It only makes a shorter stall count.
- */
+/** Returns how much longer a leader waits for its quorum's replies because it is starved. */
+export function starvedQuorumWaitMs(state: RaftState, time: Time): number {
+  if (!state.isReplica) return 0;
+  const nowMs = quorumContactMs(state, time, 'nowMs');
+  const runningMs = quorumContactMs(state, time, 'runningMs');
+  return isStarvedSince(state, time, { nowMs, runningMs }) ? leaderTimeouts * state.timeoutMs : 0;
+}
+
+/** Returns how much longer a starved follower waits before it suspects its leader, which may share its machine. */
 export function starvedTimeoutLeftMs(state: RaftState, time: Time): number {
-  const { contact, isReplica, isStarved, leaderId, successorWaitMs, timeoutMs } = state;
-  if (!isReplica || contact === null || leaderId === null) return 0;
-  const silentMs = time.nowMs - contact.nowMs;
-  const stalledMs = silentMs - (time.runningMs - contact.runningMs);
-  if (stalledMs <= (isStarved ? clockGrainMs : stalledShare * timeoutMs)) return 0;
-  const leftMs = starvedTimeouts * timeoutMs + (successorWaitMs ?? 0) - silentMs;
+  const { contact, leaderId, successorWaitMs, timeoutMs } = state;
+  if (contact === null || leaderId === null || !isStarvedSince(state, time, contact)) return 0;
+  const leftMs = contact.nowMs + followerTimeouts * timeoutMs + (successorWaitMs ?? 0) - time.nowMs;
   return leftMs > clockGrainMs ? leftMs : 0;
 }

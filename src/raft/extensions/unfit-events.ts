@@ -33,7 +33,7 @@ export function reportLateStepDown(turn: Turn): void {
   // The period may have ended during the wait.
   const due = { nowMs: time.nowMs - overdueMs, runningMs: time.runningMs - overdueMs };
   const extraMs = Math.min(overdueMs, extraQuorumWaitMs(state, due));
-  reportUnfitWait(turn, 'quorum', extraMs - starvedQuorumWaitMs(state));
+  reportUnfitWait(turn, 'quorum', extraMs - starvedQuorumWaitMs(state, due));
 }
 
 /**

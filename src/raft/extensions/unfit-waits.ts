@@ -43,7 +43,7 @@ export function takeHoldBackMs(state: RaftState, time: Time): number {
 /** Returns how much longer than usual this leader waits for its quorum's replies, because it is unfit or starved. */
 export function extraQuorumWaitMs(state: RaftState, time: Time): number {
   const unfitMs = state.unfit === null ? 0 : extraWaitMs(state, time, maxLeaderTimeouts);
-  return unfitMs + starvedQuorumWaitMs(state);
+  return unfitMs + starvedQuorumWaitMs(state, time);
 }
 
 /**

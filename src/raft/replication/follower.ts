@@ -6,6 +6,7 @@
 import { adoptTimeout } from '../extensions/adaptive-timeout.js';
 import { asLogIndex, asTerm, type LogIndex, type NodeId } from '../brands.js';
 import { isSameConfiguration, type Configuration } from '../configuration.js';
+import { stoppedClaimOf } from '../extensions/claim.js';
 import { recordFollowerGap, reportGaps } from '../extensions/gaps.js';
 import { invariant } from '../invariant.js';
 import { extendFollowerLease, isFromTermLeader } from '../extensions/follower-lease.js';
@@ -301,8 +302,8 @@ function sendAppendEntriesReply(
   if (isReplica)
     reply.promiseMs = state.leaderId === message.from ? Math.min(timeoutMs, storedLease.durableMs) : 0;
   if (isReplica) reply.isWilling = service.will === 'willing';
-  if (isReplica && configurationInForce(state.log).configuration.claim?.id === state.id)
-    reply.stoppedTerm = service.stoppedTerm;
+  const stoppedTerm = isReplica ? stoppedClaimOf(state) : null;
+  if (stoppedTerm !== null) reply.stoppedTerm = stoppedTerm;
   if (state.haltedMs !== null) [reply.isHalted, reply.isWilling] = [true, false];
   send(turn, message.fromStore, reply);
 }

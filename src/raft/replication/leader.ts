@@ -4,7 +4,7 @@
  */
 import { adaptTimeout, recordGapReport } from '../extensions/adaptive-timeout.js';
 import { asLogIndex, type LogIndex } from '../brands.js';
-import { recordStoppedService } from '../extensions/claim.js';
+import { recordStoppedJob } from '../extensions/claim.js';
 import { quorumWriteTimeoutMs } from '../extensions/disks.js';
 import { heartbeatsReplacedUntilMs, recordAppend } from '../extensions/replaced-heartbeats.js';
 import { recordQuorumGap, recordLateReply } from '../extensions/gaps.js';
@@ -287,8 +287,7 @@ function recordPeerContact({ state, time }: Turn, peer: Progress, message: Appen
   if (peer.contact !== null && sent.nowMs < peer.contact.nowMs) return;
   peer.contact = peer.contact === null ? sent : laterOf(peer.contact, sent);
   peer.hasExited = false;
-  if (message.stoppedTerm !== undefined)
-    recordStoppedService(state, peer.id, message.fromStore, message.stoppedTerm);
+  if (message.stoppedTerm !== undefined) recordStoppedJob(state, message.stoppedTerm);
   peer.isWilling = isWilling;
   peer.isHalted = message.isHalted ?? false;
   peer.isUnfit = message.isUnfit ?? false;

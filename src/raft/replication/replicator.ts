@@ -90,6 +90,7 @@ function hasRoom({ state }: Turn, { id, inFlight, matchIndex }: Progress): boole
 export function replicateAndPersist(turn: Turn, leadership: Leadership, entries: readonly Entry[]): void {
   for (const peer of leadership.peers) replicate(turn, peer);
   persistLog(turn, null, entries);
+  leadership.writeBegan = turn.time;
   leadership.durableIndex = lastIndexOf(turn.state.log);
   // No peer has these entries yet, so only a new configuration or a sole voter can commit anything now.
   const { voters } = configurationInForce(turn.state.log).configuration;

@@ -20,6 +20,12 @@ import { readOffsets, type ClockOffsets, type MachineClocks } from './suspension
 import { trustedShare, type EndReason, type SharedLease } from './shared-lease.js';
 
 /**
+ * After a lapse, a quorum must answer without a further one for this many election timeouts before the node campaigns for
+ * a leader lease that its service does not want.
+ */
+const steadyTimeouts = 5;
+
+/**
  * A replica that is elected while halted gets no leader lease for this many election timeouts. Its node plans a transfer
  * within that time, unless no peer can take over.
  */
@@ -79,6 +85,10 @@ interface LedTerm {
   isReady: boolean;
   /** Whether the node waits for the service to end the term, and will then transfer leadership. */
   isTransferPlanned: boolean;
+  /** Until when the quorum's replies allowed the lease at the last evaluation, even after the lease has ended. */
+  quorumUntilMs: number;
+  /** The last time at which that was found to be in the past. */
+  lapsedMs: number;
 }
 
 /** Grants, extends and ends the leader lease of one replica. */
@@ -140,8 +150,8 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
   /** Inspects a peer's messages for replies that extend the lease, before the node receives them. */
   observeIncoming(from: NodeId, messages: readonly { readonly message: M }[]): void {
     if (this.#led === null) return;
-    const { answered, claimedMs, followerLeases, term } = this.#led;
-    const { lease, loop, timeoutMs } = this.#deps;
+    const { answered, claimedMs, followerLeases, quorumUntilMs, term } = this.#led;
+    const { loop, timeoutMs } = this.#deps;
     let mayExtend = false;
     for (const { message } of messages) {
       if (message.type !== 'appendEntriesReply' || message.requestTerm !== term || message.term !== term)
@@ -153,8 +163,7 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
       const sentMs = Math.min(message.sent.nowMs, loop.nowMs());
       if (sentMs > (answered.get(from)?.sentMs ?? -Infinity)) answered.set(from, { sentMs, store });
       if (claimedMs === null) followerLeases.add(from, sentMs, promiseMs);
-      // Shared memory holds whole microseconds.
-      mayExtend ||= claimedMs === null || sentMs + trustedShare * claimedMs > lease.untilMsOf(term) + 0.001;
+      mayExtend ||= claimedMs === null || sentMs + trustedShare * claimedMs > quorumUntilMs;
     }
     if (mayExtend) this.#evaluate();
   }
@@ -245,6 +254,8 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
       claimedMs: null,
       isReady: false,
       isTransferPlanned: false,
+      quorumUntilMs: Number.NEGATIVE_INFINITY,
+      lapsedMs: Number.NEGATIVE_INFINITY,
     };
   }
 
@@ -256,6 +267,7 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     const { hostPatienceMs, loop, lease, timeoutMs } = this.#deps;
     const nowMs = loop.nowMs();
     const isHostSilent = lease.hostBlockedMs(nowMs) > hostPatienceMs;
+    this.#trackQuorum(nowMs);
     // Never extend the leader lease of a service whose event loop is blocked, whatever the peers reply.
     if (!isHostSilent) this.#grant(nowMs);
     else if (this.#acting !== null) this.#end(this.#acting, 'hostSilent');
@@ -264,14 +276,41 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     if (this.#ending !== null && this.#ending.untilMs <= nowMs) this.#release();
     if (this.#ending !== null) this.#scheduleCheck(this.#ending.untilMs);
     if (this.#configuration === null) return;
-    this.#report(isHostSilent ? 'unwilling' : this.#will);
+    if (isHostSilent) this.#report('unwilling', this.#endedTerm);
+    else this.#report(this.#will, this.#endedTermToReport(nowMs));
     this.#scheduleCheck(nowMs + timeoutMs);
   }
 
+  /** Finds the latest time until which a quorum of the voters allows the lease. This node allows it for ever. */
+  #trackQuorum(nowMs: number): void {
+    const { id, storeName } = this.#deps;
+    const configuration = this.#configuration;
+    const led = this.#led;
+    if (configuration === null || led === null) return;
+    const { answered, claimedMs, followerLeases, quorumUntilMs } = led;
+    if (quorumUntilMs > -Infinity && quorumUntilMs <= nowMs) led.lapsedMs = nowMs;
+    led.quorumUntilMs = quorumValue(configuration, (voter) => {
+      if (voter === id) return matchesStore(configuration, id, storeName) ? Infinity : -Infinity;
+      if (claimedMs === null) return followerLeases.untilMsOf(voter);
+      return (answered.get(voter)?.sentMs ?? -Infinity) + trustedShare * claimedMs;
+    });
+  }
+
+  /**
+   * The node steps down and campaigns when it learns that the leader lease of its term has ended. On a starved machine
+   * that election stops all writes for seconds, and the next lease lapses again. If the service does not want to lead,
+   * the election therefore waits until the replies are steady. The leader lease stays ended meanwhile.
+   */
+  #endedTermToReport(nowMs: number): number {
+    const led = this.#led;
+    if (led === null || this.#will !== 'unwilling') return this.#endedTerm;
+    if (nowMs - led.lapsedMs >= steadyTimeouts * this.#deps.timeoutMs) return this.#endedTerm;
+    return this.#reported?.endedTerm ?? this.#endedTerm;
+  }
+
   /** Tells the node the state of the service, if it has changed. */
-  #report(will: Service['will']): void {
-    const endedTerm = this.#endedTerm;
-    const stoppedTerm = this.#ending === null ? endedTerm : this.#ending.term - 1;
+  #report(will: Service['will'], endedTerm: number): void {
+    const stoppedTerm = this.#ending === null ? this.#endedTerm : this.#ending.term - 1;
     const leaseMs = this.#deps.leaseMs();
     const last = this.#reported;
     const hasSameTerms = last?.endedTerm === endedTerm && last.stoppedTerm === stoppedTerm;
@@ -287,12 +326,7 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     const led = this.#led;
     if (configuration === null || led === null || led.term <= this.#endedTerm) return;
     if (this.#acting === null && !this.#mayBegin(configuration, led, nowMs)) return;
-    const { answered, claimedMs, followerLeases, offsets, term } = led;
-    const untilMs = this.#quorumMs(configuration, (voter) =>
-      claimedMs === null
-        ? followerLeases.untilMsOf(voter)
-        : (answered.get(voter)?.sentMs ?? -Infinity) + trustedShare * claimedMs,
-    );
+    const { claimedMs, followerLeases, offsets, quorumUntilMs: untilMs, term } = led;
     if (untilMs <= nowMs) {
       if (this.#acting !== null) this.#end(term, 'unconfirmed');
       return;
@@ -312,13 +346,6 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     if (configuration.claim !== undefined || this.#deps.leaseMs() !== null) return false;
     // A sole voter needs no follower leases, but the configuration that makes it the sole voter must be committed.
     return led.isReady || !isSoleVoter(configuration, id, storeName);
-  }
-
-  /** Returns the latest time that a quorum of the voters has reached. This node has reached every time. */
-  #quorumMs(configuration: Configuration, timeOf: (voter: NodeId) => number): number {
-    const { id, storeName } = this.#deps;
-    const ownMs = matchesStore(configuration, id, storeName) ? Infinity : -Infinity;
-    return quorumValue(configuration, (voter) => (voter === id ? ownMs : timeOf(voter)));
   }
 
   #scheduleCheck(atMs: number): void {

@@ -141,6 +141,18 @@ test('a claimant that follows again ends the wait only when its service has stop
   t.deepEqual(claimantsAfter(stores, 0, 'b1', all), ['a1', 'b1']);
 });
 
+test('regression: a follower that has seen the claimant’s exit tells a leader that has not', (t) => {
+  const stores = claimedByA();
+  const term = stores.state('a1').currentTerm;
+  stores.pause();
+  stores.fire('c1', 'election');
+  stores.step('c1', { type: 'peerExited', node: asNodeId('a'), incarnation: 1, term, fromStore: 'a1' });
+  stores.pause();
+  stores.fire('b1', 'election');
+  stores.exchange(others);
+  t.deepEqual(claimantsAfter(stores, 0, 'b1'), ['a1', 'b1']);
+});
+
 test('a leader that is elected again waits for its own service', (t) => {
   const stores = claimedByA();
   const service = serviceOf({ leaseMs: leases.a1, endedTerm: 1, stoppedTerm: 0 });

@@ -104,15 +104,26 @@ test('a starved leader delays no heartbeat until it comes close to the timeout',
   t.is(Math.round((sentMs[1] ?? Infinity) - (sentMs[0] ?? 0)), 0.7 * T);
 });
 
-for (const [isStarved, timeouts] of [
-  [false, 1],
-  [true, 10],
-] as const)
-  test(`a ${isStarved ? 'starved' : 'healthy'} leader sends heartbeats until its write has taken ${timeouts} T`, (t) => {
-    const isHandled = [timeouts * T - 1, timeouts * T].map((writingMs) => {
-      const node = settled(isStarved);
-      node.propose(0);
-      node.advance(node.remainingMs('heartbeat'));
+for (const [state, isStarved, stalledMs, waitsLonger] of [
+  ['has enough CPU time and stalls briefly', false, h, false],
+  ['was starved a moment ago, but does not stall', true, 0, false],
+  ['meets a sudden load', false, 2 * h, true],
+  ['is starved and stalls', true, h, true],
+] as const) {
+  const settledAndStalled = (then: (node: TestNode) => void = () => {}): TestNode => {
+    const node = settled(isStarved);
+    // An earlier stall does not count.
+    node.advance(T / 2, 0);
+    answer(node, node.fire('heartbeat'));
+    then(node);
+    node.advance(stalledMs, 0);
+    return node;
+  };
+
+  test(`a leader that ${state} sends heartbeats until its write has taken ${waitsLonger ? 10 : 1} T`, (t) => {
+    const limitMs = (waitsLonger ? 10 : 1) * T;
+    const isHandled = [limitMs - 1, limitMs].map((writingMs) => {
+      const node = settledAndStalled((leading) => leading.propose(0));
       const { generation } = node.timer('heartbeat');
       const beat = { type: 'timer', id: 0, timer: 'heartbeat', generation, waitingContact: null } as const;
       return stepWhileWriting(node.state, beat, node.time, writingMs) !== null;
@@ -120,24 +131,15 @@ for (const [isStarved, timeouts] of [
     t.deepEqual(isHandled, [true, false]);
   });
 
-test('a starved leader without replies steps down later than a healthy one, by the length of its lease', (t) => {
-  const [healthyMs = 0, starvedMs = 0] = [false, true].map((isStarved) => {
-    const node = settled(isStarved);
-    node.step({ type: 'service', id: 0, service: serviceOf({ leaseMs: 8 * T }) });
-    const sinceMs = node.nowMs;
+  test(`a leader that ${state} waits ${waitsLonger ? 8 : 0} T longer for its quorum`, (t) => {
+    const node = settledAndStalled();
+    const sinceMs = node.runningMs;
     while (node.state.role === 'leader') node.fire('quorumCheck');
-    return node.nowMs - sinceMs;
+    const timeouts = Math.round((node.runningMs - sinceMs) / T);
+    t.is(timeouts - node.state.options.quorumPatience, waitsLonger ? 8 : 0);
   });
-  t.is(starvedMs - healthyMs, 8 * T);
-});
 
-for (const [who, isStarved, stalledMs, timeouts] of [
-  ['a healthy follower that has stalled briefly', false, h, 1],
-  ['a follower that meets a sudden load', false, 2 * h, 2],
-  ['a starved follower that has not stalled since the last heartbeat', true, 0, 1],
-  ['a starved follower that has stalled', true, h, 2],
-] as const)
-  test(`${who} suspects its leader after ${timeouts} T`, (t) => {
+  test(`a follower that ${state} suspects its leader after ${waitsLonger ? 2 : 1} T`, (t) => {
     const node = followerOf('n2', { isReplica: true });
     node.state.isStarved = isStarved;
     node.advance(T, 0);
@@ -145,8 +147,9 @@ for (const [who, isStarved, stalledMs, timeouts] of [
     const sinceMs = node.nowMs;
     node.advance(stalledMs, 0);
     while (node.state.leaderId !== null) node.fire('election');
-    t.is(Math.round((node.nowMs - sinceMs) / T), timeouts);
+    t.is(Math.round((node.nowMs - sinceMs) / T), waitsLonger ? 2 : 1);
   });
+}
 
 for (const isStarved of [false, true])
   test(`a ${isStarved ? 'starved' : 'healthy'} leader renews its lease while its followers' disks stall`, (t) => {

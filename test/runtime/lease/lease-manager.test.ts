@@ -209,6 +209,46 @@ test('a service is notified when its leader lease ends, and acts again only in a
   t.deepEqual(scene.begun, [3, 5]);
 });
 
+/** Lets the lease of term 3 lapse: the next reply arrives after the lease has expired. */
+function lapse(scene: Scene): void {
+  scene.nowMs += 200;
+  scene.replies(b, 3, scene.nowMs - 150);
+  scene.manager.confirm(asTerm(3));
+}
+
+function renewFor(scene: Scene, ms: number): void {
+  for (const endMs = scene.nowMs + ms; scene.nowMs < endMs;) {
+    scene.nowMs += 20;
+    scene.replies(b, 3, scene.nowMs);
+  }
+}
+
+test('a lapsed lease that the service does not use causes an election only once leases are steady', (t) => {
+  using scene = new Scene();
+  scene.manager.setWill('unwilling');
+  scene.leads();
+  for (let lapses = 0; lapses < 3; lapses += 1) {
+    lapse(scene);
+    renewFor(scene, 400);
+    t.like(scene.told, { will: 'unwilling', endedTerm: 0 });
+    t.false(scene.manager.isActing);
+  }
+  t.deepEqual(scene.begun, [3]);
+  renewFor(scene, 200);
+  t.like(scene.told, { will: 'unwilling', endedTerm: 3 });
+  lapse(scene);
+  t.is(scene.told?.endedTerm, 3);
+});
+
+test('a lapsed lease causes an election as soon as the service wants to lead', (t) => {
+  using scene = new Scene();
+  scene.manager.setWill('unwilling');
+  scene.leads();
+  lapse(scene);
+  scene.manager.setWill('willing');
+  t.like(scene.told, { will: 'willing', endedTerm: 3 });
+});
+
 test('a service that hangs loses its leadership, and is unwilling until it runs again', (t) => {
   using scene = new Scene();
   scene.leads();

@@ -1,10 +1,13 @@
 /**
- * Keeps replicas of 3.0.0, which ignore claims, out of a group that has one. Only a node with a committed claim in its log
- * can be elected after it, so it is enough that no such log reaches 3.0.0: not through a connection, and not through a
- * data folder. While the group may have such a member, its leaders claim nothing and rely on `follower-leases.ts`.
+ * Keeps replicas of 3.0.0, which ignore claims, out of a group whose configuration has one. Only a node that has a
+ * committed claim can be elected after it, so it is enough that 3.0.0 gets no log whose newest configuration has a claim:
+ * not through a connection, and not through a data folder. While the group may have such a member, its leaders claim
+ * nothing and rely on `follower-leases.ts`.
  *
- * This folder is all that a rolling upgrade from 3.0.0 needs. With it go the option `allowRollback`, the null of
- * `Service.leaseMs`, and the stored length of follower leases (`raft/extensions/stored-lease.ts`).
+ * The rules of a rolling upgrade from 3.0.0 are all in this folder. When it goes, so does whatever only it calls, and:
+ *
+ * - the option `allowRollback`, and the null of `Service.leaseMs` with the branches for it;
+ * - the votes that the lease manager holds back, and the stored length of follower leases (`stored-lease.ts`).
  */
 import type { NodeId } from '../../../raft/brands.js';
 import { otherMembers } from '../../../raft/configuration.js';
