@@ -62,7 +62,7 @@ export class ReplicaClient {
   #renewal: CertificateRenewal | null = null;
   #stopped: Promise<void> | null = null;
 
-  private constructor(options: ResolvedReplicaOptions, store: string, nodePaths: AbsolutePaths) {
+  private constructor(options: Required<ResolvedReplicaOptions>, store: string, nodePaths: AbsolutePaths) {
     using claim = new DisposableStack();
     claim.defer(claimResources(options, () => this.#isStopping()));
     this.id = options.id;

@@ -13,7 +13,7 @@ import type { EndReason } from '../runtime/lease/shared-lease.js';
 
 /** `workerData` of the supervisor's thread. */
 export interface ReplicaInit {
-  readonly options: ResolvedReplicaOptions;
+  readonly options: Required<ResolvedReplicaOptions>;
   /** The random id of the replica's store. */
   readonly store: string;
   /** The shared memory behind `SharedLease`, which both threads use to track the leader lease. */

@@ -240,7 +240,7 @@ export const raftReplication: MutantsByFile = {
     ],
     [
       'a heartbeat tells a commit that is being written',
-      'sendHeartbeats(turn, asLogIndex(0), writingMs)',
+      'sendHeartbeats(turn, asLogIndex(0))',
       'sendHeartbeats(turn, turn.state.commitIndex)',
     ],
     [

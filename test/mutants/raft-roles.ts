@@ -93,8 +93,8 @@ export const raftRoles: MutantsByFile = {
     ],
     [
       'a candidate keeps its leader',
-      '  state.round = null;\n  state.leaderId = null;\n  // A node outside',
-      '  state.round = null;\n  // A node outside',
+      '  state.round = null;\n  state.leaderId = null;\n  if (token',
+      '  state.round = null;\n  if (token',
     ],
     ['pitfall 17: who is no voter stands', '  if (!isVotingMember(state)) return;\n', ''],
     ['a new group begins at term 1', 'Math.max(currentTerm, firstTerm)', 'currentTerm'],

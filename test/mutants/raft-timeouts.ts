@@ -140,7 +140,11 @@ export const raftTimeouts: MutantsByFile = {
       'const delayMs = detectionTimeout(turn.state);',
       'const delayMs = turn.state.timeoutMs + turn.state.options.electionJitterMs;',
     ],
-    ['pitfall 1: a silence is no shorter for a standstill', "delayMs, 'now')", "delayMs, 'running')"],
+    [
+      'pitfall 1: a silence is no shorter for a standstill',
+      "nowMs), delayMs, 'now')",
+      "nowMs), delayMs, 'running')",
+    ],
     [
       'the silence counts on the running clock',
       'fromMs + delayMs',

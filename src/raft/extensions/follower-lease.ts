@@ -10,6 +10,7 @@ import { configurationInForce } from '../log.js';
 import type { Envelope } from '../messages.js';
 import type { RaftState } from '../state.js';
 import { clockGrainMs, type Time } from '../time.js';
+import { starvedQuorumWaitMs } from './starvation.js';
 import { extraQuorumWaitMs } from './unfit-waits.js';
 import { findVoter } from '../replication/progress.js';
 
@@ -111,7 +112,16 @@ function quorumTimeMs(state: RaftState, time: Time, clock: keyof Time, of: 'cont
  * refuses candidates meanwhile. Uses the running clock.
  */
 export function isLeaderActive(state: RaftState, time: Time): boolean {
-  return time.runningMs < quorumLeaseEndMs(state, time, 'runningMs') + extraQuorumWaitMs(state, time);
+  return time.runningMs < quorumLeaseEndMs(state, time, 'runningMs') + longerQuorumWaitMs(state, time);
+}
+
+/** Returns how much longer than usual this leader waits for its quorum's replies, because it is unfit or starved. */
+export function longerQuorumWaitMs(state: RaftState, time: Time): number {
+  const unfitMs = extraQuorumWaitMs(state, time);
+  if (!state.isReplica) return unfitMs;
+  const nowMs = quorumContactMs(state, time, 'nowMs');
+  const runningMs = quorumContactMs(state, time, 'runningMs');
+  return unfitMs + starvedQuorumWaitMs(state, time, { nowMs, runningMs });
 }
 
 /**

@@ -7,7 +7,6 @@
 import { bytesOf, maxBatchBytes } from '../log.js';
 import type { RaftState } from '../state.js';
 import { clockGrainMs, type Time } from '../time.js';
-import { quorumContactMs } from './follower-lease.js';
 
 /** A starved follower suspects its leader only after this many election timeouts. */
 const followerTimeouts = 2;
@@ -45,12 +44,9 @@ export function isStarvedSince(
   return isReplica && stalledMs > (isStarved ? clockGrainMs : stalledShare * timeoutMs);
 }
 
-/** Returns how much longer a leader waits for its quorum's replies because it is starved. */
-export function starvedQuorumWaitMs(state: RaftState, time: Time): number {
-  if (!state.isReplica) return 0;
-  const nowMs = quorumContactMs(state, time, 'nowMs');
-  const runningMs = quorumContactMs(state, time, 'runningMs');
-  return isStarvedSince(state, time, { nowMs, runningMs }) ? leaderTimeouts * state.timeoutMs : 0;
+/** Returns how much longer a starved leader waits for the replies of a quorum, which it last heard at `contact`. */
+export function starvedQuorumWaitMs(state: RaftState, time: Time, contact: Time): number {
+  return isStarvedSince(state, time, contact) ? leaderTimeouts * state.timeoutMs : 0;
 }
 
 /** Returns how much longer a starved follower waits before it suspects its leader, which may share its machine. */

@@ -6,7 +6,6 @@ import { observe, type Turn } from '../turn.js';
 import { fitLeaderLimitMs, heartbeatWhileWritingLimitMs } from './disks.js';
 import { unfitnessOf } from './fitness.js';
 import { usualQuorumCheckDueMs } from './follower-lease.js';
-import { starvedQuorumWaitMs } from './starvation.js';
 import { extraQuorumWaitMs } from './unfit-waits.js';
 
 /** A leader reports its silence this many heartbeats ahead, because the very last one may come too late to be sent. */
@@ -32,8 +31,7 @@ export function reportLateStepDown(turn: Turn): void {
   const overdueMs = time.runningMs - usualQuorumCheckDueMs(state, time);
   // The period may have ended during the wait.
   const due = { nowMs: time.nowMs - overdueMs, runningMs: time.runningMs - overdueMs };
-  const extraMs = Math.min(overdueMs, extraQuorumWaitMs(state, due));
-  reportUnfitWait(turn, 'quorum', extraMs - starvedQuorumWaitMs(state, due));
+  reportUnfitWait(turn, 'quorum', Math.min(overdueMs, extraQuorumWaitMs(state, due)));
 }
 
 /**

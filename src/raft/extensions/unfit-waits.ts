@@ -8,7 +8,6 @@ import { termAt } from '../log.js';
 import type { RaftState, UnfitRecord } from '../state.js';
 import type { Time } from '../time.js';
 import { failuresInARow, isUnfit } from './fitness.js';
-import { starvedQuorumWaitMs } from './starvation.js';
 
 /** A leader's longest extra wait, in election timeouts. It covers a round trip and a stall; more would delay failovers. */
 const maxLeaderTimeouts = 3;
@@ -40,10 +39,10 @@ export function takeHoldBackMs(state: RaftState, time: Time): number {
   );
 }
 
-/** Returns how much longer than usual this leader waits for its quorum's replies, because it is unfit or starved. */
+/** Returns how much longer than usual this leader waits for its quorum's replies. */
 export function extraQuorumWaitMs(state: RaftState, time: Time): number {
-  const unfitMs = state.unfit === null ? 0 : extraWaitMs(state, time, maxLeaderTimeouts);
-  return unfitMs + starvedQuorumWaitMs(state, time);
+  if (state.unfit === null) return 0;
+  return extraWaitMs(state, time, maxLeaderTimeouts);
 }
 
 /**

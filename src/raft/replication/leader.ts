@@ -13,6 +13,7 @@ import type { ProposalRequest } from '../inputs.js';
 import {
   isLeaderActive,
   isLeaderConfirmed,
+  longerQuorumWaitMs,
   usualQuorumCheckDueMs,
   quorumContactMs,
 } from '../extensions/follower-lease.js';
@@ -37,7 +38,7 @@ import { heartbeatSamples, sampleRoundTrip } from '../extensions/round-trips.js'
 import { advanceSurvey, recordSurvey } from '../extensions/survey.js';
 import { laterOf } from '../time.js';
 import { armTimerAt, reply, type Turn } from '../turn.js';
-import { extraCommitWaitMs, extraQuorumWaitMs } from '../extensions/unfit-waits.js';
+import { extraCommitWaitMs } from '../extensions/unfit-waits.js';
 import { fadeRecord, judgeQuorumReply } from '../extensions/fading.js';
 import { reportUnfitWait } from '../extensions/unfit-events.js';
 import { reviewLeadership } from '../extensions/review.js';
@@ -131,8 +132,8 @@ export function handleQuorumCheck(turn: Turn): void {
   const { state, time } = turn;
   if (state.options.rules.plainQuorumCheck) return handlePlainQuorumCheck(turn);
   const usualMs = usualQuorumCheckDueMs(state, time);
-  // An unfit leader's extra wait can end at any time, so it is added only once the usual wait is over.
-  const deadlineMs = time.runningMs < usualMs ? usualMs : usualMs + extraQuorumWaitMs(state, time);
+  // The longer wait of an unfit or starved leader can end at any time, so it is added only once the usual wait is over.
+  const deadlineMs = time.runningMs < usualMs ? usualMs : usualMs + longerQuorumWaitMs(state, time);
   // The timer was armed with exactly this value, so equality means that the deadline has passed.
   if (time.runningMs >= deadlineMs) becomeFollower(turn, 'quorumLost', 'electionTimer');
   else if (isStuck(turn)) stepDownWithoutProgress(turn);
