@@ -9,8 +9,11 @@ import { bytesAt } from './fair-queue.js';
 /** A merged batch stays within these sizes, so that it always fits into a frame. A larger one would save little. */
 const maxMerged = { count: 64, bytes: 64 * 1024 };
 
+/** A reply is late after this time. A leader that replies sooner loses throughput if proposals wait for it. */
+const lateMs = 25;
+
 interface ForwarderDeps {
-  readonly loop: Pick<EventLoop, 'after'>;
+  readonly loop: Pick<EventLoop, 'after' | 'nowMs'>;
   /** The longest time for which proposals wait. */
   readonly maxHoldMs: number;
   isStarved(): boolean;
@@ -20,16 +23,16 @@ interface ForwarderDeps {
 export class RequestForwarder {
   readonly #deps: ForwarderDeps;
   #waiting: Requests | null = null;
-  /** Set while a starved replica waits for the reply to its last proposals. */
-  #cancelHold: Cancel | null = null;
+  /** Set while a starved replica waits for the reply to its proposals. */
+  #unanswered: { readonly sinceMs: number; readonly cancel: Cancel } | null = null;
 
   constructor(deps: ForwarderDeps) {
     this.#deps = deps;
   }
 
   /**
-   * Sends these batches in order, and merges small neighbors of one type. A starved replica holds proposals back until the
-   * peer has replied, because a starved leader would only collect them until it has committed the earlier ones.
+   * Sends these batches in order, and merges small neighbors of one type. A starved replica holds proposals back while
+   * the peer's reply is late, because a starved leader would only collect them until it has committed the earlier ones.
    */
   forward(batches: readonly Requests[]): void {
     for (const batch of batches) {
@@ -37,28 +40,39 @@ export class RequestForwarder {
       const merged =
         waiting?.type === batch.type ? { ...batch, rows: [...waiting.rows, ...batch.rows] } : null;
       const fits = merged !== null && isSmall(merged);
-      if (waiting !== null && !fits) this.flush();
+      if (!fits) this.#sendWaiting();
       this.#waiting = fits ? merged : batch;
     }
-    const isHeld = this.#cancelHold !== null && this.#waiting?.type === 'propose' && isSmall(this.#waiting);
-    if (!isHeld) this.flush();
+    const isLate = this.#unanswered !== null && this.#deps.loop.nowMs() - this.#unanswered.sinceMs >= lateMs;
+    const isHeld = isLate && this.#waiting?.type === 'propose' && isSmall(this.#waiting);
+    if (!isHeld) this.#sendWaiting();
   }
 
   /** Sends the requests that wait. Call this for each reply of the peer. */
   flush(): void {
-    const batch = this.#waiting;
-    this.discard();
-    if (batch === null) return;
-    const { loop, maxHoldMs, isStarved, send } = this.#deps;
-    if (batch.type === 'propose' && isStarved()) this.#cancelHold = loop.after(maxHoldMs, () => this.flush());
-    send(batch);
+    this.#endWait();
+    this.#sendWaiting();
   }
 
   /** Drops the requests that wait. Their callers learn of that when the ports to the peer close. */
   discard(): void {
+    this.#endWait();
     this.#waiting = null;
-    this.#cancelHold?.();
-    this.#cancelHold = null;
+  }
+
+  #sendWaiting(): void {
+    const batch = this.#waiting;
+    if (batch === null) return;
+    this.#waiting = null;
+    const { loop, maxHoldMs, isStarved, send } = this.#deps;
+    if (batch.type === 'propose' && isStarved())
+      this.#unanswered ??= { sinceMs: loop.nowMs(), cancel: loop.after(maxHoldMs, () => this.flush()) };
+    send(batch);
+  }
+
+  #endWait(): void {
+    this.#unanswered?.cancel();
+    this.#unanswered = null;
   }
 }
 

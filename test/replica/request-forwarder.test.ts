@@ -42,13 +42,25 @@ for (const [what, batches, frames] of [
     t.deepEqual<unknown, unknown>(sent, frames ?? batches);
   });
 
-test('a healthy replica holds no proposal back', (t) => {
-  const { forwarder, sent } = forwarderOf(false);
-  for (const id of [1, 2]) forwarder.forward([proposals([id])]);
-  t.deepEqual(sent, [proposals([1]), proposals([2])]);
-});
-
 type Scene = ReturnType<typeof forwarderOf>;
+
+function proposeEvery({ forwarder, loop }: Scene, everyMs: number, ids: readonly number[]): void {
+  for (const id of ids) {
+    forwarder.forward([proposals([id])]);
+    loop.advance(everyMs);
+  }
+}
+
+for (const [who, isStarved, everyMs] of [
+  ['a healthy replica', false, 100],
+  ['a starved replica whose reply is not late yet', true, 10],
+] as const)
+  test(`${who} holds no proposal back`, (t) => {
+    const scene = forwarderOf(isStarved);
+    proposeEvery(scene, everyMs, [1, 2]);
+    t.deepEqual(scene.sent, [proposals([1]), proposals([2])]);
+  });
+
 for (const [until, end, after] of [
   ['the peer replies', ({ forwarder }) => forwarder.flush(), []],
   ['the limit has passed', ({ loop }) => loop.advance(500), []],
@@ -61,24 +73,26 @@ for (const [until, end, after] of [
 ] satisfies [string, (scene: Scene) => void, Requests[]][])
   test(`a starved replica holds further proposals back until ${until}`, (t) => {
     const scene = forwarderOf(true);
-    for (const id of [1, 2, 3]) scene.forwarder.forward([proposals([id])]);
+    proposeEvery(scene, 100, [1, 2, 3]);
     t.deepEqual(scene.sent, [proposals([1])]);
     end(scene);
     t.deepEqual(scene.sent, [proposals([1]), proposals([2, 3]), ...after]);
   });
 
 test('a starved replica delays no proposal of a caller that awaits each reply, and none behind a read', (t) => {
-  const { forwarder, sent } = forwarderOf(true);
+  const { forwarder, loop, sent } = forwarderOf(true);
   forwarder.forward([proposals([1])]);
   forwarder.flush();
   forwarder.forward([reads(2)]);
+  loop.advance(100);
   forwarder.forward([proposals([3])]);
   t.deepEqual(sent, [proposals([1]), reads(2), proposals([3])]);
 });
 
 test('a proposal that was held for a lost connection is never sent', (t) => {
-  const { forwarder, loop, sent } = forwarderOf(true);
-  for (const id of [1, 2]) forwarder.forward([proposals([id])]);
+  const scene = forwarderOf(true);
+  const { forwarder, loop, sent } = scene;
+  proposeEvery(scene, 100, [1, 2]);
   forwarder.discard();
   loop.advance(500);
   t.deepEqual(sent, [proposals([1])]);
