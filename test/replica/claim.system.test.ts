@@ -7,7 +7,7 @@ import { electorate } from '../cli/electorate.js';
 import { eventually } from '../cluster/support.js';
 import { freePorts } from '../runtime/network/support.js';
 import { testRequiring } from '../support/requirements.js';
-import { nextMandate } from './group.js';
+import { nextMandate, steady } from './group.js';
 import { Processes } from './processes.js';
 
 const test = testRequiring('posix').serial;
@@ -42,11 +42,18 @@ test('the successor of a hung leader serves writes, says that its job waits, and
     'u',
   );
   t.regex(stdout.replaceAll(/\s+/gu, ' '), note);
+  t.notRegex(stdout, /rolled/u);
   t.is(leaderships.length, jobs);
 
   await processes.kill(leader);
   t.not((await processes.leading()).id, leader);
   t.deepEqual(processes.overlaps, []);
+});
+
+test('`electorate status` says when a group has no claim', async (t) => {
+  await using processes = await Processes.start({ ...steady, allowRollback: true, tls: undefined });
+  const { stdout } = await electorate(['status', processes.addressesOf(['a'])['a'] ?? '']);
+  t.regex(stdout, /The group has the short leader lease of 3\.0\.0/u);
 });
 
 for (const size of [1, 3])

@@ -32,6 +32,8 @@ export interface ReplicaHealth {
   readonly version: string;
   /** Whether the service holds the leader lease. */
   readonly isLeading: boolean;
+  /** Whether the replica's newest configuration has a claim, so that it cannot be rolled back to 3.0.0. */
+  readonly hasClaim?: boolean;
   /** The status of the job. {@link isReplicaHealth} does not validate it. */
   readonly work?: WorkStatus;
   /** Why the replica is not participating in the group, or null if it is. */
@@ -115,6 +117,7 @@ export async function gatherHealth(sources: Sources): Promise<ReplicaHealth> {
     store: sources.store,
     version,
     isLeading: sources.isLeading(),
+    hasClaim: configuration.claim !== undefined,
     work: sources.work(),
     problem: supervised.failure?.message ?? (waitsFor === null ? unresponsive : `it waits for ${waitsFor}`),
     otherGroup,
