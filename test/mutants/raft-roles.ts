@@ -124,13 +124,13 @@ export const raftRoles: MutantsByFile = {
     ['pitfall 10: no quorum check', "armTimer(turn, 'quorumCheck', state.leadership.graceMs);", '{}'],
     [
       'a new leader appends a command',
-      "payload: { type: 'configuration', configuration },",
-      "payload: { type: 'command', json: 'null' },",
+      "{ type: 'configuration', configuration: withClaim(turn, state.leadership, configuration) },",
+      "{ type: 'command', json: 'null' },",
     ],
     [
       'a joint configuration ends with an election',
-      "payload: { type: 'configuration', configuration },",
-      "payload: { type: 'configuration', configuration: { ...configuration, oldVoters: null } },",
+      'withClaim(turn, state.leadership, configuration)',
+      'withClaim(turn, state.leadership, { ...configuration, oldVoters: null })',
     ],
     [
       'a leader writes its entry before it sends it',
