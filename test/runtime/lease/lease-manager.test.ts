@@ -398,6 +398,15 @@ test('with a claim, a leader acts from its commit until four fifths of its lengt
   t.deepEqual(scene.ended, [[asTerm(3), 'unconfirmed']]);
 });
 
+test('a leader that makes a claim waits for its commit, even if its followers still give leases', (t) => {
+  using scene = new Scene();
+  scene.leaseMs = 1_000;
+  scene.leads();
+  t.deepEqual(scene.begun, []);
+  scene.claims(3);
+  t.deepEqual(scene.begun, [3]);
+});
+
 test('a leader that makes no claim does not act while an earlier claim is in its log', (t) => {
   using scene = new Scene();
   const members = { voters: [a, b, c], oldVoters: null, learners: [] };
