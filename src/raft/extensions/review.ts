@@ -10,6 +10,7 @@ import type { Turn } from '../turn.js';
 import { delayMsOf } from './delay.js';
 import { planTransfer } from './planned-transfer.js';
 import { isMuchFaster, isMuchSlower, timeLeader } from './slow-leader.js';
+import { starvedQuorumWaitMs } from './starvation.js';
 import { canKeepLead, isUpToDate, mayTakeOver, successorsOf } from './succession.js';
 import {
   fadeCompletedTransfers,
@@ -29,7 +30,7 @@ export function reviewLeadership(turn: Turn, leadership: Leadership): void {
     // The wait of a willing replica runs in advance, because this node's service can become unwilling at any time.
     const isWanted = (state.isReplica && peer.isWilling) || isPreferred(turn, peer);
     if (isWanted && isReady(turn, peer)) peer.readySinceMs ??= time.nowMs;
-    else peer.readySinceMs = null;
+    else if (!isWanted || !mayBeStarved(turn, peer)) peer.readySinceMs = null;
   }
   if (state.transfer !== null) return;
   // A service that shuts down asks for the transfer itself, once its job has ended.
@@ -108,6 +109,11 @@ function isPreferred({ state }: Turn, peer: Progress): boolean {
   // A slow peer would only hand the lead back.
   if (state.options.rules.slowLeaderHandover && isMuchSlower(peer, delayMsOf(state.delay))) return false;
   return canKeepLead(state, peer);
+}
+
+/** A silence that would not depose a starved leader does not restart the wait either, which would then never end. */
+function mayBeStarved({ state, time }: Turn, { contact }: Progress): boolean {
+  return contact !== null && time.runningMs - contact.runningMs < starvedQuorumWaitMs(state, time, contact);
 }
 
 function isReady({ state, time }: Turn, peer: Progress): boolean {

@@ -22,6 +22,8 @@ interface Situation {
   readonly isIdle?: boolean;
   readonly isHalted?: boolean;
   readonly isWriting?: boolean;
+  /** The leader stalls for this long after every tenth round of heartbeats. */
+  readonly stallMs?: number;
 }
 
 function start(situation: Situation): TestNode {
@@ -54,7 +56,7 @@ function beatWhileWriting(node: TestNode): Outcome {
 /** Describes the first transfer that begins within `timeouts`. */
 function run(situation: Situation, node = start(situation), timeouts = 22): string {
   const startMs = node.nowMs;
-  while (node.nowMs < startMs + timeouts * T) {
+  for (let round = 1; node.nowMs < startMs + timeouts * T; round += 1) {
     node.state.delay.workMs = situation.delayMs ?? 0;
     if (!situation.isIdle) node.state.delay.applyMs = node.state.delay.workMs;
     const outcome = situation.isWriting ? beatWhileWriting(node) : node.fire('heartbeat');
@@ -64,6 +66,7 @@ function run(situation: Situation, node = start(situation), timeouts = 22): stri
       return `${reason} to ${to} after ${Math.round((node.nowMs - startMs) / T)} T`;
     }
     answer(node, outcome, situation);
+    if (round % 10 === 0) node.advance(situation.stallMs ?? 0, 0);
   }
   return 'none';
 }
@@ -95,6 +98,17 @@ const slowPriority = { setup: { ...slow.setup, ...priority.setup } };
 
 const situations: readonly [title: string, situation: Situation, transfer: string][] = [
   ['a healthy replica', { setup: { isReplica: true } }, 'none'],
+  ['an unwilling leader that keeps stalling', { ...unwilling, stallMs: 2 * T }, 'unwilling to n2 after 12 T'],
+  [
+    'a replica of lower priority that keeps stalling',
+    { ...slowPriority, stallMs: 2 * T },
+    'priority to n3 after 12 T',
+  ],
+  [
+    'a stalling leader whose willing peer is silent',
+    { ...unwilling, stallMs: 2 * T, n2: { isMute: true }, n3: { isWilling: false } },
+    'none',
+  ],
   ['a halted leader', halted, 'halted to n2 after 1 T'],
   ['a halted leader that is writing', { ...halted, isWriting: true }, 'halted to n2 after 1 T'],
   ['a halted leader with halted peers', { ...halted, ...both(halted) }, 'none'],
