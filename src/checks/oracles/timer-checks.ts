@@ -7,7 +7,7 @@ import type { RaftState } from '../../raft/state.js';
 import type { Time } from '../../raft/time.js';
 import { isVotingMember } from '../../raft/turn.js';
 import { fail } from './violation.js';
-import { extraQuorumWaitMs } from '../../raft/extensions/unfit-waits.js';
+import { longerQuorumWaitMs } from '../../raft/extensions/follower-lease.js';
 
 /** Called after each step. */
 export function checkTimers(state: RaftState, input: Input, time: Time): void {
@@ -24,7 +24,7 @@ function checkStillHeard(state: RaftState, generation: number, time: Time): void
   // A stale timer expiry performs no quorum check.
   if (leadership === null || timers.quorumCheck.generation !== generation + 1) return;
   const { quorumPatience, rules } = state.options;
-  const extraMs = (quorumPatience - 1) * state.timeoutMs + extraQuorumWaitMs(state, time);
+  const extraMs = (quorumPatience - 1) * state.timeoutMs + longerQuorumWaitMs(state, time);
   const isFresh = (at: Time | null, promisedMs: number): boolean =>
     at !== null &&
     time.runningMs <
